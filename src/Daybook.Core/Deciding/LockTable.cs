@@ -3,8 +3,8 @@ using Daybook.Core.State;
 namespace Daybook.Core.Deciding;
 
 /// <summary>
-/// Which request or transaction holds which stream, and which wait for it. First come, first served on each stream, so none starves. It
-/// grants nothing by itself: a holder that gives a stream back asks <see cref="TryNext"/> for those whose turn has come.
+/// Which request or transaction holds which stream, and which wait for it (<see cref="LockQueue"/>). It grants nothing by itself: a holder
+/// that gives a stream back asks <see cref="TryNext"/> for those whose turn has come.
 /// </summary>
 internal sealed class LockTable(StateCache cache)
 {
@@ -14,7 +14,7 @@ internal sealed class LockTable(StateCache cache)
 
     /// <summary>All that hold a stream or wait for one.</summary>
     public IEnumerable<object> Holders => cache.Hot.Select(LockOf).OfType<StreamLock>()
-        .SelectMany(held => held.Holder is { } holder ? held.Waiting.Prepend(holder) : held.Waiting);
+        .SelectMany(held => held.Holder is { } holder ? held.Waiting.All.Prepend(holder) : held.Waiting.All);
 
     /// <summary>How many wait for a stream.</summary>
     public int Waiting { get; private set; }
@@ -27,9 +27,12 @@ internal sealed class LockTable(StateCache cache)
     public static object? HolderOf(StreamHead head) => LockOf(head)?.Holder;
 
     /// <summary>Takes a stream, or waits for it.</summary>
+    /// <param name="head">The stream.</param>
+    /// <param name="holder">A request, or the branch of a transaction.</param>
+    /// <param name="holdsOthers">Whether it keeps other streams locked while it waits.</param>
     /// <returns>True when it is taken; else <see cref="TryNext"/> will name the holder, with the stream or with the reason why it cannot
     /// have it.</returns>
-    public bool TryTake(StreamHead head, object holder)
+    public bool TryTake(StreamHead head, object holder, bool holdsOthers = false)
     {
         if (LockOf(head) is not { } held)
         {
@@ -43,7 +46,7 @@ internal sealed class LockTable(StateCache cache)
             _refused.Enqueue(new LockGrant(holder, head, why));
             return false;
         }
-        held.Waiting.Enqueue(holder);
+        held.Waiting.Enqueue(holder, holdsOthers);
         Waiting++;
         return false;
     }
@@ -117,7 +120,7 @@ internal sealed class LockTable(StateCache cache)
 
     private sealed class StreamLock
     {
-        public readonly Queue<object> Waiting = [];
+        public readonly LockQueue Waiting = new();
         public object? Holder;
         public DaybookException? Suspended;
     }

@@ -10,6 +10,9 @@ internal abstract class Branch
     /// <summary>The transaction.</summary>
     public TransactionId Id { get; private set; }
 
+    /// <summary>The first partition, in the order of locks, in which the transaction is known to have streams.</summary>
+    public abstract PartitionId FirstPartition { get; }
+
     /// <summary>Sorted by name.</summary>
     public ReadOnlyMemory<Target> Targets { get; private set; }
 

@@ -101,7 +101,7 @@ internal sealed class BranchLocks(PartitionContext context)
     private bool TryTakeNext(Branch branch)
     {
         var head = branch.Heads[branch.Taken] = context.State.Streams.GetOrAdd(branch.Targets.Span[branch.Taken].Stream.Value);
-        return context.Locks.TryTake(head, branch);
+        return context.Locks.TryTake(head, branch, holdsOthers: branch.Taken > 0 || branch.FirstPartition < context.Id);
     }
 
     private bool Load(Branch branch)

@@ -49,6 +49,8 @@ internal sealed class CoordinatorTransaction : Branch
     /// <summary>All parts, in the order in which they are locked.</summary>
     public Span<TransactionPart> Parts => _parts;
 
+    public override PartitionId FirstPartition => _parts[0].Partition;
+
     /// <summary>The handler's refusal; null when it accepted.</summary>
     public Decision? Rejection { get; set; }
 

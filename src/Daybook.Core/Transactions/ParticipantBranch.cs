@@ -17,6 +17,9 @@ internal sealed class ParticipantBranch : Branch
     /// <summary>When this owner prepared it, or took it over, in UTC ticks; 0 before the vote.</summary>
     public long PreparedSince { get; set; }
 
+    /// <summary>A participant does not know of other participants.</summary>
+    public override PartitionId FirstPartition => Id.Coordinator;
+
     /// <summary>Of the coordinator.</summary>
     public Silence Silence;
 
