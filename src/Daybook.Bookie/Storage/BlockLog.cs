@@ -11,8 +11,8 @@ namespace Daybook.Bookie.Storage;
 internal sealed class BlockLog(
     ILedgerStore store, LedgerTable table, BlockCache cache, BlockLogOptions options, Lock mutex, DirtyOutputs dirty, Scheduler scheduler)
 {
-    /// <summary>More blocks in flight would only be smaller, not faster.</summary>
-    private const int InFlight = 2;
+    /// <summary>The store flushes all blocks that wait together. A block that is held back here misses the next flush.</summary>
+    private const int InFlight = 32;
 
     private readonly Queue<Block> _inFlight = new();
     private Block _open = new();
