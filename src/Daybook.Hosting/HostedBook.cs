@@ -186,7 +186,8 @@ internal sealed partial class HostedBook(DaybookBuilder builder, IServiceProvide
     private async Task RehearseAsync(Book book, CancellationToken stopping)
     {
         if (Interlocked.Exchange(ref s_rehearsed, 1) == 0)
-            await Rehearsal.RunAsync(builder.KeepRehearsal, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Rehearsal.RunAsync(builder.KeepRehearsal, isSilo: !book.Beginning.IsWhole, stopping)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await book.Beginning.RehearseAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -15,28 +15,29 @@ internal static class Rehearsal
 {
     /// <summary>Rehearses one takeover.</summary>
     /// <param name="keep">Keeps the small book in a folder; null to keep it in memory.</param>
+    /// <param name="isSilo">Whether commands and messages travel as bytes, as they do between processes.</param>
     /// <param name="cancellationToken">Ends it.</param>
-    public static async Task RunAsync(Action<DaybookBuilder, string>? keep, CancellationToken cancellationToken)
+    public static async Task RunAsync(Action<DaybookBuilder, string>? keep, bool isSilo, CancellationToken cancellationToken)
     {
         if (TypeReflection.IsSupported)
-            await RehearseAsync(keep, cancellationToken).ConfigureAwait(false);
+            await RehearseAsync(keep, isSilo, cancellationToken).ConfigureAwait(false);
     }
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    private static async Task RehearseAsync(Action<DaybookBuilder, string>? keep, CancellationToken cancellationToken)
+    private static async Task RehearseAsync(Action<DaybookBuilder, string>? keep, bool isSilo, CancellationToken cancellationToken)
     {
         if (keep is null)
         {
             var (ledgers, coordinator) = (new MemoryLedgerStore(), new MemoryCoordinator());
-            await RunAsync(book => book.UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(coordinator)),
+            await OwnTwiceAsync(book => book.UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(coordinator)), isSilo,
                 cancellationToken).ConfigureAwait(false);
             return;
         }
         var folder = Directory.CreateTempSubdirectory("daybook-rehearsal-");
         try
         {
-            await RunAsync(book => keep(book, folder.FullName), cancellationToken).ConfigureAwait(false);
+            await OwnTwiceAsync(book => keep(book, folder.FullName), isSilo, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -46,27 +47,35 @@ internal static class Rehearsal
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    private static async Task RunAsync(Action<DaybookBuilder> keep, CancellationToken cancellationToken)
+    private static async Task OwnTwiceAsync(Action<DaybookBuilder> keep, bool isSilo, CancellationToken cancellationToken)
     {
-        foreach (var (from, to) in new[] { ("a", "b"), ("c", "d") })
+        foreach (var owner in new[] { "first", "second" })
         {
             var builder = new DaybookBuilder().AddHandlers(typeof(Handlers)).AddProjection<Names, Part>()
-                .Configure(options => options.CommandWindow = 1_000);
-            builder.Seams = _ => new BookSeams { ObservedAs = null };
+                .Configure(options => (options.CommandWindow, options.SnapshotEvery) = (1_000, 2));
+            var seams = new BookSeams { ObservedAs = null };
+            builder.Seams = _ => isSilo ? seams with { Transport = Loopback.Transport } : seams;
             keep(builder);
             var book = await builder.OpenAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
             await using var closing = book.ConfigureAwait(false);
-            foreach (var name in new[] { from, to })
-                await book.SendAsync(new Open(name), CommandId.From(nameof(Rehearsal), name), cancellationToken: cancellationToken)
-                    .ConfigureAwait(false);
-            await book.SendAsync(new Move("a", "b"), CommandId.From(nameof(Rehearsal), $"again {from}"),
-                cancellationToken: cancellationToken).ConfigureAwait(false);
-            var moved = await book.SendAsync(new Move(from, to), CommandId.From(nameof(Rehearsal), from + to),
-                cancellationToken: cancellationToken)
-                .ConfigureAwait(false);
-            if (moved is Outcome.Accepted accepted)
-                await book.Projections.WaitForAsync("rehearsed", accepted.Position, cancellationToken).ConfigureAwait(false);
+            var moved = await SendAsync(isSilo ? Loopback.ClientOf(book) : book.Client, owner, cancellationToken).ConfigureAwait(false);
+            await book.Projections.WaitForAsync("rehearsed", moved.Position, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>The second owner answers the first two commands from their records, and loads the parts from snapshots and
+    /// events.</summary>
+    private static async Task<Outcome.Accepted> SendAsync(BookClient book, string owner, CancellationToken cancellationToken)
+    {
+        await Send(new Open("a"), "a").ConfigureAwait(false);
+        await Send(new Open("b"), "b").ConfigureAwait(false);
+        await Send(new Open(owner), owner).ConfigureAwait(false);
+        await Send(new Move("a", "b"), $"there, {owner}").ConfigureAwait(false);
+        return await Send(new Move("b", "a"), $"back, {owner}").ConfigureAwait(false);
+
+        async Task<Outcome.Accepted> Send<TCommand>(TCommand command, string id)
+            where TCommand : notnull => (Outcome.Accepted)await book
+            .SendAsync(command, CommandId.From(nameof(Rehearsal), id), null, cancellationToken).ConfigureAwait(false);
     }
 
     private sealed record Open(string Part);

@@ -1,0 +1,42 @@
+using Daybook.Core.Inputs;
+using Daybook.Core.Partitions;
+using Daybook.Core.Reading;
+using Daybook.Core.Records;
+using Daybook.Core.Remote;
+
+namespace Daybook.Hosting;
+
+/// <summary>Has a book in one process encode and decode its questions and messages as a cluster does, for a
+/// <see cref="Rehearsal"/>.</summary>
+internal static class Loopback
+{
+    /// <summary>Carries each message between partitions as bytes.</summary>
+    public static ITransport Transport(MessageCodec codec) => new Messages(codec);
+
+    /// <summary>A client that asks the book by questions, as one in another process does.</summary>
+    public static BookClient ClientOf(Book book)
+    {
+        var (models, id, closing) = (book.Client.Models, book.Node.Book, new BookClosing());
+        var partitions = RemotePartitions.For(models, book.Options, () => id, new Network(book.Node), closing, book.Scheduler, book.Time);
+        return BookClient.For(models, partitions, new OwnersFeeds(partitions, id, closing), book.Options, book.Scheduler, book.Time, null);
+    }
+
+    private sealed class Network(BookNode node) : IPartitionNetwork
+    {
+        public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] question, TimeSpan patience) => node.AnswerAsync(question);
+
+        public void Send(PartitionId to, byte[] message) => node.Receive(message);
+    }
+
+    private sealed class Messages(MessageCodec codec) : ITransport
+    {
+        public void Send(TransactionMessage message, Action<TransactionMessage> deliver)
+        {
+            var encoder = new RecordEncoder();
+            codec.Write(encoder, message);
+            deliver(codec.Read(encoder.WrittenSpan));
+        }
+
+        public bool TrySendAway(TransactionMessage message) => false;
+    }
+}
