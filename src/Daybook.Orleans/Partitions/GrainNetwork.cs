@@ -7,22 +7,26 @@ namespace Daybook.Orleans.Partitions;
 /// <summary>
 /// Reaches partitions through their grains. The calls are one-way: an answer comes as a call of its own. But a reply also corrects what the
 /// silos on its way believe of the place of a grain that has moved, and until then each call takes a detour.
-/// So every so often a call with a reply follows.
+/// Orleans drops a call after two detours. So a call with a reply follows every so often, and when a question is late.
 /// </summary>
 internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
 {
     private const int CallsPerReply = 100;
 
+    /// <summary>A busy partition has late questions all the time.</summary>
+    private static readonly TimeSpan s_betweenLocating = TimeSpan.FromMilliseconds(250);
+
     private readonly ConcurrentDictionary<PartitionId, Link> _links = new();
     private readonly OpenQuestions _open;
     private readonly IGrainFactory _grains;
     private readonly Scheduler _scheduler;
+    private readonly TimeProvider _time;
     private readonly Lazy<IAnswers> _self;
     private readonly ITimer _looking;
 
     public GrainNetwork(IGrainFactory grains, Scheduler scheduler, TimeProvider time)
     {
-        (_grains, _scheduler, _open) = (grains, scheduler, new OpenQuestions(scheduler, time));
+        (_grains, _scheduler, _time, _open) = (grains, scheduler, time, new OpenQuestions(scheduler, time));
         _self = new Lazy<IAnswers>(() => grains.CreateObjectReference<IAnswers>(this));
         _looking = time.CreateTimer(_ => LookAtOpen(), null, OpenQuestions.Soonest, OpenQuestions.Soonest);
     }
@@ -51,8 +55,15 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
     private void LookAtOpen()
     {
         foreach (var (partition, questions) in _open.TakeLate())
+        {
+            var link = LinkTo(partition);
             // behind them, so that few are sent again that are still on their way
-            LinkTo(partition).Questions.Add(Letter.AskingAfter([.. questions]));
+            link.Questions.Add(Letter.AskingAfter([.. questions]));
+            if (_time.GetElapsedTime(link.LocatedAt) < s_betweenLocating)
+                continue;
+            link.LocatedAt = _time.GetTimestamp();
+            _ = LocateAsync(link.Grain);
+        }
     }
 
     private Link LinkTo(PartitionId partition) => _links.GetOrAdd(partition, static (id, network) => network.NewLink(id), this);
@@ -61,7 +72,7 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
     {
         var grain = _grains.GetGrain<IPartitionGrain>(partition.Value);
         var sent = 0;
-        return new Link(Outbox<Letter>(questions => grain.AskAsync(_self.Value, questions)), Outbox<byte[]>(grain.ReceiveAsync));
+        return new Link(grain, Outbox<Letter>(questions => grain.AskAsync(_self.Value, questions)), Outbox<byte[]>(grain.ReceiveAsync));
 
         Outbox<T> Outbox<T>(Func<T[], Task> send) => new(
             items =>
@@ -77,5 +88,9 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
     private static async Task LocateAsync(IPartitionGrain grain) =>
         await grain.LocateAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private sealed record Link(Outbox<Letter> Questions, Outbox<byte[]> Messages);
+    private sealed record Link(IPartitionGrain Grain, Outbox<Letter> Questions, Outbox<byte[]> Messages)
+    {
+        /// <summary>When a late question last caused a call with a reply.</summary>
+        public long LocatedAt { get; set; }
+    }
 }
