@@ -57,8 +57,8 @@ public static class SiloExtensions
         services.AddSingleton(provider => new SiloNetwork(provider.GetRequiredService<GrainNetwork>(),
             provider.GetRequiredService<SiloPartitions>(), provider.GetRequiredService<RemoteSilos>(), book.Scheduler));
         services.AddSingleton(provider => new MoveRehearsal(
-            provider.GetRequiredService<IGrainFactory>(), provider.GetRequiredService<BookSilos>(), book.Scheduler,
-            provider.GetRequiredService<TimeProvider>()));
+            provider.GetRequiredService<IGrainFactory>(), provider.GetRequiredService<BookSilos>(),
+            provider.GetRequiredService<SiloPartitions>(), book.Scheduler, provider.GetRequiredService<TimeProvider>()));
         services.AddGrainService<PartitionService>();
         services.AddPlacementDirector<PartitionPlacement, PartitionDirector>();
         AddDirectory(services);

@@ -1,12 +1,19 @@
 using Daybook.Scheduling;
+using Orleans.Runtime.Placement;
 
 namespace Daybook.Orleans.Partitions;
 
 /// <summary>
-/// Moves a grain to another silo and back, once in the life of a silo. The runtime compiles the code for that while no partition waits for
-/// it: a move of its grain takes a tenth of a second and more when it is the first.
+/// Moves a grain to another silo and one from there, and answers questions for both, once in the life of a silo. The runtime compiles the
+/// code for that while no partition waits for it: a move of its grain takes a tenth of a second and more when it is the first.
 /// </summary>
-internal sealed class MoveRehearsal(IGrainFactory grains, BookSilos silos, Scheduler scheduler, TimeProvider time)
+/// <remarks>
+/// No grain moves twice. Orleans sends one batch of migrations at a time to each silo, and confirms it when all its grains are active
+/// there. Two grains that turn back as soon as they arrive, in opposite directions, therefore block each other. Until Orleans' timeout of
+/// 30 s no partition can move between those silos either.
+/// </remarks>
+internal sealed class MoveRehearsal(IGrainFactory grains, BookSilos silos, SiloPartitions partitions, Scheduler scheduler,
+    TimeProvider time)
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(2);
 
@@ -20,17 +27,36 @@ internal sealed class MoveRehearsal(IGrainFactory grains, BookSilos silos, Sched
     {
         if (_done.IsSettled || active.FirstOrDefault(silo => !silo.Equals(silos.Self)) is not { } other)
             return;
-        await GoAsync(other).WaitAsync(s_longest, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the other one may be dead
+        Task running = RunWithAsync(other);
+        await running.WaitAsync(s_longest, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the other one may be dead
         _done.TrySetResult(true);
     }
 
-    private async Task GoAsync(SiloAddress other)
+    /// <summary>Does it with one silo, and throws what Orleans throws.</summary>
+    /// <returns>The grain that has left this silo, and the one that has come.</returns>
+    public async Task<IRehearsalGrain[]> RunWithAsync(SiloAddress other)
     {
-        var grain = grains.GetGrain<IRehearsalGrain>(silos.Self.ToParsableString());
-        foreach (var silo in new[] { silos.Self, other, silos.Self })
-        {
-            await grain.GoAsync(silo).ConfigureAwait(false);
-            await grain.ArriveAsync().ConfigureAwait(false);
-        }
+        var moved = await Task.WhenAll(MoveAsync("out", silos.Self, other), MoveAsync("in", other, silos.Self)).ConfigureAwait(false);
+        foreach (var aggregate in partitions.Book.Model.Aggregates)
+            _ = aggregate.Fingerprint; // computed at its first use
+        return moved;
+    }
+
+    private async Task<IRehearsalGrain> MoveAsync(string name, SiloAddress from, SiloAddress to)
+    {
+        var grain = grains.GetGrain<IRehearsalGrain>($"{silos.Self.ToParsableString()} {name}");
+        RequestContext.Set(IPlacementDirector.PlacementHintKey, from);
+        await grain.GoAsync(to).ConfigureAwait(false);
+        RequestContext.Set(IPlacementDirector.PlacementHintKey, to);
+        var asker = new Asker(EchoAsync, grain.AnswerAsync, scheduler);
+        foreach (var letter in await grain.ArriveAsync(grain, [new Letter(1, [1]), Letter.AskingAfter([1, 2])]).ConfigureAwait(false))
+            asker.Take(letter);
+        return grain;
+    }
+
+    private async ValueTask<byte[]> EchoAsync(byte[] question)
+    {
+        await scheduler.YieldAsync().ConfigureAwait(false);
+        return question;
     }
 }

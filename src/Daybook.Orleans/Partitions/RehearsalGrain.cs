@@ -6,17 +6,17 @@ namespace Daybook.Orleans.Partitions;
 
 /// <summary>A grain that is there to be moved.</summary>
 [Alias("daybook.rehearsal")]
-internal interface IRehearsalGrain : IGrainWithStringKey
+internal interface IRehearsalGrain : IGrainWithStringKey, IAnswers
 {
     /// <summary>Goes to another silo after this call.</summary>
     [Alias("go")]
     [ResponseTimeout("00:00:02")]
     Task GoAsync(SiloAddress silo);
 
-    /// <summary>Returns as soon as the grain has arrived.</summary>
+    /// <summary>Returns the letters as soon as the grain has arrived.</summary>
     [Alias("arrive")]
     [ResponseTimeout("00:00:02")]
-    Task ArriveAsync();
+    Task<Letter[]> ArriveAsync(IAnswers asker, Letter[] letters);
 }
 
 /// <inheritdoc cref="IRehearsalGrain"/>
@@ -32,5 +32,7 @@ internal sealed class RehearsalGrain : Grain, IRehearsalGrain
         return Task.CompletedTask;
     }
 
-    public Task ArriveAsync() => Task.CompletedTask;
+    public Task<Letter[]> ArriveAsync(IAnswers asker, Letter[] letters) => Task.FromResult(letters);
+
+    public Task AnswerAsync(Letter[] answers) => Task.CompletedTask;
 }
