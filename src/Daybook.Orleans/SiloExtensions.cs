@@ -16,6 +16,9 @@ namespace Daybook.Orleans;
 /// <summary>Puts a book on a cluster of silos.</summary>
 public static class SiloExtensions
 {
+    /// <summary>Sending an entry to three bookies and flushing it there costs more than deciding many records.</summary>
+    private const int LeastPipelinedRecords = 16;
+
     /// <summary>
     /// Spreads the partitions of the book over the silos of the cluster that the host belongs to (<c>UseOrleans</c>). Each silo owns some;
     /// any of them takes any command, and sends it to the owner. The store must be one that several machines reach, such as that of
@@ -29,8 +32,13 @@ public static class SiloExtensions
         book.Seams = services =>
         {
             var network = ServiceOf<SiloNetwork>(services);
-            return new BookSeams { Network = network, Transport = codec => new NetworkTransport(network, codec),
-                CachePeers = ServiceOf<SiloCache>(services) };
+            return new BookSeams
+            {
+                Network = network,
+                Transport = codec => new NetworkTransport(network, codec),
+                CachePeers = ServiceOf<SiloCache>(services),
+                Limits = static limits => limits with { LeastPipelinedRecords = LeastPipelinedRecords },
+            };
         };
         book.AddToHost += (services, key) =>
         {

@@ -9,6 +9,9 @@ internal sealed record PartitionLimits
     /// <summary>How many entries may be in flight before batches are left to grow.</summary>
     public int EntriesInFlight { get; init; } = 8;
 
+    /// <summary>How many records an entry needs to leave while another is in flight, on a store without one order.</summary>
+    public int LeastPipelinedRecords { get; init; } = 1;
+
     /// <summary>The largest record.</summary>
     public int MaxRecordBytes { get; init; } = 1024 * 1024;
 

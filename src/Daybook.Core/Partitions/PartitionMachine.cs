@@ -92,16 +92,14 @@ internal sealed class PartitionMachine
         }
     }
 
-    /// <summary>Has the open entry written, unless enough is in flight to let it grow. An entry that nobody waits for leaves alone, or
-    /// grows until somebody does: an entry costs about as much as the records in it.</summary>
+    /// <summary>Has the open entry written, unless it should grow first.</summary>
     public void EndTurn(PartitionOutput output)
     {
         _context.Output = output;
         _coordinator.EndTurn();
         _participant.EndTurn();
         var (open, isRolling) = (_context.Batches.Open, _roll.Continue());
-        var most = open.IsAwaited ? _context.Limits.EntriesInFlight : 1;
-        if (open.HasRecords && (isRolling || open.Messages.Count > 0 || _context.Batches.InFlight < most))
+        if (open.HasRecords && (isRolling || _context.Batches.InFlight == 0 || JoinsThoseInFlight(open)))
             _context.Seal();
     }
 
@@ -128,6 +126,18 @@ internal sealed class PartitionMachine
             output.Replies.Add(new Reply(request, nothing));
         if (_requests.Broken is { } broken)
             output.Replies.Add(new Reply(broken, nothing));
+    }
+
+    /// <summary>
+    /// Whether an entry leaves while others are in flight. One that nobody waits for does not. On an ordered store, messages leave when
+    /// their entry is accepted, so an entry with messages never waits.
+    /// </summary>
+    private bool JoinsThoseInFlight(Batch open)
+    {
+        var hasRoom = open.IsAwaited && _context.Batches.InFlight < _context.Limits.EntriesInFlight;
+        return _context.SharesOrder(_context.Id)
+            ? hasRoom || open.Messages.Count > 0
+            : hasRoom && open.Entry.Count >= _context.Limits.LeastPipelinedRecords;
     }
 
     private void Take(PartitionInput input)

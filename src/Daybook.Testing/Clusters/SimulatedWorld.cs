@@ -42,6 +42,7 @@ internal sealed class SimulatedWorld
         _limits = limits => limits with
         {
             SnapshotEvery = snapshots, RecoveryPointEvery = points, LedgerBytes = ledger, EntriesInFlight = flying, CachedStates = 3,
+            LeastPipelinedRecords = flying == 2 ? 3 : 1,
         };
     }
 

@@ -75,6 +75,7 @@ internal static class TranscriptCommands
         "snapshots" => limits with { SnapshotEvery = value },
         "ledger" => limits with { LedgerBytes = value },
         "flight" => limits with { EntriesInFlight = value },
+        "pipelined" => limits with { LeastPipelinedRecords = value },
         "record" => limits with { MaxRecordBytes = value },
         "batch" => limits with { BatchBytes = value },
         "cached" => limits with { CachedStates = value },

@@ -23,7 +23,9 @@ public abstract class TwoSilos : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        Cluster = await MemoryCluster.StartAsync(silos: 2, Configure);
+        Cluster = new MemoryCluster(Configure);
+        await Cluster.AddAsync(Pipelined);
+        await Cluster.AddAsync(Pipelined);
         await Wait.UntilAsync(() => Cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) == 4), "each silo has its share");
         Book = MemoryCluster.BookOf(await Cluster.ConnectAsync());
         (First, Second) = ([.. MemoryCluster.PursesOf(Cluster.Silos[0]).Take(2)], [.. MemoryCluster.PursesOf(Cluster.Silos[1]).Take(2)]);
@@ -51,5 +53,12 @@ public abstract class TwoSilos : IAsyncLifetime
         var before = StatusOf(purse, silo).Epoch;
         Cluster.Coordinator.Expire($"partitions/{MemoryCluster.PartitionOf(purse)}");
         await Wait.UntilAsync(() => StatusOf(purse, silo).Epoch > before, "the partition has its next owner");
+    }
+
+    /// <summary>Has even an entry of one record leave while another is in flight. A test then sees it among the held appends.</summary>
+    private static void Pipelined(DaybookBuilder book)
+    {
+        var usual = book.Seams;
+        book.Seams = services => usual(services) with { Limits = static limits => limits with { LeastPipelinedRecords = 1 } };
     }
 }
