@@ -29,10 +29,10 @@ internal sealed class LockTable(StateCache cache)
     /// <summary>Takes a stream, or waits for it.</summary>
     /// <param name="head">The stream.</param>
     /// <param name="holder">A request, or the branch of a transaction.</param>
-    /// <param name="holdsOthers">Whether it keeps other streams locked while it waits.</param>
+    /// <param name="kind">Decides its place among the waiters.</param>
     /// <returns>True when it is taken; else <see cref="TryNext"/> will name the holder, with the stream or with the reason why it cannot
     /// have it.</returns>
-    public bool TryTake(StreamHead head, object holder, bool holdsOthers = false)
+    public bool TryTake(StreamHead head, object holder, WaiterKind kind = WaiterKind.Request)
     {
         if (LockOf(head) is not { } held)
         {
@@ -46,7 +46,7 @@ internal sealed class LockTable(StateCache cache)
             _refused.Enqueue(new LockGrant(holder, head, why));
             return false;
         }
-        held.Waiting.Enqueue(holder, holdsOthers);
+        held.Waiting.Enqueue(holder, kind);
         Waiting++;
         return false;
     }

@@ -101,7 +101,9 @@ internal sealed class BranchLocks(PartitionContext context)
     private bool TryTakeNext(Branch branch)
     {
         var head = branch.Heads[branch.Taken] = context.State.Streams.GetOrAdd(branch.Targets.Span[branch.Taken].Stream.Value);
-        return context.Locks.TryTake(head, branch, holdsOthers: branch.Taken > 0 || branch.FirstPartition < context.Id);
+        var holdsOthers = branch.Taken > 0 || branch.FirstPartition < context.Id;
+        return context.Locks.TryTake(head, branch,
+            holdsOthers ? WaiterKind.TransactionHoldingOthers : WaiterKind.TransactionHoldingNothing);
     }
 
     private bool Load(Branch branch)
