@@ -26,19 +26,14 @@ namespace Daybook.Orleans;
 public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
     where TState : class
 {
-    /// <summary>A grain that migrates again as soon as it has arrived can block other migrations (<see cref="MoveRehearsal"/>). Silos
-    /// disagree for a moment about the place of a partition that moves.</summary>
-    private static readonly TimeSpan s_shortestStay = TimeSpan.FromSeconds(1);
-
     private readonly SiloPartitions _silo;
-    private readonly long _created;
     private readonly GrainAggregate<TState> _aggregate;
+    private Stay? _stay; // since the first call
 
     /// <summary>Makes the grain. Its state is read before <see cref="Grain.OnActivateAsync"/> is called.</summary>
     protected LedgerGrain()
     {
         _silo = ServiceProvider.GetRequiredService<SiloPartitions>();
-        _created = _silo.Book.Time.GetTimestamp();
         _aggregate = new GrainAggregate<TState>(_silo.Book, _silo.Book.Model, _silo.Scheduler, this.GetPrimaryKeyString());
         GrainContext.ObservableLifecycle.Subscribe(nameof(LedgerGrain), GrainLifecycleStage.SetupState, RefreshAsync);
     }
@@ -102,9 +97,10 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
             await context.Invoke();
             return;
         }
+        _stay ??= new Stay(_silo.Book.Time);
         await RefreshAsync(context.Request.GetCancellationToken());
         await context.Invoke();
-        if (!_silo.Has(_aggregate.Known.Stream) && _silo.Book.Time.GetElapsedTime(_created) >= s_shortestStay)
+        if (!_silo.Has(_aggregate.Known.Stream) && _stay.Value.MayEnd)
             await GrainContext.GetComponent<IGrainManagementExtension>()!.MigrateOnIdle();
     }
 }

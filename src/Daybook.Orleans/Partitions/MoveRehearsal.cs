@@ -7,11 +7,7 @@ namespace Daybook.Orleans.Partitions;
 /// Moves a grain to another silo and one from there, and answers questions for both, once in the life of a silo. The runtime compiles the
 /// code for that while no partition waits for it: a move of its grain takes a tenth of a second and more when it is the first.
 /// </summary>
-/// <remarks>
-/// No grain moves twice. Orleans sends one batch of migrations at a time to each silo, and confirms it when all its grains are active
-/// there. Two grains that turn back as soon as they arrive, in opposite directions, therefore block each other. Until Orleans' timeout of
-/// 30 s no partition can move between those silos either.
-/// </remarks>
+/// <remarks>No grain goes there and back (<see cref="Stay"/>).</remarks>
 internal sealed class MoveRehearsal(IGrainFactory grains, BookSilos silos, SiloPartitions partitions, Scheduler scheduler,
     TimeProvider time)
 {
@@ -36,18 +32,17 @@ internal sealed class MoveRehearsal(IGrainFactory grains, BookSilos silos, SiloP
     /// <returns>The grain that has left this silo, and the one that has come.</returns>
     public async Task<IRehearsalGrain[]> RunWithAsync(SiloAddress other)
     {
-        var moved = await Task.WhenAll(MoveAsync("out", silos.Self, other), MoveAsync("in", other, silos.Self)).ConfigureAwait(false);
+        var moved = await Task.WhenAll(MoveAsync(silos.Self, other), MoveAsync(other, silos.Self)).ConfigureAwait(false);
         foreach (var aggregate in partitions.Book.Model.Aggregates)
             _ = aggregate.Fingerprint; // computed at its first use
         return moved;
     }
 
-    private async Task<IRehearsalGrain> MoveAsync(string name, SiloAddress from, SiloAddress to)
+    private async Task<IRehearsalGrain> MoveAsync(SiloAddress from, SiloAddress to)
     {
-        var grain = grains.GetGrain<IRehearsalGrain>($"{silos.Self.ToParsableString()} {name}");
+        var grain = grains.GetGrain<IRehearsalGrain>(scheduler.NewId().ToString());
         RequestContext.Set(IPlacementDirector.PlacementHintKey, from);
         await grain.GoAsync(to).ConfigureAwait(false);
-        RequestContext.Set(IPlacementDirector.PlacementHintKey, to);
         var asker = new Asker(EchoAsync, grain.AnswerAsync, scheduler);
         foreach (var letter in await grain.ArriveAsync(grain, [new Letter(1, [1]), Letter.AskingAfter([1, 2])]).ConfigureAwait(false))
             asker.Take(letter);

@@ -24,10 +24,14 @@ internal sealed partial class PartitionGrain(SiloPartitions silo, BookSilos silo
 
     private readonly Dictionary<IAnswers, Asker> _askers = [];
 
+    /// <summary>Begins with the activation.</summary>
+    public Stay Stay { get; private set; }
+
     private PartitionId Partition => new((int)this.GetPrimaryKeyLong());
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
+        Stay = new Stay(silo.Book.Time);
         silo.Take(Partition, this);
         return Task.CompletedTask;
     }

@@ -95,10 +95,12 @@ internal sealed partial class PartitionKeeper(
         {
             var partition = new PartitionId(i);
             var (isMine, grain) = (places[i].Equals(book.Self), partitions.Active.GetValueOrDefault(partition));
-            if (!isMine)
-                moving.Add(grain is null ? partitions.Node.StopAsync(partition).AsTask() : MoveAsync(partition, grain, places[i]));
-            else if (grain is null)
+            if (isMine && grain is null)
                 missing.Add(partition);
+            else if (grain is null)
+                moving.Add(partitions.Node.StopAsync(partition).AsTask());
+            else if (!isMine && grain.Stay.MayEnd)
+                moving.Add(MoveAsync(partition, grain, places[i]));
         }
         missing.ForEach(partitions.Node.Start); // waits for its lease while the grain is still on its way
         await Task.WhenAll(moving).ConfigureAwait(false);

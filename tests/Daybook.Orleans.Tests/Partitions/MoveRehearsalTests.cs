@@ -14,7 +14,7 @@ public sealed class MoveRehearsalTests
         var (one, other) = (cluster.Silos[0], cluster.Silos[1]);
         var rehearsal = one.Services.GetRequiredService<MoveRehearsal>();
         var management = one.Services.GetRequiredService<IGrainFactory>().GetGrain<IManagementGrain>(0);
-        await rehearsal.Done;
+        await Wait.UntilAsync(() => MemoryCluster.OwnedBy(one) == 4 && MemoryCluster.OwnedBy(other) == 4, "each silo has its share");
 
         var moving = rehearsal.RunWithAsync(AddressOf(other));
         await Wait.UntilAsync(HasEnded, "its calls are answered within their time limits");
