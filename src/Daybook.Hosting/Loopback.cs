@@ -1,6 +1,5 @@
 using Daybook.Core.Inputs;
 using Daybook.Core.Partitions;
-using Daybook.Core.Reading;
 using Daybook.Core.Records;
 using Daybook.Core.Remote;
 
@@ -14,12 +13,9 @@ internal static class Loopback
     public static ITransport Transport(MessageCodec codec) => new Messages(codec);
 
     /// <summary>A client that asks the book by questions, as one in another process does.</summary>
-    public static BookClient ClientOf(Book book)
-    {
-        var (models, id, closing) = (book.Client.Models, book.Node.Book, new BookClosing());
-        var partitions = RemotePartitions.For(models, book.Options, () => id, new Network(book.Node), closing, book.Scheduler, book.Time);
-        return BookClient.For(models, partitions, new OwnersFeeds(partitions, id, closing), book.Options, book.Scheduler, book.Time, null);
-    }
+    public static BookClient ClientOf(Book book) => BookClient.Remote(
+        book.Client.Models, book.Node.Book, new Network(book.Node), new BookClosing(), book.Options, book.Scheduler, book.Time,
+        observedAs: null);
 
     private sealed class Network(BookNode node) : IPartitionNetwork
     {
@@ -32,9 +28,11 @@ internal static class Loopback
     {
         public void Send(TransactionMessage message, Action<TransactionMessage> deliver)
         {
-            var encoder = new RecordEncoder();
+            var encoder = EncoderPool.Take();
             codec.Write(encoder, message);
-            deliver(codec.Read(encoder.WrittenSpan));
+            var read = codec.Read(encoder.WrittenSpan);
+            EncoderPool.Return(encoder);
+            deliver(read);
         }
 
         public bool TrySendAway(TransactionMessage message) => false;

@@ -47,6 +47,15 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry);
     }
 
+    /// <summary>Makes a client that owns nothing: it sends everything, reads included, as questions through a network.</summary>
+    public static BookClient Remote(
+        CurrentModel models, Guid book, IPartitionNetwork network, BookClosing closing, DaybookOptions options, Scheduler scheduler,
+        TimeProvider time, string? observedAs)
+    {
+        var partitions = RemotePartitions.For(models, options, () => book, network, closing, scheduler, time);
+        return For(models, partitions, new OwnersFeeds(partitions, book, closing), options, scheduler, time, observedAs);
+    }
+
     public ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CommandId id, CommandOptions? options,
         CancellationToken cancellationToken)
         where TCommand : notnull

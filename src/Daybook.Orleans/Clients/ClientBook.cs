@@ -1,7 +1,5 @@
 using Daybook.Core.Injection;
 using Daybook.Core.Modeling;
-using Daybook.Core.Reading;
-using Daybook.Core.Remote;
 using Daybook.Orleans.Partitions;
 using Daybook.Projections;
 using Daybook.Scheduling;
@@ -118,9 +116,7 @@ internal sealed class ClientBook(DaybookBuilder builder, IServiceProvider servic
         var options = builder.Options;
         options.Partitions = book.Partitions;
         var models = new CurrentModel(_model, new InjectedObjects(services));
-        var partitions = RemotePartitions.For(models, options, () => book.Book, network, _closing, builder.Scheduler, time);
-        return BookClient.For(models, partitions, new OwnersFeeds(partitions, book.Book, _closing), options, builder.Scheduler, time,
-            observedAs: "");
+        return BookClient.Remote(models, book.Book, network, _closing, options, builder.Scheduler, time, observedAs: "");
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: no silo has answered yet.</exception>
