@@ -10,7 +10,7 @@ internal sealed class PluginContext(PluginPackage package, ISet<string> shared)
 {
     /// <summary>Loads the plugin's assembly and all that it needs, so that nothing is found missing later.</summary>
     /// <exception cref="BadImageFormatException">A file is no .NET assembly.</exception>
-    /// <exception cref="DaybookException">An assembly is missing; the message names it.</exception>
+    /// <exception cref="DaybookException">An assembly is missing, or the host's is too old; the message names it.</exception>
     public Assembly LoadMain()
     {
         var main = Load(package.Manifest.Assembly);
@@ -21,6 +21,8 @@ internal sealed class PluginContext(PluginPackage package, ISet<string> shared)
             foreach (var needed in assembly.GetReferencedAssemblies())
             {
                 CheckIsThere(needed.Name!);
+                if (HostVersion.ReasonToRefuse(needed) is { } reason)
+                    throw new DaybookException(ErrorCode.InvalidArgument, reason);
                 if (IsOwn(needed.Name!) && LoadFromAssemblyName(needed) is var next && loaded.Add(next))
                     open.Push(next);
             }

@@ -6,7 +6,7 @@ namespace Daybook.Plugins;
 /// <summary>What <c>plugin.json</c> states about a plugin.</summary>
 /// <param name="Name">Its name, and that of its folder.</param>
 /// <param name="Version">Its version, free text.</param>
-/// <param name="Daybook">The versions of Daybook that it works with.</param>
+/// <param name="Daybook">The oldest version of Daybook that it works with.</param>
 /// <param name="Assembly">The file of its assembly, in its folder.</param>
 /// <param name="EntryType">The class in it that implements <see cref="IPlugin"/>, with its namespace.</param>
 /// <param name="Requires">The plugins without which it does not work.</param>
@@ -16,7 +16,7 @@ namespace Daybook.Plugins;
 /// <param name="Reactions">The names of all reactions that it adds; null to declare none.</param>
 /// <param name="Capabilities">What else its code does, such as calls to other systems; nothing checks that.</param>
 internal sealed record PluginManifest(
-    string Name, string Version, VersionRange Daybook, string Assembly, string EntryType, IReadOnlyList<string>? Requires = null,
+    string Name, string Version, MinimumVersion Daybook, string Assembly, string EntryType, IReadOnlyList<string>? Requires = null,
     IReadOnlyList<string>? Commands = null, IReadOnlyList<string>? Events = null, IReadOnlyList<string>? Projections = null,
     IReadOnlyList<string>? Reactions = null, IReadOnlyList<string>? Capabilities = null)
 {

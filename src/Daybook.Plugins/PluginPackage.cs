@@ -73,13 +73,12 @@ internal sealed record PluginPackage(string Folder, PluginManifest Manifest, IRe
 
     private static void Check(PluginManifest manifest, string folder)
     {
-        var here = typeof(IPlugin).Assembly.GetName().Version!;
         if (manifest.Name != Path.GetFileName(folder))
             throw Refused(folder, $"its manifest calls it '{manifest.Name}'; name the folder so");
         if (Path.GetFileName(manifest.Assembly) != manifest.Assembly
             || !manifest.Assembly.EndsWith(".dll", StringComparison.OrdinalIgnoreCase))
             throw Refused(folder, $"its assembly '{manifest.Assembly}' is no .dll in its folder");
-        if (!manifest.Daybook.Holds(here))
-            throw Refused(folder, $"it works with Daybook {manifest.Daybook}, and this is {here}");
+        if (HostVersion.ReasonToRefuse(manifest.Daybook.Value) is { } reason)
+            throw Refused(folder, reason);
     }
 }

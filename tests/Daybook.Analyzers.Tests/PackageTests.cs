@@ -17,7 +17,7 @@ public sealed class PackageTests
                 <TargetFramework>net10.0</TargetFramework>
               </PropertyGroup>
               <ItemGroup>
-                <PackageReference Include="Daybook" Version="0.1.0" />
+                <PackageReference Include="Daybook" Version="0.2.0" />
               </ItemGroup>
             </Project>
             """);
