@@ -7,16 +7,19 @@ public static class Wait
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>A limit that only a hang reaches: for every wait of a test, and every timeout that must not expire in it.</summary>
+    public static TimeSpan Limit { get; } = TimeSpan.FromMinutes(1);
+
     /// <summary>Asks again and again until the answer is true.</summary>
     /// <param name="condition">What is waited for; it must not throw.</param>
     /// <param name="what">What is waited for, in words, for the error.</param>
-    /// <param name="atMost">How long at most; a minute by default.</param>
+    /// <param name="atMost">How long at most; <see cref="Limit"/> by default.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <exception cref="TimeoutException">It did not come true in time.</exception>
     public static async Task UntilAsync(
         Func<Task<bool>> condition, string what, TimeSpan? atMost = null, CancellationToken cancellationToken = default)
     {
-        var limit = atMost ?? TimeSpan.FromMinutes(1);
+        var limit = atMost ?? Limit;
         var start = Stopwatch.GetTimestamp();
         while (!await condition())
         {

@@ -48,8 +48,8 @@ internal static class Expect
     public static async Task<T> SoonAsync<T>(Task<T> task, [CallerArgumentExpression(nameof(task))] string what = "",
         [CallerMemberName] string statement = "")
     {
-        if (await Task.WhenAny(task, Task.Delay(TimeSpan.FromSeconds(30), TimeProvider.System)) != task)
-            throw new ComplianceException($"{statement}: {what} did not complete within 30 seconds.");
+        if (await Task.WhenAny(task, Task.Delay(TimeSpan.FromMinutes(1), TimeProvider.System)) != task)
+            throw new ComplianceException($"{statement}: {what} did not complete within a minute.");
         return await task;
     }
 }

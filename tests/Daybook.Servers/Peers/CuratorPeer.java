@@ -16,7 +16,7 @@ public final class CuratorPeer {
     }
 
     public static void main(String[] args) throws Exception {
-        try (CuratorFramework client = CuratorFrameworkFactory.newClient(args[0], 10_000, 15_000, new RetryOneTime(200))) {
+        try (CuratorFramework client = CuratorFrameworkFactory.newClient(args[0], 60_000, 60_000, new RetryOneTime(200))) {
             client.start();
             client.blockUntilConnected();
             switch (args[3]) {

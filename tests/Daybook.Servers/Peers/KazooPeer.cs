@@ -18,8 +18,8 @@ public static class KazooPeer
         from kazoo.exceptions import *
         from kazoo.protocol.states import *
         def client(hosts, **more):
-            started = KazooClient(hosts=hosts, timeout=10.0, **more)
-            started.start(timeout=30)
+            started = KazooClient(hosts=hosts, timeout=60.0, **more)
+            started.start(timeout=60)
             return started
         zk = client(sys.argv[1])
         try:

@@ -19,7 +19,7 @@ public static class ZkCli
             "java",
             [
                 .. Java.Arguments(isFullSpeed: false, "error"),
-                "org.apache.zookeeper.ZooKeeperMain", "-waitforconnection", "-timeout", "10000", "-server", connectString, .. command,
+                "org.apache.zookeeper.ZooKeeperMain", "-waitforconnection", "-timeout", "60000", "-server", connectString, .. command,
             ]);
         return run.Succeeded();
     }
