@@ -1,3 +1,5 @@
+using Daybook.Servers;
+using Daybook.Servers.ZooKeeper;
 using Daybook.ZooKeeper.Tests.FakeServer;
 
 namespace Daybook.ZooKeeper.Tests.Client;
@@ -6,11 +8,17 @@ namespace Daybook.ZooKeeper.Tests.Client;
 internal static class Clients
 {
     /// <summary>How long a test waits for what must come.</summary>
-    public static TimeSpan Patience { get; } = TimeSpan.FromMinutes(1);
+    public static TimeSpan Patience { get; } = Wait.Limit;
+
+    /// <summary>Options whose timeouts expire only by a hang, or when the test moves the clock.</summary>
+    public static ZooKeeperOptions Options(string servers, TimeProvider? time = null) => new(servers)
+    {
+        SessionTimeout = Wait.Limit, ConnectTimeout = Wait.Limit, Scheduler = new QuickReconnects(), Time = time ?? TimeProvider.System,
+    };
 
     public static Task<ZooKeeperClient> ConnectAsync(ScriptedServer server, Func<ZooKeeperOptions, ZooKeeperOptions>? with = null)
     {
-        var options = new ZooKeeperOptions(server.Address) { SessionTimeout = TimeSpan.FromSeconds(6) };
+        var options = Options(server.Address);
         return ZooKeeperClient.ConnectAsync(with is null ? options : with(options)).WaitAsync(Patience);
     }
 

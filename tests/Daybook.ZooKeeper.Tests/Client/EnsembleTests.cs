@@ -1,3 +1,4 @@
+using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.ZooKeeper;
 
@@ -6,14 +7,16 @@ namespace Daybook.ZooKeeper.Tests.Client;
 /// <summary>Three servers, of which some are killed.</summary>
 public sealed class EnsembleTests
 {
-    private static readonly ZooKeeperServerOptions s_servers = new() { TickTime = TimeSpan.FromMilliseconds(200) };
+    /// <summary>A server that stalls for less than a minute (300 ticks) stays in the quorum.</summary>
+    private static readonly ZooKeeperServerOptions s_servers =
+        new() { Settings = new Dictionary<string, string> { ["syncLimit"] = "300" } };
 
     [SkippableFact(typeof(MissingToolException))]
     public async Task C7_C8_death_of_the_leader_costs_at_most_one_reconnect_and_no_watch()
     {
         await using var ensemble = await ZooKeeperEnsemble.StartAsync(s_servers);
         var leader = await ensemble.LeaderAsync();
-        var follower = (await ensemble.FollowersAsync())[0];
+        var follower = (leader + 1) % ensemble.Servers.Count;
         await using var client = await ZooKeeperClient.ConnectAsync(Options(ensemble.ConnectString));
         var states = FollowAsync(client);
         var session = client.SessionId;
@@ -59,7 +62,10 @@ public sealed class EnsembleTests
         // A server without a quorum grants sessions only if local sessions are enabled.
         await using var ensemble = await ZooKeeperEnsemble.StartAsync(s_servers with
         {
-            Settings = new Dictionary<string, string> { ["localSessionsEnabled"] = "true", ["localSessionsUpgradingEnabled"] = "true" },
+            Settings = new Dictionary<string, string>(s_servers.Settings)
+            {
+                ["localSessionsEnabled"] = "true", ["localSessionsUpgradingEnabled"] = "true",
+            },
         });
         var options = Options(ensemble.ConnectString) with { AllowReadOnly = true };
         await using var older = await ZooKeeperClient.ConnectAsync(options);
@@ -92,7 +98,7 @@ public sealed class EnsembleTests
 
     private static ZooKeeperOptions Options(string servers) => new(servers)
     {
-        SessionTimeout = TimeSpan.FromSeconds(20), ConnectTimeout = TimeSpan.FromSeconds(30),
+        SessionTimeout = Wait.Limit * 2 / 3, ConnectTimeout = Wait.Limit, // the client gives up a session within the limit
     };
 
     private static async Task<List<ZooKeeperState>> FollowAsync(ZooKeeperClient client)

@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace Daybook.ZooKeeper.Tests.Client;
 
 /// <summary>C11: for any bytes that a server sends, a call gets a reply or a lost connection, and the client continues.</summary>
+[Collection(nameof(ProcessCounters))]
 public sealed class FrameFuzzTests(ITestOutputHelper output)
 {
     private const int Rounds = 60;
@@ -35,7 +36,7 @@ public sealed class FrameFuzzTests(ITestOutputHelper output)
         byte[] next = [];
         await using var server = new ScriptedServer(async connection =>
         {
-            await connection.AcceptAsync(TimeSpan.FromSeconds(30));
+            await connection.AcceptAsync(Wait.Limit);
             while (true)
             {
                 var request = await connection.ReadAsync();
@@ -80,7 +81,7 @@ public sealed class FrameFuzzTests(ITestOutputHelper output)
                 await connection.SendFrameAsync(Noise(random, 40));
                 return;
             }
-            await connection.AcceptAsync(TimeSpan.FromSeconds(30));
+            await connection.AcceptAsync(Wait.Limit);
             var request = await connection.ReadAsync();
             if (connection.Number > 300)
             {

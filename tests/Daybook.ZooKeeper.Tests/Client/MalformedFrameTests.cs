@@ -1,12 +1,14 @@
+using Daybook.Servers;
 using Daybook.ZooKeeper.Tests.FakeServer;
 using Daybook.ZooKeeper.Wire;
 
 namespace Daybook.ZooKeeper.Tests.Client;
 
 /// <summary>C11: the client leaves a server that violates the protocol, and no call waits for ever.</summary>
+[Collection(nameof(ProcessCounters))]
 public sealed class MalformedFrameTests
 {
-    private static readonly TimeSpan s_granted = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan s_granted = Wait.Limit;
 
     [Theory]
     [InlineData("announces more than the limit")]

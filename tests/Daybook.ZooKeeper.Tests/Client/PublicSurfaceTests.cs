@@ -157,5 +157,5 @@ public sealed class PublicSurfaceTests(RealServer server)
     }
 
     private async Task<ZooKeeperOptions> OptionsAsync() =>
-        new((await server.StartedAsync()).ConnectString) { ConnectTimeout = TimeSpan.FromSeconds(5) };
+        Clients.Options((await server.StartedAsync()).ConnectString);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Servers;
 using Daybook.ZooKeeper.Tests.FakeServer;
 
 namespace Daybook.ZooKeeper.Tests.Client;
@@ -6,7 +7,7 @@ namespace Daybook.ZooKeeper.Tests.Client;
 /// <summary>C13 on a script: which sessions are asked for while servers change between read-only and read-write.</summary>
 public sealed class ReadOnlySessionTests
 {
-    private static readonly TimeSpan s_granted = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan s_granted = Wait.Limit;
 
     [Fact]
     public async Task C13_session_of_a_read_only_server_is_left_for_a_new_one_where_writes_are_taken()
@@ -27,7 +28,7 @@ public sealed class ReadOnlySessionTests
             await connection.AnswerAllAsync(_ => Bodies.Stat(3));
         }) { Mode = "ro" };
         await using var client = await ZooKeeperClient.ConnectAsync(
-            new ZooKeeperOptions($"{readOnly.Address},{writable.Address}") { AllowReadOnly = true });
+            Clients.Options($"{readOnly.Address},{writable.Address}") with { AllowReadOnly = true });
         Assert.Equal((ZooKeeperState.ConnectedReadOnly, 0), (client.State, client.SessionId));
         var refused = await client.SetAsync("/a", default).FailsAsync(ZooKeeperError.NotReadOnly);
         Assert.Equal((false, true), (refused.IsOutcomeUnknown, refused.IsTransient));

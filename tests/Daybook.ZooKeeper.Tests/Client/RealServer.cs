@@ -7,7 +7,7 @@ public sealed class RealServer : SharedZooKeeper, IAsyncLifetime
 {
     public async Task<ZooKeeperClient> ConnectAsync(Func<ZooKeeperOptions, ZooKeeperOptions>? with = null)
     {
-        var options = new ZooKeeperOptions((await StartedAsync()).ConnectString);
+        var options = Clients.Options((await StartedAsync()).ConnectString);
         return await ZooKeeperClient.ConnectAsync(with is null ? options : with(options));
     }
 

@@ -1,7 +1,7 @@
-using System.Diagnostics;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
+using Daybook.Servers.ZooKeeper;
 
 namespace Daybook.ZooKeeper.Tests.Client;
 
@@ -17,7 +17,7 @@ public sealed class ReconnectTests(RealServer server)
         await using var proxy = FaultProxy.Start((await server.StartedAsync()).Port);
         foreach (var name in new[] { "set", "deleted", "parent", "same" })
             await other.CreateAsync($"{root}/{name}");
-        await using var client = await ConnectAsync(proxy, TimeSpan.FromSeconds(10));
+        await using var client = await ConnectAsync(proxy);
         var session = client.SessionId;
         var set = await client.GetAndWatchAsync(root + "/set");
         var deleted = await client.ExistsAndWatchAsync(root + "/deleted");
@@ -55,7 +55,7 @@ public sealed class ReconnectTests(RealServer server)
         var (other, root) = await server.ConnectWithRootAsync();
         await using var _ = other;
         await using var proxy = FaultProxy.Start((await server.StartedAsync()).Port);
-        await using var client = await ConnectAsync(proxy, TimeSpan.FromSeconds(10));
+        await using var client = await ConnectAsync(proxy);
         client.AddCredentials(ZooKeeperCredentials.Digest("eve", "pw"));
         await client.CreateAsync(root + "/hers", acl: ZooKeeperAcl.Creator);
         proxy.CutAll();
@@ -69,15 +69,18 @@ public sealed class ReconnectTests(RealServer server)
         var (other, root) = await server.ConnectWithRootAsync();
         await using var _ = other;
         await using var proxy = FaultProxy.Start((await server.StartedAsync()).Port);
-        await using var client = await ConnectAsync(proxy, TimeSpan.FromSeconds(3));
+        await using var client = await ConnectAsync(proxy);
         await client.CreateAsync(root + "/mine", mode: CreateMode.Ephemeral);
         var (oneShot, lasting) = (await client.GetAndWatchAsync(root), await client.WatchAsync(root + "/x"));
         var gone = await other.ExistsAndWatchAsync(root + "/mine");
 
-        proxy.HoldAll();
+        await proxy.RefuseConnectionsAsync();
+        proxy.CutAll();
+        await client.ReachesAsync(ZooKeeperState.Suspended);
+        await SessionExpiry.ExpireAsync(await server.StartedAsync(), client.SessionId, client.Identity.Password);
         Assert.Equal(WatchEventType.Deleted, (await gone.Changed.WaitAsync(Clients.Patience)).Type);
         Assert.Equal(ZooKeeperState.Suspended, client.State);
-        proxy.ReleaseAll();
+        proxy.AcceptConnections();
 
         await client.ReachesAsync(ZooKeeperState.Expired);
         await oneShot.Changed.FailsAsync(ZooKeeperError.SessionExpired);
@@ -94,19 +97,19 @@ public sealed class ReconnectTests(RealServer server)
         var (other, root) = await server.ConnectWithRootAsync();
         await using var _ = other;
         await using var proxy = FaultProxy.Start((await server.StartedAsync()).Port);
-        await using var client = await ConnectAsync(proxy, TimeSpan.FromSeconds(3));
+        var time = new SkippingTime();
+        await using var client = await ConnectAsync(proxy, time);
         await client.CreateAsync(root + "/mine", mode: CreateMode.Ephemeral);
         var gone = (await other.ExistsAndWatchAsync(root + "/mine")).Changed;
-        var (since, sawGone) = (Stopwatch.GetTimestamp(), TimeSpan.MaxValue);
+        proxy.Hold(ProxyDirection.ToClient);
+        var waiting = client.SetAsync(root, default);
+        await Wait.UntilAsync(async () => (await other.ExistsAsync(root))!.Version == 1, "the request had arrived");
         proxy.HoldAll();
-        var waiting = client.GetAsync(root);
-        var watching = gone.ContinueWith(_ => sawGone = Stopwatch.GetElapsedTime(since), TaskScheduler.Default);
+        await SessionExpiry.ExpireAsync(await server.StartedAsync(), client.SessionId, client.Identity.Password);
+        await gone.WaitAsync(Clients.Patience);
+        Assert.False(client.Ended.IsCancellationRequested);
+        time.Skip(client.NegotiatedTimeout * 4 / 3);
         await client.ReachesAsync(ZooKeeperState.Expired);
-        var expired = Stopwatch.GetElapsedTime(since);
-        var bound = client.NegotiatedTimeout * 4 / 3;
-        Assert.InRange(expired, bound - client.NegotiatedTimeout / 2, bound + TimeSpan.FromSeconds(5));
-        await watching.WaitAsync(Clients.Patience);
-        Assert.True(sawGone < expired + TimeSpan.FromSeconds(1), $"gone after {sawGone}, expired after {expired}");
         var ended = await Assert.ThrowsAsync<ZooKeeperException>(() => waiting.WaitAsync(Clients.Patience));
         Assert.True(ended.IsOutcomeUnknown);
     }
@@ -117,7 +120,7 @@ public sealed class ReconnectTests(RealServer server)
         var (other, root) = await server.ConnectWithRootAsync();
         await using var _ = other;
         await using var proxy = FaultProxy.Start((await server.StartedAsync()).Port);
-        await using var client = await ConnectAsync(proxy, TimeSpan.FromSeconds(3));
+        await using var client = await ConnectAsync(proxy);
         var random = new Random(7);
         using var over = new CancellationTokenSource();
         var workers = Enumerable.Range(0, 8).Select(id => WorkAsync(client, $"{root}/{id}-", over.Token)).ToList();
@@ -184,6 +187,6 @@ public sealed class ReconnectTests(RealServer server)
         return (made, unknown);
     }
 
-    private static Task<ZooKeeperClient> ConnectAsync(FaultProxy proxy, TimeSpan timeout) =>
-        ZooKeeperClient.ConnectAsync(new ZooKeeperOptions(proxy.Address) { SessionTimeout = timeout });
+    private static Task<ZooKeeperClient> ConnectAsync(FaultProxy proxy, TimeProvider? time = null) =>
+        ZooKeeperClient.ConnectAsync(Clients.Options(proxy.Address, time));
 }

@@ -1,3 +1,4 @@
+using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.ZooKeeper;
 using Daybook.ZooKeeper.Tests.FakeServer;
@@ -13,7 +14,7 @@ public sealed class SaslTests
     {
         var users = new Dictionary<string, string> { ["bob"] = "secret", ["zoë"] = "größe", ["иван"] = "пароль" };
         await using var server = await ZooKeeperServer.StartAsync(new ZooKeeperServerOptions { SaslUsers = users, RequireSasl = true });
-        var options = new ZooKeeperOptions(server.ConnectString) { Acl = ZooKeeperAcl.Creator };
+        var options = Clients.Options(server.ConnectString) with { Acl = ZooKeeperAcl.Creator };
         foreach (var (user, password) in users)
         {
             await using var client = await ZooKeeperClient.ConnectAsync(
@@ -36,8 +37,7 @@ public sealed class SaslTests
         await using var server = await ZooKeeperServer.StartAsync(
             new ZooKeeperServerOptions { SaslUsers = new Dictionary<string, string> { ["bob"] = "secret" }, RequireSasl = true });
         await using var client = await ZooKeeperClient.ConnectAsync(
-            new ZooKeeperOptions(server.ConnectString) { SessionTimeout = TimeSpan.FromMinutes(1),
-                Credentials = [ZooKeeperCredentials.Sasl("bob", "secret")] });
+            Clients.Options(server.ConnectString) with { Credentials = [ZooKeeperCredentials.Sasl("bob", "secret")] });
         await client.CreateAsync("/his", acl: ZooKeeperAcl.Creator);
         var session = client.SessionId;
 
@@ -55,7 +55,7 @@ public sealed class SaslTests
         var heard = new List<OpCode>();
         await using var forged = new ScriptedServer(async connection =>
         {
-            await connection.AcceptAsync(TimeSpan.FromSeconds(6));
+            await connection.AcceptAsync(Wait.Limit);
             await connection.ReplyAsync(await connection.ReadAsync(),
                 body: new JuteWriter().Buffer("""realm="r",nonce="n",algorithm=md5-sess"""u8));
             await connection.ReplyAsync(await connection.ReadAsync(),
@@ -87,7 +87,7 @@ public sealed class SaslTests
             .FailsAsync(ZooKeeperError.BadArguments);
         await using var server = new ScriptedServer(async connection =>
         {
-            await connection.AcceptAsync(TimeSpan.FromSeconds(6));
+            await connection.AcceptAsync(Wait.Limit);
             await connection.AnswerAllAsync();
         });
         await using var client = await Clients.ConnectAsync(server);

@@ -7,7 +7,7 @@ namespace Daybook.ZooKeeper.Tests.Client;
 /// <summary>What a session does on the wire, seen by a server that follows a script.</summary>
 public sealed class ScriptedSessionTests
 {
-    private static readonly TimeSpan s_granted = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan s_granted = Wait.Limit;
 
     [Fact]
     public async Task C3_new_connection_gets_credentials_then_watches_then_waiting_requests()

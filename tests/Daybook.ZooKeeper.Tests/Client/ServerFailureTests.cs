@@ -1,6 +1,7 @@
 using System.Net.Security;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
 using Daybook.Servers.ZooKeeper;
 
 namespace Daybook.ZooKeeper.Tests.Client;
@@ -14,8 +15,7 @@ public sealed class ServerFailureTests
     public async Task Session_outlives_a_server_that_is_killed_and_comes_back()
     {
         await using var server = await ZooKeeperServer.StartAsync(s_fast);
-        // The session must last longer than a server needs to start on a busy machine.
-        await using var client = await ConnectAsync(server, TimeSpan.FromMinutes(1));
+        await using var client = await ZooKeeperClient.ConnectAsync(Clients.Options(server.ConnectString));
         var session = client.SessionId;
         await client.CreateAsync("/mine", mode: CreateMode.Ephemeral);
         var missed = await client.ExistsAndWatchAsync("/never");
@@ -34,9 +34,15 @@ public sealed class ServerFailureTests
     public async Task No_call_waits_for_ever_when_a_server_is_frozen_and_goes_on()
     {
         await using var server = await ZooKeeperServer.StartAsync(s_fast);
-        await using var client = await ConnectAsync(server, TimeSpan.FromSeconds(3));
+        await using var proxy = FaultProxy.Start(server.Port);
+        var time = new SkippingTime();
+        await using var client = await ZooKeeperClient.ConnectAsync(Clients.Options(proxy.Address, time));
         await server.PauseAsync();
-        var lost = await client.SetAsync("/", new byte[] { 2 }).FailsAsync(ZooKeeperError.ConnectionLoss);
+        var before = proxy.BytesPassed(ProxyDirection.ToServer);
+        var call = client.SetAsync("/", new byte[100]);
+        await Wait.UntilAsync(() => proxy.BytesPassed(ProxyDirection.ToServer) > before + 100, "the request was sent");
+        time.Skip(client.NegotiatedTimeout * 2 / 3);
+        var lost = await call.FailsAsync(ZooKeeperError.ConnectionLoss);
         Assert.True(lost.IsOutcomeUnknown);
         server.Resume();
         // The frozen server may have expired the session by its own clock.
@@ -50,7 +56,7 @@ public sealed class ServerFailureTests
     {
         using var authority = new TestAuthority();
         await using var server = await ZooKeeperServer.StartAsync(new ZooKeeperServerOptions { Authority = authority });
-        var options = new ZooKeeperOptions($"127.0.0.1:{server.SecurePort}") { ConnectTimeout = TimeSpan.FromSeconds(10) };
+        var options = Clients.Options($"127.0.0.1:{server.SecurePort}");
         await using (var client = await ZooKeeperClient.ConnectAsync(
             options with { Tls = new SslClientAuthenticationOptions { CertificateChainPolicy = authority.Trust } }))
         {
@@ -72,7 +78,7 @@ public sealed class ServerFailureTests
             new ZooKeeperServerOptions { Authority = authority, RequireCertificate = true });
         using var certificate = authority.Issue("client");
         var tls = new SslClientAuthenticationOptions { ClientCertificates = [certificate], CertificateChainPolicy = authority.Trust };
-        await using (var client = await ZooKeeperClient.ConnectAsync(new ZooKeeperOptions(server.ConnectString) { Tls = tls }))
+        await using (var client = await ZooKeeperClient.ConnectAsync(Clients.Options(server.ConnectString) with { Tls = tls }))
             Assert.Contains(await client.WhoAmIAsync(), who => who is { Scheme: "x509", User: "CN=client" });
 
         tls = new SslClientAuthenticationOptions { CertificateChainPolicy = authority.Trust };
@@ -80,7 +86,4 @@ public sealed class ServerFailureTests
         var refused = await ZooKeeperClient.ConnectAsync(options).FailsAsync(ZooKeeperError.ConnectionLoss);
         Assert.Contains("bad certificate", refused.Message, StringComparison.OrdinalIgnoreCase);
     }
-
-    private static Task<ZooKeeperClient> ConnectAsync(ZooKeeperServer server, TimeSpan sessionTimeout) =>
-        ZooKeeperClient.ConnectAsync(new ZooKeeperOptions(server.ConnectString) { SessionTimeout = sessionTimeout });
 }

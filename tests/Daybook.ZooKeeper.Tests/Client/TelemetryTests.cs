@@ -7,8 +7,8 @@ using Daybook.Servers.Network;
 
 namespace Daybook.ZooKeeper.Tests.Client;
 
-[Collection(RealServerCollection.Name)]
-public sealed class TelemetryTests(RealServer server)
+[Collection(nameof(ProcessCounters))]
+public sealed class TelemetryTests(RealServer server) : IClassFixture<RealServer>
 {
     private const string Name = "Daybook.ZooKeeper";
 
@@ -44,15 +44,15 @@ public sealed class TelemetryTests(RealServer server)
         listener.SetMeasurementEventCallback<int>((instrument, value, _, _) => Count(instrument, Math.Abs(value)));
         listener.Start();
         await using var proxy = FaultProxy.Start((await server.StartedAsync()).Port);
-        await using var client = await ZooKeeperClient.ConnectAsync(
-            new ZooKeeperOptions(proxy.Address) { SessionTimeout = TimeSpan.FromSeconds(1) });
+        var time = new SkippingTime();
+        await using var client = await ZooKeeperClient.ConnectAsync(Clients.Options(proxy.Address, time));
         await client.ExistsAsync("/");
         proxy.CutAll();
         await Wait.UntilAsync(() => counts.GetValueOrDefault("zookeeper.client.reconnects") > 0, "a reconnect was counted");
         await client.ExistsAsync("/");
         await proxy.RefuseConnectionsAsync();
         proxy.CutAll();
-        await Wait.UntilAsync(() => counts.GetValueOrDefault("zookeeper.client.expiries") > 0, "an expiry was counted");
+        await time.SkipUntilAsync(() => counts.GetValueOrDefault("zookeeper.client.expiries") > 0, "an expiry was counted");
         Assert.True(counts.GetValueOrDefault("zookeeper.client.request.duration") >= 2);
         Assert.True(counts.GetValueOrDefault("zookeeper.client.requests.outstanding") >= 4);
 

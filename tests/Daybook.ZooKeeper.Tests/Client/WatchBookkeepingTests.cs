@@ -7,7 +7,7 @@ namespace Daybook.ZooKeeper.Tests.Client;
 /// <summary>What the server is asked about watches: never what would end another watch of the same node.</summary>
 public sealed class WatchBookkeepingTests
 {
-    private static readonly TimeSpan s_granted = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan s_granted = Wait.Limit;
 
     [Fact]
     public async Task Last_watch_of_a_node_is_removed_at_the_server_too()

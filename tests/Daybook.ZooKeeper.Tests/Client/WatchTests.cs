@@ -1,5 +1,6 @@
 using Daybook.Servers;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
 
 namespace Daybook.ZooKeeper.Tests.Client;
 
@@ -58,21 +59,31 @@ public sealed class WatchTests(RealServer server)
     [SkippableFact(typeof(MissingToolException))]
     public async Task C5_blocked_reader_of_events_and_of_replies_stops_no_ping()
     {
-        var (client, root) = await server.ConnectWithRootAsync(o => o with { SessionTimeout = TimeSpan.FromSeconds(4) });
-        await using var _ = client;
-        await using var other = await server.ConnectAsync();
+        var (other, root) = await server.ConnectWithRootAsync();
+        await using var _ = other;
+        await using var proxy = FaultProxy.Start((await server.StartedAsync()).Port);
+        var time = new SkippingTime();
+        await using var client = await ZooKeeperClient.ConnectAsync(Clients.Options(proxy.Address, time));
         var watch = await client.WatchAsync(root);
         using var free = new ManualResetEventSlim();
+        var entered = 0;
+        proxy.Hold(ProxyDirection.ToClient); // or the reply could come first, and block this thread
         var blocked = new Task[] { watch.NextAsync(), client.GetAsync(root) }.Select(
-            task => task.ContinueWith(_ => free.Wait(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously,
-                TaskScheduler.Default)).ToList();
+            task => task.ContinueWith(_ => Interlocked.Increment(ref entered) > 0 && free.Wait(Wait.Limit), CancellationToken.None,
+                TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default)).ToList();
+        proxy.ReleaseAll();
         await other.SetAsync(root, default);
-        // Longer than the session lives without pings, and than the thread pool needs to replace two blocked threads.
-        await Task.Delay(TimeSpan.FromSeconds(6));
-        Assert.Equal(ZooKeeperState.Connected, client.State);
+        await Wait.UntilAsync(() => Volatile.Read(ref entered) == 2, "both readers blocked");
+        for (var ping = 0; ping < 8; ping++) // longer than the session lives without pings
+        {
+            var before = proxy.BytesPassed(ProxyDirection.ToClient);
+            time.Skip(client.NegotiatedTimeout / 6);
+            await Wait.UntilAsync(() => proxy.BytesPassed(ProxyDirection.ToClient) > before, "a ping was answered");
+        }
+        Assert.Equal((ZooKeeperState.Connected, 1), (client.State, proxy.Accepted));
         Assert.True(client.IsSurelyAlive);
         free.Set();
-        await Task.WhenAll(blocked);
+        Assert.All(await Task.WhenAll(blocked), Assert.True);
     }
 
     [SkippableTheory(typeof(MissingToolException))]

@@ -4,6 +4,8 @@ using Daybook.Memory;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
+using Daybook.Servers.ZooKeeper;
+using Daybook.ZooKeeper.Tests.Client;
 using Daybook.ZooKeeper.Tests.Recipes;
 
 namespace Daybook.ZooKeeper.Tests.Coordination;
@@ -15,19 +17,23 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
     private readonly string _root = RecipeServer.NewRoot();
     private readonly MemoryLedgerStore _ledgers = new(ordersAcrossLedgers: false);
 
+    /// <summary>The clock of the sessions that go through a proxy.</summary>
+    private readonly SkippingTime _time = new();
+
     [SkippableFact(typeof(MissingToolException))]
     public async Task F1_book_that_is_cut_off_acknowledges_nothing_after_another_took_over()
     {
         var server = await shared.StartedAsync();
         await using var network = FaultProxy.Start(server.Port);
-        await using var old = await OpenAsync(network.Address);
+        var sessions = new SessionExpiry(server, network);
+        await using var old = await OpenAsync(network.Address, _time);
         var load = new CountingLoad(old);
         await load.RunAsync(100);
         Assert.Equal(100, load.Accepted);
 
         var opening = OpenAsync(server.ConnectString).AsTask();
         network.HoldAll();
-        await load.RunAsync(until: opening);
+        await Task.WhenAll(sessions.ExpireAllAsync(), load.RunAsync(until: opening));
         await using var next = await opening;
         var taken = await ValueAsync(next);
         Assert.InRange(taken, load.Accepted, load.Accepted + load.InDoubt);
@@ -41,9 +47,10 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
     {
         var server = await shared.StartedAsync();
         await using var network = FaultProxy.Start(server.Port);
-        await using var book = await OpenAsync(network.Address);
+        await using var book = await OpenAsync(network.Address, _time);
         await new CountingLoad(book).RunAsync(1);
         network.HoldAll();
+        _time.Skip(Wait.Limit * 9 / 10);
         await Wait.UntilAsync(async () => await RefusesAsync(book), "the book refused to read");
         network.ReleaseAll();
         await Wait.UntilAsync(async () => !await RefusesAsync(book), "the book read again");
@@ -55,13 +62,15 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
     {
         var server = await shared.StartedAsync();
         await using var network = FaultProxy.Start(server.Port);
-        await using var book = await OpenAsync(network.Address);
+        var sessions = new SessionExpiry(server, network);
+        await using var book = await OpenAsync(network.Address, _time);
         var load = new CountingLoad(book);
         await load.RunAsync(10);
         var before = book.Partitions[0].Epoch;
         await network.RefuseConnectionsAsync();
         network.CutAll();
-        await Wait.UntilAsync(() => !book.Partitions[0].IsOwned, "the book stepped down");
+        await sessions.ExpireAllAsync();
+        await _time.SkipUntilAsync(() => !book.Partitions[0].IsOwned, "the book stepped down");
         network.AcceptConnections();
         await Wait.UntilAsync(() => book.Partitions[0].Epoch > before, "the book owned its partition again");
         await load.RunAsync(10);
@@ -74,8 +83,9 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
     {
         var server = await shared.StartedAsync();
         await using var network = FaultProxy.Start(server.Port);
+        var sessions = new SessionExpiry(server, network);
         await using var owner = await Builder(server.ConnectString, partitions: 4).OpenAsync();
-        await using var standby = Builder(network.Address, partitions: 4).Start();
+        await using var standby = Builder(network.Address, partitions: 4, _time).Start();
         using var enough = new CancellationTokenSource();
         var (byOwner, byStandby) = (new ConcurrentBag<StreamId>(), new ConcurrentBag<StreamId>());
         var sharing = Task.WhenAll(HandleAsync(owner, byOwner), HandleAsync(standby, byStandby));
@@ -86,6 +96,8 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
         await Wait.UntilAsync(() => byOwner.Count + byStandby.Count >= sent, "every event was handled");
         Assert.Distinct(byOwner.Concat(byStandby));
         network.HoldAll();
+        _time.Skip(Wait.Limit);
+        await sessions.ExpireAllAsync();
         for (var last = sent + 100; sent < last; sent++)
             await owner.SendAsync(new Count($"c{sent}", 1), CommandId.From("count", $"{sent}"));
         await Wait.UntilAsync(() => byOwner.Concat(byStandby).Distinct().Count() == sent, "the owner has taken over");
@@ -123,11 +135,11 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
         }
     }
 
-    private ValueTask<Book> OpenAsync(string address) => Builder(address, partitions: 1).OpenAsync();
+    private ValueTask<Book> OpenAsync(string address, TimeProvider? time = null) => Builder(address, partitions: 1, time).OpenAsync();
 
-    private DaybookBuilder Builder(string address, int partitions) => new DaybookBuilder()
+    private DaybookBuilder Builder(string address, int partitions, TimeProvider? time = null) => new DaybookBuilder()
         .UseLedgers(_ => new ValueTask<ILedgerStore>(_ledgers))
-        .UseZooKeeper(new ZooKeeperOptions(address) { SessionTimeout = TimeSpan.FromSeconds(4) }, _root)
+        .UseZooKeeper(Clients.Options(address, time), _root)
         .AddHandlers(typeof(CounterHandlers))
         .Configure(options => options.Partitions = partitions);
 

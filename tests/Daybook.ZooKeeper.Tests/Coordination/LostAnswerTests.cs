@@ -1,6 +1,7 @@
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
 using Daybook.ZooKeeper.Coordination;
+using Daybook.ZooKeeper.Tests.Client;
 using Daybook.ZooKeeper.Tests.Recipes;
 
 namespace Daybook.ZooKeeper.Tests.Coordination;
@@ -87,11 +88,11 @@ public sealed class LostAnswerTests(RecipeServer shared)
     private static RecordWrite.Create Create(byte value) => new("a", Record(value));
 
     private Task<ZooKeeperCoordinator> OpenAsync(FaultProxy network) =>
-        ZooKeeperCoordinator.OpenAsync(new ZooKeeperOptions(network.Address) { SessionTimeout = TimeSpan.FromSeconds(10) }, _root);
+        ZooKeeperCoordinator.OpenAsync(Clients.Options(network.Address), _root);
 
     private async Task<int> DataVersionAsync()
     {
-        await using var client = await ZooKeeperClient.ConnectAsync((await shared.StartedAsync()).ConnectString);
+        await using var client = await ZooKeeperClient.ConnectAsync(Clients.Options((await shared.StartedAsync()).ConnectString));
         return (await client.ExistsAsync(new RecordPaths($"{_root}/records").Node("a/b")))!.Version;
     }
 }

@@ -4,6 +4,7 @@ using Daybook.Servers.Network;
 using Daybook.Servers.ZooKeeper;
 using Daybook.Testing.Compliance;
 using Daybook.ZooKeeper.Coordination;
+using Daybook.ZooKeeper.Tests.Client;
 using Daybook.ZooKeeper.Tests.Recipes;
 
 namespace Daybook.ZooKeeper.Tests.Coordination;
@@ -15,6 +16,7 @@ public class ZooKeeperCoordinatorComplianceTests(RecipeServer shared) : Coordina
     private readonly string _root = RecipeServer.NewRoot();
     private readonly List<IAsyncDisposable> _opened = [];
     private FaultProxy? _network;
+    private SessionExpiry? _sessions;
 
     public static TheoryData<string> Statements => [.. StatementsOf<CoordinatorCompliance>()];
 
@@ -38,8 +40,8 @@ public class ZooKeeperCoordinatorComplianceTests(RecipeServer shared) : Coordina
     protected override async ValueTask<ICoordinator> OpenCoordinatorAsync()
     {
         _network = FaultProxy.Start(Server.Port);
-        var coordinator = await ZooKeeperCoordinator.OpenAsync(
-            new ZooKeeperOptions(_network.Address) { SessionTimeout = TimeSpan.FromSeconds(3) }, _root);
+        _sessions = new SessionExpiry(Server, _network);
+        var coordinator = await ZooKeeperCoordinator.OpenAsync(Clients.Options(_network.Address), _root);
         _opened.AddRange([coordinator, _network]);
         return coordinator;
     }
@@ -49,6 +51,7 @@ public class ZooKeeperCoordinatorComplianceTests(RecipeServer shared) : Coordina
         await _network!.RefuseConnectionsAsync();
         _network.CutAll();
         await BetweenAsync();
+        await _sessions!.ExpireAllAsync();
         return await OpenCoordinatorAsync();
     }
 

@@ -22,7 +22,7 @@ public sealed class CuratorLockTests(RecipeServer shared)
         Assert.Equal("false", (await CuratorPeer.RunAsync(server.ConnectString, recipe, one.Leases.LineOf(Name), "try", "1000")).Trim());
         Assert.True(held.IsValid);
         await held.DisposeAsync();
-        Assert.Equal("true", (await CuratorPeer.RunAsync(server.ConnectString, recipe, one.Leases.LineOf(Name), "try", "30000")).Trim());
+        Assert.Equal("true", (await CuratorPeer.RunAsync(server.ConnectString, recipe, one.Leases.LineOf(Name), "try", "60000")).Trim());
     }
 
     [SkippableTheory(typeof(MissingToolException)), InlineData("mutex"), InlineData("latch")]

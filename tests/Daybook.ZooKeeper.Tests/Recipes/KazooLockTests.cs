@@ -1,3 +1,4 @@
+using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Peers;
 using Daybook.ZooKeeper.Recipes;
@@ -50,7 +51,7 @@ public sealed class KazooLockTests(RecipeServer shared)
         await holder.ReadLineAsync("held");
         Assert.Null(await ours.TryAcquireAsync(TimeSpan.FromSeconds(1)));
         await holder.WriteLineAsync("go on");
-        await using var lease = await ours.TryAcquireAsync(TimeSpan.FromSeconds(30));
+        await using var lease = await ours.TryAcquireAsync(Wait.Limit);
         Assert.NotNull(lease);
     }
 

@@ -1,6 +1,7 @@
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
+using Daybook.Servers.ZooKeeper;
 using Daybook.ZooKeeper.Recipes;
 
 namespace Daybook.ZooKeeper.Tests.Recipes;
@@ -120,7 +121,7 @@ public sealed class LeaseTests(RecipeServer shared)
     [SkippableFact(typeof(MissingToolException))]
     public async Task F4_lease_that_cannot_be_renewed_is_invalid_before_the_server_expires_it()
     {
-        await using var one = new Participant(await shared.StartedAsync(), _root, TimeSpan.FromSeconds(3));
+        await using var one = new Participant(await shared.StartedAsync(), _root);
         await using var other = new Participant(await shared.StartedAsync(), _root);
         var byIsValid = new HolderChecker();
         var byLostOnly = new HolderChecker(lease => !lease.Lost.IsCancellationRequested);
@@ -128,8 +129,11 @@ public sealed class LeaseTests(RecipeServer shared)
         byIsValid.Acquired("old", old);
         byLostOnly.Acquired("old", old);
         one.Network.HoldAll();
-        await Wait.UntilAsync(() => !old.IsValid, "the lease was invalid");
+        var session = await one.Sessions.GetAsync();
+        one.Time.Skip(session.NegotiatedTimeout * 9 / 10);
+        Assert.False(old.IsValid);
         await LineAsync(other, expected: 1);
+        await SessionExpiry.ExpireAsync(await shared.StartedAsync(), session.SessionId, session.Identity.Password);
 
         await using var next = await other.Leases.AcquireAsync(Name);
         byIsValid.Acquired("next", next);

@@ -2,8 +2,7 @@ using Daybook.Servers;
 using Daybook.Servers.Network;
 using Daybook.Servers.ZooKeeper;
 using Daybook.ZooKeeper.Recipes;
-using Daybook.ZooKeeper.Sessions;
-using Daybook.ZooKeeper.Wire;
+using Daybook.ZooKeeper.Tests.Client;
 
 namespace Daybook.ZooKeeper.Tests.Recipes;
 
@@ -12,19 +11,22 @@ public sealed class Participant : IAsyncDisposable
 {
     private readonly ZooKeeperServer _server;
 
+    /// <param name="server">Where its sessions are.</param>
+    /// <param name="root">The root of its leases.</param>
+    /// <param name="sessionTimeout">For a test of real expiries; by default a session does not expire unless the test ends it.</param>
     public Participant(ZooKeeperServer server, string root, TimeSpan? sessionTimeout = null)
     {
         _server = server;
         Network = FaultProxy.Start(server.Port);
-        Sessions = new SessionKeeper(new ZooKeeperOptions(Network.Address)
-        {
-            SessionTimeout = sessionTimeout ?? TimeSpan.FromSeconds(4),
-            ConnectTimeout = TimeSpan.FromSeconds(30),
-        });
+        Sessions = new SessionKeeper(sessionTimeout is { } timeout
+            ? new ZooKeeperOptions(Network.Address) { SessionTimeout = timeout, ConnectTimeout = Wait.Limit }
+            : Clients.Options(Network.Address, Time));
         Leases = new ZooKeeperLeases(Sessions, root);
     }
 
     public FaultProxy Network { get; }
+
+    public SkippingTime Time { get; } = new();
 
     public SessionKeeper Sessions { get; }
 
@@ -50,7 +52,7 @@ public sealed class Participant : IAsyncDisposable
         await DisconnectAsync(cancellationToken);
         try
         {
-            await CloseAsync(client.Identity);
+            await SessionExpiry.ExpireAsync(_server, client.SessionId, client.Identity.Password);
         }
         finally
         {
@@ -62,20 +64,5 @@ public sealed class Participant : IAsyncDisposable
     {
         await Sessions.DisposeAsync();
         await Network.DisposeAsync();
-    }
-
-    /// <summary>A second client resumes the session and closes it.</summary>
-    private async Task CloseAsync(SessionIdentity identity)
-    {
-        using var socket = new System.Net.Sockets.TcpClient();
-        await socket.ConnectAsync(System.Net.IPAddress.Loopback, _server.Port);
-        await using var connection = new Connection(socket.GetStream(), 0xfffff);
-        connection.Write(ConnectReply.Request(identity, 0, TimeSpan.FromSeconds(4), false));
-        await connection.FlushAsync(CancellationToken.None);
-        if (ConnectReply.Read(await connection.ReadOneAsync(CancellationToken.None)).Timeout <= TimeSpan.Zero)
-            return;
-        connection.Write(1, OpCode.CloseSession, []);
-        await connection.FlushAsync(CancellationToken.None);
-        await connection.ReadOneAsync(CancellationToken.None);
     }
 }

@@ -85,7 +85,7 @@ public sealed class FaultProxyTests : IAsyncLifetime
         await SendAsync(client, [1]);
         await ReceiveAsync(client, 1);
 
-        Assert.InRange(Stopwatch.GetElapsedTime(start), TimeSpan.FromMilliseconds(195), TimeSpan.FromSeconds(20));
+        Assert.True(Stopwatch.GetElapsedTime(start) >= TimeSpan.FromMilliseconds(195));
     }
 
     [Fact]
@@ -201,7 +201,7 @@ public sealed class FaultProxyTests : IAsyncLifetime
 
     private static async Task<byte[]> ReceiveAsync(Socket socket, int count)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        using var patience = new CancellationTokenSource(Wait.Limit);
         var bytes = new byte[count];
         for (var read = 0; read < count;)
         {

@@ -1,3 +1,4 @@
+using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Peers;
 using Daybook.Servers.ZooKeeper;
@@ -11,7 +12,7 @@ public sealed class ZooKeeperEnsembleTests
     {
         await using var ensemble = await ZooKeeperEnsemble.StartAsync();
         var first = await ensemble.LeaderAsync();
-        Assert.Equal(2, (await ensemble.FollowersAsync()).Count);
+        await Wait.UntilAsync(async () => (await ensemble.FollowersAsync()).Count == 2, "the two others followed");
         await KazooPeer.RunAsync(ensemble.ConnectString, "zk.create('/a', b'kept')");
 
         await ensemble.Servers[first].KillAsync();

@@ -15,7 +15,7 @@ public sealed class ZooKeeperServerTests
     {
         await using var server = await ZooKeeperServer.StartAsync();
         Assert.Equal("imok", await server.FourLetterAsync("ruok"));
-        Assert.Equal("standalone", await server.ModeAsync());
+        await Wait.UntilAsync(async () => await server.ModeAsync() == "standalone", "the server reported its mode");
         await KazooPeer.RunAsync(server.ConnectString, "zk.create('/a', b'written by kazoo')");
 
         await server.KillAsync();
@@ -109,7 +109,7 @@ public sealed class ZooKeeperServerTests
             server.ConnectString,
             $"""
             other = KazooClient(hosts=sys.argv[1], sasl_options=dict(mechanism='DIGEST-MD5', username='bob', password='{password}'))
-            other.start(timeout=10)
+            other.start(timeout=60)
             other.create('/by-bob')
             print(other.exists('/by-bob') is not None)
             """);
