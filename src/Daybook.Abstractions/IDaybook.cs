@@ -1,7 +1,7 @@
 namespace Daybook;
 
 /// <summary>A book: send commands, ask for outcomes, read aggregates. Safe for many threads.</summary>
-public interface IDaybook
+public partial interface IDaybook
 {
     /// <summary>The streams alone: an event store without handlers.</summary>
     IEventStore Streams { get; }
@@ -32,7 +32,8 @@ public interface IDaybook
     /// <see cref="ErrorCode.InvalidArgument"/>: the body is no such command. Others as for every command.</exception>
     ValueTask<Outcome> SendAsync(
         string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options = null,
-        CancellationToken cancellationToken = default);
+        CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 
     /// <summary>The durable outcome of a command, now. An id belongs to the aggregate that the command names first: the same id may stand
     /// for another command of another aggregate.</summary>
@@ -43,7 +44,8 @@ public interface IDaybook
     /// <returns>The outcome; null when no command of that id took place within the command window.</returns>
     /// <exception cref="DaybookException">A partition that was asked has no owner at the moment (<see cref="ErrorCode.NotOwner"/>,
     /// transient); or, without an aggregate, several commands have that id (<see cref="ErrorCode.CommandIdReused"/>).</exception>
-    ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate = null, CancellationToken cancellationToken = default);
+    ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate = null, CancellationToken cancellationToken = default) =>
+        OlderImplementation.Forward(this, () => OutcomeOfAsync(id, cancellationToken));
 
     /// <summary>
     /// Where all of an accepted command can be seen: one position for each partition that got events. Wait for them

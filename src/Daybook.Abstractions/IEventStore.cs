@@ -49,7 +49,8 @@ public interface IEventStore
     /// truncated (<see cref="ErrorCode.Truncated"/>), or it lies beyond the head (<see cref="ErrorCode.InvalidArgument"/>,
     /// as for a filter that no event can pass).</exception>
     IAsyncEnumerable<BookEvent> ReadAllAsync(BookPosition? from = null, EventFilter? filter = null,
-        CancellationToken cancellationToken = default);
+        CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 
     /// <summary>
     /// The same, but goes on for ever: when there is nothing more it waits, and gets new events as they become durable. It reads no faster
@@ -58,7 +59,8 @@ public interface IEventStore
     /// </summary>
     /// <inheritdoc cref="ReadAllAsync"/>
     IAsyncEnumerable<BookEvent> SubscribeAsync(BookPosition? from = null, EventFilter? filter = null,
-        CancellationToken cancellationToken = default);
+        CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 
     /// <summary>
     /// Subscribes under a name. All subscribers of a name share the partitions, in any processes of the book, and the book keeps what is
@@ -78,30 +80,36 @@ public interface IEventStore
     /// <exception cref="DaybookException">As for <see cref="ReadAllAsync"/>. <see cref="ErrorCode.InvalidArgument"/> also when the name has
     /// another filter.</exception>
     IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
-        string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default);
+        string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 
     /// <summary>The events that a named subscription has set aside, the oldest first.</summary>
-    ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default);
+    ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 
     /// <summary>Has a subscriber of the name get a parked event again, in about a second.
     /// It stays parked until it is acknowledged.</summary>
     /// <param name="parked">One that is no longer parked is left alone.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default);
+    ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 
     /// <summary>Forgets a parked event; it stays in its stream.</summary>
     /// <inheritdoc cref="ReplayAsync"/>
-    ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default);
+    ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 
     /// <summary>Lists the streams of a category with their version and the time of their last event, partition by partition.</summary>
     /// <param name="category">The part of their names before the first <c>/</c>.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: a partition has no owner, or got another one meanwhile;
     /// list them again.</exception>
-    IAsyncEnumerable<StreamSummary> StreamsAsync(string category, CancellationToken cancellationToken = default);
+    IAsyncEnumerable<StreamSummary> StreamsAsync(string category, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 
     /// <summary>The position after the last event of now, to subscribe to what comes next.</summary>
-    ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default);
+    ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 }
 
 /// <summary>An event as bytes, for programs that use the event store alone.</summary>

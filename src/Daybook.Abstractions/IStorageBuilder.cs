@@ -3,6 +3,7 @@ using Daybook.Coordination;
 using Daybook.Ledgers;
 using Daybook.Projections;
 using Daybook.Scheduling;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -12,13 +13,13 @@ namespace Daybook;
 /// <c>Use…</c> methods on it, so that they need not know the engine. Each choice replaces the one before;
 /// nothing is opened before the book is.
 /// </summary>
-public interface IStorageBuilder
+public partial interface IStorageBuilder
 {
     /// <summary>The threads of the book. Providers take it when they open, since it may be chosen after them.</summary>
-    Scheduler Scheduler { get; }
+    Scheduler Scheduler => Scheduler.ThreadPool;
 
     /// <summary>Where the book logs; null while it is not being opened, or when it logs nowhere. Providers log there, too.</summary>
-    ILoggerFactory? Logging { get; }
+    ILoggerFactory? Logging => null;
 
     /// <summary>Chooses where ledgers are kept. The store is disposed with the book if it can be.</summary>
     void ChooseLedgers(Func<CancellationToken, ValueTask<ILedgerStore>> open);
@@ -36,5 +37,8 @@ public interface IStorageBuilder
     /// <see cref="DaybookException"/> that names what to choose when the sink is of another kind.</param>
     void AddProjectionWriter<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TProjection>(
         Func<IProjectionSink, TProjection, IProjectionWriter> open)
-        where TProjection : class;
+        where TProjection : class =>
+        AddProjectionWriter((sink, services) => open(sink, services is null
+            ? Activator.CreateInstance<TProjection>()
+            : ActivatorUtilities.GetServiceOrCreateInstance<TProjection>(services)));
 }

@@ -21,12 +21,7 @@ internal static class BookieProgram
     /// invalid.</returns>
     public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter error)
     {
-        var program = new RootCommand("A bookie for development and tests; production runs Apache BookKeeper's.")
-        {
-            ReplicateArguments.Command(arguments => ReplicateAsync(arguments, output)),
-        };
-        BookieArguments.AddTo(program, arguments => ServeAsync(arguments, output, error));
-        var words = program.Parse(args);
+        var words = Commands(output, error).Parse(args);
         foreach (var mistake in words.Errors)
             await error.WriteLineAsync($"bookie: {mistake.Message}").ConfigureAwait(false);
         if (words.Errors.Count > 0)
@@ -48,6 +43,16 @@ internal static class BookieProgram
             await error.WriteLineAsync($"bookie: {e.Message}").ConfigureAwait(false);
             return Failed;
         }
+    }
+
+    internal static RootCommand Commands(TextWriter output, TextWriter error)
+    {
+        var program = new RootCommand("A bookie for development and tests; production runs Apache BookKeeper's.")
+        {
+            ReplicateArguments.Command(arguments => ReplicateAsync(arguments, output)),
+        };
+        BookieArguments.AddTo(program, arguments => ServeAsync(arguments, output, error));
+        return program;
     }
 
     private static async Task<int> ReplicateAsync(ReplicateArguments arguments, TextWriter output) =>

@@ -6,7 +6,7 @@ using Daybook.Scheduling;
 namespace Daybook.Postgres;
 
 /// <summary>Chooses PostgreSQL for read models.</summary>
-public static class PostgresBuilderExtensions
+public static partial class PostgresBuilderExtensions
 {
     /// <summary>
     /// Keeps read models in PostgreSQL. Opening the book opens the database and creates or migrates its schema. If the database cannot be

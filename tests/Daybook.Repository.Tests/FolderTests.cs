@@ -43,9 +43,11 @@ public sealed class FolderTests
             var (model, from) = (compilation.GetSemanticModel(tree), FolderOf(project, tree));
             foreach (var name in tree.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>())
             {
-                if (model.GetSymbolInfo(name).Symbol is not INamedTypeSymbol { DeclaringSyntaxReferences: [var declared, ..] } type)
+                if (model.GetSymbolInfo(name).Symbol is not INamedTypeSymbol { DeclaringSyntaxReferences.Length: > 0 } type)
                     continue;
-                var to = FolderOf(project, declared.SyntaxTree);
+                // forwarders add to a type without moving it
+                var to = type.DeclaringSyntaxReferences.Select(part => FolderOf(project, part.SyntaxTree))
+                    .MinBy(folder => folder == "Compatibility")!;
                 if (to != from)
                     (uses.TryGetValue(from, out var known) ? known : uses[from] = [])[to] =
                         $"{type.Name} in {Path.GetFileName(tree.FilePath)}";

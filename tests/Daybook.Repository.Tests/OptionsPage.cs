@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
@@ -50,7 +51,7 @@ internal static partial class OptionsPage
         return
         [
             .. from property in type.GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
-               where !property.IsDefined(typeof(ObsoleteAttribute))
+               where !property.IsDefined(typeof(EditorBrowsableAttribute))
                let isRequired = given.Contains(property.Name) || property.IsDefined(typeof(RequiredMemberAttribute))
                select new DocumentedOption(property.Name, property.PropertyType, isRequired, property.GetValue(fresh),
                    docs.Summary(property)),

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Daybook;
 
 /// <summary>What a handler returns: events to record, or a rejection. A plain value; nothing happens until the engine acts on it.</summary>
-public class Decision
+public partial class Decision
 {
     private readonly Decision? _before;
     private readonly Emission _last;
@@ -85,12 +85,12 @@ public class Decision
     }
 
     /// <summary>Has the book send a command once, at a time or soon after; a time in the past means now. Such a timer has a name, of 1 to
-    /// 200 characters, in its aggregate, which is that of the last event (<see cref="And"/>): a later decision that schedules under the
-    /// same name replaces it, and <see cref="Cancel"/> ends it. The book needs <c>AddTimers()</c>.</summary>
+    /// 200 characters, in its aggregate, which is that of the last event (<see cref="And(object)"/>): a later decision that schedules
+    /// under the same name replaces it, and <see cref="Cancel"/> ends it. The book needs <c>AddTimers()</c>.</summary>
     public Decision Schedule(object command, DateTimeOffset at, string name) => And(new ScheduledCommand(command, at, name));
 
-    /// <summary>Ends a timer of the aggregate of the last event (<see cref="And"/>). One that does not exist, or has sent its command,
-    /// is no error.</summary>
+    /// <summary>Ends a timer of the aggregate of the last event (<see cref="And(object)"/>). One that does not exist, or has sent its
+    /// command, is no error.</summary>
     public Decision Cancel(string name) => And(new CancelledCommand(name));
 
     /// <summary>

@@ -6,7 +6,7 @@ namespace Daybook;
 /// </summary>
 /// <param name="properties">The names of properties of the command.</param>
 [AttributeUsage(AttributeTargets.Parameter)]
-public sealed class KeyedByAttribute(params string[] properties) : Attribute
+public sealed partial class KeyedByAttribute(params string[] properties) : Attribute
 {
     /// <summary>The names of the properties.</summary>
     public IReadOnlyList<string> Properties { get; } = properties;

@@ -82,7 +82,7 @@ public abstract record Outcome
 
     /// <summary>
     /// It is not known whether the command took effect: its owner was lost, or failed, before it could answer. Ask
-    /// <see cref="IDaybook.OutcomeOfAsync"/>, or send the command again with the same id; both are safe.
+    /// <c>IDaybook.OutcomeOfAsync</c>, or send the command again with the same id; both are safe.
     /// </summary>
     public sealed record InDoubt : Outcome
     {

@@ -10,7 +10,7 @@ namespace Daybook;
 /// <param name="CoordinatorEpoch">The epoch in which the coordinator started it.</param>
 /// <param name="Number">The ordinal of the attempt within that epoch, from 1.</param>
 [StructLayout(LayoutKind.Sequential, Pack = 4)] // 20 bytes, so that a message's partition fits beside it
-public readonly record struct TransactionId(PartitionId Coordinator, Epoch CoordinatorEpoch, long Number)
+public readonly partial record struct TransactionId(PartitionId Coordinator, Epoch CoordinatorEpoch, long Number)
 {
     /// <inheritdoc/>
     public override string ToString() => $"{Coordinator.Value}.{CoordinatorEpoch.Value}.{Number}";

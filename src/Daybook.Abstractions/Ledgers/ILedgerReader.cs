@@ -6,8 +6,8 @@ public interface ILedgerReader
     /// <summary>The ledger.</summary>
     LedgerId Id { get; }
 
-    /// <summary>What the creator recorded about the ledger; empty for nothing.</summary>
-    ReadOnlyMemory<byte> Metadata { get; }
+    /// <summary>What the creator recorded about the ledger; empty for nothing, which is the default.</summary>
+    ReadOnlyMemory<byte> Metadata => default;
 
     /// <summary>True once the ledger is closed: <see cref="LastAddConfirmed"/> is then its last entry, for ever.</summary>
     bool IsClosed { get; }

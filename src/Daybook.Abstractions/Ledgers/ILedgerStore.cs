@@ -10,7 +10,7 @@ namespace Daybook.Ledgers;
 /// <see cref="ErrorCode.LedgerFenced"/>, immediately or later, must be taken the same way when it was in flight. After any failed append
 /// the writer is dead: every pending and later append on it fails too (invariant L14).
 /// </remarks>
-public interface ILedgerStore
+public partial interface ILedgerStore
 {
     /// <summary>The largest entry an append takes, in bytes.</summary>
     int MaxEntryBytes { get; }
@@ -27,12 +27,13 @@ public interface ILedgerStore
     /// <param name="metadata">What the creator records about the ledger, for good; copied. At most 1,024 bytes.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.TooLarge"/> for metadata beyond the limit.</exception>
-    ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default);
+    ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
+        OlderImplementation.Forward(this, () => CreateAsync(cancellationToken));
 
     /// <summary>Creates an open ledger under the id that it had in another store, as a restore and a promotion do. The ids must ascend from
-    /// call to call, and <see cref="CreateAsync"/> gives no ledger an id up to this one afterwards.</summary>
+    /// call to call, and no ledger that is created afterwards gets an id up to this one.</summary>
     /// <param name="ledger">The id.</param>
-    /// <param name="metadata">As for <see cref="CreateAsync"/>.</param>
+    /// <param name="metadata">As for <see cref="CreateAsync(ReadOnlyMemory{byte}, CancellationToken)"/>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a ledger of this store may have had the id before; or
     /// the store cannot do this, which is the default.</exception>

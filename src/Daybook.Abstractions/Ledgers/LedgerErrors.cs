@@ -25,7 +25,7 @@ public static class LedgerErrors
             $"The ledger store has given id {ledger} to another ledger before, and the restored records refer to that id. " +
             "Restore into a new folder or cluster.", inner);
 
-    /// <summary>The most that <see cref="ILedgerStore.CreateAsync"/> takes, in bytes.</summary>
+    /// <summary>The most metadata that a ledger can be created with, in bytes.</summary>
     public const int MaxMetadataBytes = 1024;
 
     /// <summary>Checks the metadata of a ledger that is to be created.</summary>

@@ -49,11 +49,12 @@ public interface ICheckpoints
     ValueTask AdvanceAsync(PartitionId partition, Epoch epoch, JournalOffset from, JournalOffset next,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Records an event that an operator skipped, before the checkpoint moves past it; again has no further effect.</summary>
-    ValueTask SkipAsync(RecordedEvent skipped, CancellationToken cancellationToken = default);
+    /// <summary>Records an event that an operator skipped, before the checkpoint moves past it; again has no further effect.
+    /// Default: records nothing.</summary>
+    ValueTask SkipAsync(RecordedEvent skipped, CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
 
-    /// <summary>How many events were skipped on a partition.</summary>
-    ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default);
+    /// <summary>How many events were skipped on a partition. Default: 0.</summary>
+    ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default) => ValueTask.FromResult(0);
 
     /// <summary>Makes every move so far safe from a power loss.</summary>
     ValueTask FlushAsync(CancellationToken cancellationToken = default);

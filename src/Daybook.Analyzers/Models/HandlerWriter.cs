@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 
 namespace Daybook.Analyzers.Models;
@@ -59,8 +60,9 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
             Written.Add(parameter.Type);
             return $".Prepared<{Symbols.CodeOf(parameter.Type)}>()";
         }
-        var marked = parameter.Marks("KeyedByAttribute")
-            .FirstOrDefault()?.ConstructorArguments[0].Values.Select(value => (string)value.Value!).ToArray();
+        var marked = parameter.Marks("KeyedByAttribute").FirstOrDefault()?.ConstructorArguments
+            .SelectMany(argument => argument.Kind == TypedConstantKind.Array ? argument.Values : ImmutableArray.Create(argument))
+            .Select(value => (string)value.Value!).ToArray();
         var properties = (marked ?? [parameter.Name]).Select(name => KeyProperty(command, parameter, name)).OfType<IPropertySymbol>()
             .ToArray();
         if (properties.Length < (marked?.Length ?? 1))

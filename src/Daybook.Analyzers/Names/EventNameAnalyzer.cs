@@ -33,8 +33,9 @@ internal sealed class EventNameAnalyzer : DiagnosticAnalyzer
         if (call.TargetMethod is not { Name: "Emit" or "And",
             ContainingType: { Name: "Decision" or "DecisionTarget", ContainingNamespace.Name: "Daybook" } })
             return;
-        var value = call.Arguments[0].Value is IConversionOperation { IsImplicit: true } conversion ? conversion.Operand
-            : call.Arguments[0].Value;
+        if (call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "event")?.Value is not { } given)
+            return;
+        var value = given is IConversionOperation { IsImplicit: true } conversion ? conversion.Operand : given;
         if (value.Type is { } type && conventions.LacksName(type))
             context.ReportDiagnostic(Of(type, value.Syntax.GetLocation(), conventions));
     }

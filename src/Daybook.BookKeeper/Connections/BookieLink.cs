@@ -92,6 +92,6 @@ internal sealed class BookieLink(BookieId bookie, Func<IDialect> dialects, IBook
     private TimeSpan Pause(int failures)
     {
         var most = Math.Min(s_leastPause.TotalMilliseconds * (1 << (failures - 1)), s_longestPause.TotalMilliseconds);
-        return TimeSpan.FromMilliseconds(most * (1 + context.Scheduler.NewRandom().NextDouble()) / 2);
+        return TimeSpan.FromMilliseconds(most * (1 + context.Options.NewRandom().NextDouble()) / 2);
     }
 }

@@ -8,7 +8,7 @@ namespace Daybook.BookKeeper;
 
 /// <summary>How to reach a BookKeeper cluster and how its client behaves.</summary>
 /// <param name="ZooKeeper">Where the cluster's ZooKeeper is.</param>
-public sealed record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
+public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
 {
     /// <summary>Where the ledgers' metadata are in ZooKeeper. Default <c>/ledgers</c>.</summary>
     public string LedgersRoot { get; init; } = "/ledgers";

@@ -16,7 +16,7 @@ namespace Daybook.BookKeeper;
 /// <see cref="BookKeeperError.EntryUnavailable"/>, and reading it again may succeed.</remarks>
 public sealed class BookKeeperReader : ILedgerReader
 {
-    /// <summary>Where the custom metadata of a ledger keep what <see cref="ILedgerStore.CreateAsync"/> was given.</summary>
+    /// <summary>Where the custom metadata of a ledger keep the metadata of an <see cref="ILedgerStore"/>.</summary>
     internal const string CreatorMetadata = "daybook-ledger";
 
     private readonly ReadServices _services;

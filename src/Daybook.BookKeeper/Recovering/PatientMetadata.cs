@@ -42,7 +42,7 @@ internal sealed class PatientMetadata(ClientServices services)
             }
             catch (BookKeeperException e) when (e.Error == BookKeeperError.MetadataUnavailable && attempt < Tries)
             {
-                var pause = s_firstPause * (1 << attempt) * (0.5 + services.Scheduler.NewRandom().NextDouble() / 2);
+                var pause = s_firstPause * (1 << attempt) * (0.5 + services.Options.NewRandom().NextDouble() / 2);
                 await services.Scheduler.DelayAsync(pause, services.Time, cancellationToken).ConfigureAwait(false);
             }
         }

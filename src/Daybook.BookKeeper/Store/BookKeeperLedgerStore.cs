@@ -13,7 +13,7 @@ namespace Daybook.BookKeeper.Store;
 /// An append is acknowledged once Qa bookies have it on their device. Errors are those of the contract; their messages name ledger,
 /// entry and bookie.
 /// </remarks>
-public sealed class BookKeeperLedgerStore : ILedgerStore, IReplicatedLedgers, IAsyncDisposable
+public sealed partial class BookKeeperLedgerStore : ILedgerStore, IReplicatedLedgers, IAsyncDisposable
 {
     private const string Application = "application";
     private const string BookName = "book";

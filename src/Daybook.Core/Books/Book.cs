@@ -17,7 +17,7 @@ namespace Daybook;
 /// A book in this process, which owns all its partitions, or none and stands by while another process does; on a cluster of silos it owns
 /// some. Open it, use it as an <see cref="IDaybook"/>, dispose it.
 /// </summary>
-public sealed class Book : IDaybook, IBookStatus, IReactingBook, IAsyncDisposable
+public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IAsyncDisposable
 {
     private static readonly TimeSpan s_drain = TimeSpan.FromSeconds(1);
 

@@ -115,7 +115,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         return Pipeline.SendAsync(find, id, RequestCheck.Command(id, options), cancellationToken);
     }
 
-    /// <inheritdoc cref="IDaybook.OutcomeOfAsync"/>
+    /// <inheritdoc cref="IDaybook.OutcomeOfAsync(CommandId, StreamId?, CancellationToken)"/>
     public async ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate, CancellationToken cancellationToken)
     {
         var asked = aggregate is { } first ? [partitions.Map.Of(first)]

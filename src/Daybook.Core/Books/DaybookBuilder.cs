@@ -132,7 +132,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         return this;
     }
 
-    /// <summary>Adds a projection that only one kind of sink knows; see <see cref="IStorageBuilder.AddProjectionWriter"/>.</summary>
+    /// <summary>Adds a projection that only one kind of sink knows; see
+    /// <see cref="IStorageBuilder.AddProjectionWriter{TProjection}"/>.</summary>
     public DaybookBuilder AddProjectionWriter<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection>(
         Func<IProjectionSink, TProjection, IProjectionWriter> open)
         where TProjection : class

@@ -16,7 +16,7 @@ namespace Daybook;
 internal sealed record ProjectionParts(IServiceProvider? Services, Scheduler Scheduler, TimeProvider Time);
 
 /// <summary>The projections and reactions that were added to a book: checked before anything is opened, made when the sink is.</summary>
-internal sealed class ProjectionRegistrations
+internal sealed partial class ProjectionRegistrations
 {
     private readonly List<Registration> _all = [];
 

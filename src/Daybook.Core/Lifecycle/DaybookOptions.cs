@@ -2,7 +2,7 @@ namespace Daybook;
 
 /// <summary>How a book behaves, set by <see cref="DaybookBuilder.Configure"/>. Checked when the book is built. Copied,
 /// so later changes have no effect.</summary>
-public sealed class DaybookOptions
+public sealed partial class DaybookOptions
 {
     /// <summary>
     /// The number of partitions on which streams are hashed; 1 to 4,096. Default 8. Fixed for ever when the book is first opened: a book
@@ -27,10 +27,6 @@ public sealed class DaybookOptions
     /// Default 500,000.
     /// </summary>
     public int RecoveryPointEvery { get; set; } = 500_000;
-
-    /// <summary>The former name of <see cref="RecoveryPointEvery"/>.</summary>
-    [Obsolete($"Use {nameof(RecoveryPointEvery)}.")]
-    public int CheckpointEvery { get => RecoveryPointEvery; set => RecoveryPointEvery = value; }
 
     /// <summary>The largest record, that is all events of a command in one partition, in bytes; 1 KiB to 16 MiB. Default 1 MiB.</summary>
     public int MaxRecordBytes { get; set; } = 1024 * 1024;

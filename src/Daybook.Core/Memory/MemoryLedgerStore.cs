@@ -9,7 +9,7 @@ namespace Daybook.Memory;
 /// append is acknowledged before its call returns.
 /// </summary>
 /// <param name="ordersAcrossLedgers">What the store reports; holding it costs memory nothing.</param>
-public sealed class MemoryLedgerStore(bool ordersAcrossLedgers = false) : ILedgerStore
+public sealed partial class MemoryLedgerStore(bool ordersAcrossLedgers = false) : ILedgerStore
 {
     private readonly ConcurrentDictionary<LedgerId, MemoryLedger> _ledgers = new();
     private long _lastId;

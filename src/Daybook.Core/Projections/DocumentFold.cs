@@ -6,7 +6,8 @@ namespace Daybook.Projections;
 /// Not safe for several threads.
 /// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
-public sealed class DocumentFold<TDocument>(ProjectionId id, IDocumentProjection<TDocument> projection, DocumentForm<TDocument> form)
+public sealed partial class DocumentFold<TDocument>(
+    ProjectionId id, IDocumentProjection<TDocument> projection, DocumentForm<TDocument> form)
     where TDocument : class
 {
     /// <summary>Beyond it, an enumeration of keys is taken for one that does not end.</summary>

@@ -15,7 +15,7 @@ namespace Daybook.Projections;
 /// <param name="random">Spreads the pauses; used under a lock and only while attaching.</param>
 /// <param name="logger">Logs every change of state; null for no log.</param>
 /// <param name="scheduler">Runs the projections; null for the thread pool.</param>
-public sealed class ProjectionHost(
+public sealed partial class ProjectionHost(
     IEnumerable<IProjectionWriter> writers,
     IEventDecoder decoder,
     ProjectionOptions? options,

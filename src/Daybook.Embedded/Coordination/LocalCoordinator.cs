@@ -13,7 +13,7 @@ namespace Daybook.Embedded.Coordination;
 /// </summary>
 /// <remarks>Writes are rare (a few for each takeover), so each replaces one small file as a whole. After a failed write it
 /// reads the file and writes it once more before it does anything else, for what is in the folder is unknown.</remarks>
-public sealed class LocalCoordinator : ICoordinator, IAsyncDisposable
+public sealed partial class LocalCoordinator : ICoordinator, IAsyncDisposable
 {
     private readonly CoordinationStore _store;
     private readonly Scheduler _scheduler;
@@ -32,7 +32,7 @@ public sealed class LocalCoordinator : ICoordinator, IAsyncDisposable
     public static Task<LocalCoordinator> OpenAsync(
         string folder, IFileSystem? files = null, Scheduler? scheduler = null, CancellationToken cancellationToken = default)
     {
-        files ??= new PhysicalFileSystem();
+        files ??= new Daybook.Files.PhysicalFileSystem();
         var path = DataFolder.Absolute(files, folder);
         scheduler ??= Scheduler.ThreadPool;
         return scheduler.RunAsync(() => Open(path, files, scheduler), cancellationToken);

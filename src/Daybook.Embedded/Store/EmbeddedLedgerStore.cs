@@ -16,7 +16,7 @@ namespace Daybook.Embedded.Store;
 /// After a failed write or flush the store has stopped: what was in flight fails with <see cref="InDoubtException"/>, every later change
 /// with <see cref="ErrorCode.StoreFailed"/>, and only opening the folder again shows what is there. What was acknowledged stays readable.
 /// </remarks>
-public sealed class EmbeddedLedgerStore : ILedgerStore, IAsyncDisposable
+public sealed partial class EmbeddedLedgerStore : ILedgerStore, IAsyncDisposable
 {
     /// <summary>1: as first released. 2: ledgers carry metadata, a clean end leaves the file CLEAN.</summary>
     private const int FormatVersion = 2;
@@ -83,7 +83,7 @@ public sealed class EmbeddedLedgerStore : ILedgerStore, IAsyncDisposable
     public static Task<EmbeddedLedgerStore> OpenAsync(
         string folder, EmbeddedLedgerStoreOptions? options = null, IFileSystem? files = null, CancellationToken cancellationToken = default)
     {
-        files ??= new PhysicalFileSystem();
+        files ??= new Daybook.Files.PhysicalFileSystem();
         var path = DataFolder.Absolute(files, folder);
         options ??= new EmbeddedLedgerStoreOptions();
         return options.Scheduler.RunAsync(() => Open(path, options, files), cancellationToken);

@@ -10,7 +10,7 @@ namespace Daybook.Testing.Faults;
 /// </summary>
 /// <param name="inner">The store that works.</param>
 /// <param name="scheduler">Runs those who waited for what was held; null for the thread pool.</param>
-public sealed class FaultyLedgerStore(ILedgerStore inner, Scheduler? scheduler = null) : ILedgerStore
+public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? scheduler = null) : ILedgerStore
 {
     private readonly HeldAppends _held = new(scheduler ?? Scheduler.ThreadPool);
     private readonly Lock _lock = new();

@@ -9,7 +9,7 @@ namespace Daybook.Testing.Projections;
 /// <param name="partition">The partition.</param>
 /// <param name="epoch">The epoch of its owner; default 1.</param>
 /// <param name="scheduler">Runs the readers that waited; null for the thread pool.</param>
-public sealed class MemoryEventFeed(PartitionId partition, long epoch = 1, Scheduler? scheduler = null) : IEventFeed
+public sealed partial class MemoryEventFeed(PartitionId partition, long epoch = 1, Scheduler? scheduler = null) : IEventFeed
 {
     private static readonly ConditionalWeakTable<RecordedEvent, object> Bodies = [];
 

@@ -14,7 +14,7 @@ namespace Daybook.Testing.Scenarios;
 ///     .UnderFaults(seeds: 1000);
 /// </code>
 /// </summary>
-public sealed class Scenario
+public sealed partial class Scenario
 {
     private readonly Action<DaybookBuilder> _configure;
     private readonly IReadOnlyList<ScenarioStep> _before;

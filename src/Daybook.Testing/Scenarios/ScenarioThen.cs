@@ -45,7 +45,7 @@ public sealed class ScenarioThen
     /// <summary>Goes on after a while; see <see cref="Scenario.After"/>.</summary>
     public Scenario After(TimeSpan span) => new Scenario(_script).After(span);
 
-    /// <summary>Goes on with another command; see <see cref="Scenario.When"/>.</summary>
+    /// <summary>Goes on with another command; see <see cref="Scenario.When{TCommand}(TCommand, CommandOptions, object)"/>.</summary>
     public ScenarioWhen When<TCommand>(TCommand command, CommandOptions? options = null, object? prepared = null)
         where TCommand : notnull => new Scenario(_script).When(command, options, prepared);
 

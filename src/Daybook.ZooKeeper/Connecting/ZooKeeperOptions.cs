@@ -7,7 +7,7 @@ namespace Daybook.ZooKeeper;
 
 /// <summary>How to reach ZooKeeper and how the session behaves.</summary>
 /// <param name="ConnectString"><c>host1:2181,host2:2181/chroot</c>; the hosts are tried in a random order.</param>
-public sealed record ZooKeeperOptions(string ConnectString)
+public sealed partial record ZooKeeperOptions(string ConnectString)
 {
     /// <summary>
     /// The session timeout that the client asks the server for; the server moves it into its own bounds, and what was negotiated drives all

@@ -38,7 +38,7 @@ internal sealed class Session : IAsyncDisposable
         (_options, Servers) = (options, servers);
         _states = new SessionStates(options.Scheduler, _ended);
         _established = new Promise<bool>(options.Scheduler);
-        _random = options.Scheduler.NewRandom();
+        _random = options.NewRandom();
         _hosts = new HostRing(servers.Hosts, _random);
         _logger = options.Logging.CreateLogger("Daybook.ZooKeeper");
         _started = options.Time.GetTimestamp();

@@ -30,18 +30,19 @@ public enum WatchEventType
 public sealed record WatchEvent(WatchEventType Type, string Path);
 
 /// <summary>A value as read, and the news that it is not so any more.</summary>
-public sealed class Watched<T>
+public sealed partial record Watched<T>
 {
-    private readonly OneShotWatch _watch;
+    private readonly OneShotWatch? _watch;
+    private readonly Task<WatchEvent>? _given;
 
     internal Watched(T value, OneShotWatch watch) => (Value, _watch) = (value, watch);
 
     /// <summary>What was read.</summary>
-    public T Value { get; }
+    public T Value { get; init; }
 
     /// <summary>
     /// Completes at the first change after the read, also of one that came while the client was without a server; fails with
     /// <see cref="ZooKeeperError.SessionExpired"/> when the session ends.
     /// </summary>
-    public Task<WatchEvent> Changed => _watch.Changed;
+    public Task<WatchEvent> Changed { get => _watch?.Changed ?? _given!; init => (_watch, _given) = (null, value); }
 }

@@ -1,7 +1,6 @@
 using Daybook.Embedded.Files;
 using Daybook.Embedded.Store;
 using Daybook.Embedded.Store.Log;
-using Daybook.Files;
 using Daybook.Scheduling;
 
 namespace Daybook.Embedded.Tests.Store;
@@ -17,7 +16,7 @@ public sealed class SegmentSupplyTests : IDisposable
 
     public SegmentSupplyTests()
     {
-        _data = DataFolder.Open(new PhysicalFileSystem(), _folder.Path, "ledgers", 2);
+        _data = DataFolder.Open(new Daybook.Files.PhysicalFileSystem(), _folder.Path, "ledgers", 2);
         _files = new SegmentFiles(_data);
     }
 

@@ -9,7 +9,7 @@ namespace Daybook.Projections;
 /// <param name="share">The share of the time that is spent working; more than 0, at most 1.</param>
 /// <param name="time">Measures the work and drives the pauses.</param>
 /// <param name="scheduler">Runs those who waited for their turn; null for the thread pool.</param>
-public sealed class ProjectionPace(double share, TimeProvider time, Scheduler? scheduler = null)
+public sealed partial class ProjectionPace(double share, TimeProvider time, Scheduler? scheduler = null)
 {
     private readonly AsyncLock _turn = new(scheduler ?? Scheduler.ThreadPool);
     private readonly double _pauses = share is > 0 and <= 1

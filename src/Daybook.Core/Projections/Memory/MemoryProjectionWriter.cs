@@ -6,7 +6,7 @@ namespace Daybook.Projections.Memory;
 
 /// <summary>One projection in memory, both sides of it: the reference that other sinks are compared with.</summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
-public sealed class MemoryProjectionWriter<TDocument> : IProjectionWriter, IReadModel<TDocument>
+public sealed partial class MemoryProjectionWriter<TDocument> : IProjectionWriter, IReadModel<TDocument>
     where TDocument : class
 {
     private readonly Lock _lock = new();

@@ -5,7 +5,7 @@ using Daybook.Reactions;
 namespace Daybook.Projections.Memory;
 
 /// <summary>Read models in memory, for tests and for what may be rebuilt at each start. Lost with the object.</summary>
-public sealed class MemoryProjections : IProjectionSink, ICheckpointSink
+public sealed partial class MemoryProjections : IProjectionSink, ICheckpointSink
 {
     private readonly ConcurrentDictionary<ProjectionId, object> _writers = new();
     private readonly ConcurrentDictionary<string, MemoryCheckpoints> _checkpoints;

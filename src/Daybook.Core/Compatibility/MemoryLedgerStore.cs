@@ -1,0 +1,13 @@
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
+using Daybook.Ledgers;
+
+namespace Daybook.Memory;
+
+public sealed partial class MemoryLedgerStore
+{
+    /// <summary>Creates an open ledger without metadata.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never), OverloadResolutionPriority(-1)]
+    public ValueTask<ILedgerWriter> CreateAsync(CancellationToken cancellationToken) =>
+        CreateAsync(ReadOnlyMemory<byte>.Empty, cancellationToken);
+}

@@ -1,0 +1,14 @@
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
+
+namespace Daybook.Projections;
+
+public sealed partial class ProjectionPace
+{
+    /// <summary>Creates a pace that runs on the thread pool.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never), OverloadResolutionPriority(-1)]
+    public ProjectionPace(double share, TimeProvider time)
+        : this(share, time, scheduler: null)
+    {
+    }
+}
