@@ -42,6 +42,6 @@ internal static class QueryEndpoints
         var all = await totals.QueryAsync(cancellationToken: cancellationToken).Select(row => row.Value).ToListAsync(cancellationToken);
         return new Stats(
             all.Sum(total => total.Accounts), all.Sum(total => total.Movements),
-            throughput.Total, throughput.PerSecond(), clock.Lag);
+            throughput.Total, throughput.PerSecond(), clock.Lag) { Applied = clock.Applied };
     }
 }

@@ -26,4 +26,8 @@ public sealed record EntriesPage(IReadOnlyList<RecentEntry> Entries, string? Bef
 /// <param name="Commands">Commands executed since the program started.</param>
 /// <param name="PerSecond">Commands executed in each of the last 60 full seconds, oldest first.</param>
 /// <param name="Lag">Journal records that the slowest projection still has to apply.</param>
-public sealed record Stats(long Accounts, long Movements, long Commands, IReadOnlyList<int> PerSecond, long Lag);
+public sealed record Stats(long Accounts, long Movements, long Commands, IReadOnlyList<int> PerSecond, long Lag)
+{
+    /// <summary>Journal records applied, summed over all projections. It changes whenever a read model may have changed.</summary>
+    public long Applied { get; init; }
+}

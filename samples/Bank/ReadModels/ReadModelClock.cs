@@ -21,6 +21,9 @@ public sealed class ReadModelClock(IDaybook book, IProjections projections, IRea
     /// <summary>How many journal records the slowest projection still has to apply.</summary>
     public long Lag => projections.Status.Select(status => status.Lag).DefaultIfEmpty().Max();
 
+    /// <summary>How many journal records all projections have applied together.</summary>
+    public long Applied => projections.Status.Sum(status => status.Checkpoint.Value);
+
     /// <summary>Waits until every projection has applied everything that was in the book when it was opened.</summary>
     /// <exception cref="DaybookException">A projection is parked at an event, or keeps failing.</exception>
     public Task CatchUpAsync(CancellationToken cancellationToken = default) => CatchUpAsync([], cancellationToken);

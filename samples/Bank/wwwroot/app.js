@@ -99,7 +99,8 @@ async function refresh() {
   try {
     const stats = await get("/stats");
     showStats(stats);
-    const version = `${stats.accounts}/${stats.movements}/${stats.lag}`;
+    // The counts alone are not enough: the second account of a transfer can change after the movement was counted.
+    const version = `${stats.accounts}/${stats.movements}/${stats.applied}`;
     if (version !== shown.version) {
       const [balances, entries] = await Promise.all([get("/balances"), get("/entries?limit=40")]);
       showBalances(balances);
