@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using Daybook.Servers.Processes;
 
 namespace Daybook.Servers.Packages;
@@ -31,17 +30,18 @@ public sealed class PackageFolder : IDisposable
     public static async Task<PackageFolder> WithAsync(params string[] projects)
     {
         var made = new PackageFolder();
-        await made.PackAsync(string.Join("+", projects));
+        made.Configure();
+        await made.FillFeedAsync(projects);
         return made;
     }
 
     /// <inheritdoc/>
     public void Dispose() => _folder.Dispose();
 
-    private async Task PackAsync(string projects, [CallerFilePath] string here = "")
+    private void Configure()
     {
-        var assembly = typeof(PackageFolder).Assembly;
-        var cache = assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(data => data.Key == "PackageRoot").Value;
+        var cache = typeof(PackageFolder).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+            .Single(data => data.Key == "PackageRoot").Value;
         _folder.Write("nuget.config", $"""
             <configuration>
               <config><add key="globalPackagesFolder" value="packages" /></config>
@@ -49,10 +49,20 @@ public sealed class PackageFolder : IDisposable
               <packageSources><clear /><add key="build" value="feed" /></packageSources>
             </configuration>
             """);
-        var configuration = assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
-        string[] pack = ["msbuild", System.IO.Path.Combine(System.IO.Path.GetDirectoryName(here)!, "Packages.proj"),
-            $"-p:Packed={projects}",
-            $"-p:Feed={_folder["feed"]}", $"-p:Configuration={configuration}", .. OneNode];
-        (await Tool.RunAsync("dotnet", pack)).Succeeded();
+    }
+
+    /// <summary>All test projects pack into one folder, one at a time. Packing is incremental, so each package is made once for a
+    /// build.</summary>
+    private async Task FillFeedAsync(string[] projects)
+    {
+        var configuration = typeof(PackageFolder).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
+        var version = typeof(Book).Assembly.GetName().Version!.ToString(3);
+        var shared = Directory.CreateDirectory(Checkout.PathOf("artifacts", "test-packages", configuration)).FullName;
+        using var alone = await FileLock.AcquireAsync($"{shared}.lock");
+        (await Tool.RunAsync("dotnet", ["msbuild", Checkout.PathOf("tests", "Daybook.Servers", "Packages", "Packages.proj"),
+            $"-p:Packed={string.Join("+", projects)}", $"-p:Feed={shared}", $"-p:Configuration={configuration}", .. OneNode])).Succeeded();
+        var feed = Directory.CreateDirectory(_folder["feed"]).FullName;
+        foreach (var package in projects.Select(project => $"{project}.{version}.nupkg"))
+            File.Copy(System.IO.Path.Combine(shared, package), System.IO.Path.Combine(feed, package));
     }
 }
