@@ -37,24 +37,35 @@ public sealed class FolderTests
             .ToArray();
         var others = References.Where(reference => reference.Key != Path.GetFileName(project)).Select(reference => reference.Value);
         var compilation = CSharpCompilation.Create("Folders", [.. trees, Usings], others);
+        var declaring = trees
+            .SelectMany(tree => TypeNamesIn(tree).Select(name => (Name: name, Folder: FolderOf(project, tree))))
+            .ToLookup(type => type.Name, type => type.Folder);
         var uses = new Dictionary<string, Dictionary<string, string>>();
         foreach (var tree in trees)
         {
             var (model, from) = (compilation.GetSemanticModel(tree), FolderOf(project, tree));
+            var used = uses.TryGetValue(from, out var known) ? known : uses[from] = [];
             foreach (var name in tree.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>())
             {
+                // Binding is slow, so bind only names that could add a dependency.
+                if (declaring[name.Identifier.Text].All(folder => folder == from || used.ContainsKey(folder)))
+                    continue;
                 if (model.GetSymbolInfo(name).Symbol is not INamedTypeSymbol { DeclaringSyntaxReferences.Length: > 0 } type)
                     continue;
                 // forwarders add to a type without moving it
                 var to = type.DeclaringSyntaxReferences.Select(part => FolderOf(project, part.SyntaxTree))
                     .MinBy(folder => folder == "Compatibility")!;
                 if (to != from)
-                    (uses.TryGetValue(from, out var known) ? known : uses[from] = [])[to] =
-                        $"{type.Name} in {Path.GetFileName(tree.FilePath)}";
+                    used[to] = $"{type.Name} in {Path.GetFileName(tree.FilePath)}";
             }
         }
         return uses;
     }
+
+    private static IEnumerable<string> TypeNamesIn(SyntaxTree tree) => tree.GetRoot()
+        .DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or TypeDeclarationSyntax)
+        .Select(node => (node as BaseTypeDeclarationSyntax)?.Identifier.Text ?? (node as DelegateDeclarationSyntax)?.Identifier.Text)
+        .OfType<string>();
 
     private static string FolderOf(string project, SyntaxTree tree) =>
         Path.GetRelativePath(project, tree.FilePath).Split('/') is [var folder, _, ..] ? folder : ".";
