@@ -3,6 +3,7 @@ using Daybook.Servers.Processes;
 
 namespace Daybook.Analyzers.Tests;
 
+[Integration]
 public sealed class PackageTests
 {
     [Fact]

@@ -2,6 +2,7 @@ using Daybook.Servers.Processes;
 
 namespace Daybook.Cli.Tests;
 
+[Integration]
 public sealed class CompletionTests
 {
     [Theory]

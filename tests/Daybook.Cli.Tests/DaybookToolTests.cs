@@ -48,6 +48,7 @@ public sealed class Watching : IReaction
     public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => default;
 }
 
+[Integration]
 public sealed class DaybookToolTests
 {
     [SkippableFact(typeof(MissingToolException))]

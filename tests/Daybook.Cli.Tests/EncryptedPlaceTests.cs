@@ -18,7 +18,7 @@ public sealed class EncryptedPlaceTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Integration]
     public async Task Book_whose_ledgers_were_encrypted_is_read_and_backed_up_with_the_keys()
     {
         await FillAsync();
@@ -33,7 +33,7 @@ public sealed class EncryptedPlaceTests : IDisposable
         Assert.Equal(2000, await restored.Streams.ReadAllAsync().CountAsync());
     }
 
-    [Fact]
+    [Fact, Integration]
     public async Task Missing_or_wrong_key_is_named()
     {
         await FillAsync();

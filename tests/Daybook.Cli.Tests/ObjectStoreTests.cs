@@ -14,7 +14,7 @@ public sealed class ObjectStoreTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Book_is_backed_up_into_a_bucket_and_restored()
     {
         const string key = "keeper-of-backups";
@@ -27,7 +27,7 @@ public sealed class ObjectStoreTests : IDisposable
             $"AWS_ENDPOINT_URL_S3={address}");
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Book_is_backed_up_into_a_container_and_restored()
     {
         var key = Convert.ToBase64String("the key of a test account"u8);

@@ -6,6 +6,7 @@ using Daybook.Servers.Processes;
 namespace Daybook.Cli.Tests;
 
 /// <summary>The tool with and without a terminal.</summary>
+[Integration]
 public sealed class ProgressBarTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

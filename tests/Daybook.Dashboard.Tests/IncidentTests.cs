@@ -15,6 +15,7 @@ public sealed class ProcessMetrics;
 
 /// <summary>An incident from start to end, in everything that an operator looks at.</summary>
 [Collection(nameof(ProcessMetrics))]
+[Integration]
 public sealed class IncidentTests
 {
     private const string Reason = "No shelf has room for 13 pieces.";

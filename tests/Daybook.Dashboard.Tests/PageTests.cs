@@ -5,6 +5,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Daybook.Dashboard.Tests;
 
 /// <summary>The page in a real browser.</summary>
+[Integration]
 public sealed class PageTests
 {
     // All that reaches beyond the page, but for what scrolls in a region of its own.

@@ -13,7 +13,7 @@ namespace Daybook.Dashboard.Tests;
 /// <summary>What the page shows of books on other stores.</summary>
 public sealed class ServerTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Fragments_on_a_bookie_that_is_gone_are_shown()
     {
         await using var cluster = await BookieCluster.StartAsync(3);
@@ -32,7 +32,7 @@ public sealed class ServerTests
             fragment => fragment.GetProperty("partition").GetInt32() == 0);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Projection_in_PostgreSQL_is_rebuilt_while_it_is_read()
     {
         await using var server = await PostgresServer.StartAsync();

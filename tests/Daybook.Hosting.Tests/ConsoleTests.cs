@@ -2,6 +2,7 @@ using System.Diagnostics;
 
 namespace Daybook.Hosting.Tests;
 
+[Integration]
 public sealed class ConsoleTests
 {
     [Fact]

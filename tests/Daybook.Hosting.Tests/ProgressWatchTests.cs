@@ -52,7 +52,7 @@ public sealed class ProgressWatchTests
         Assert.Empty(_watch.Look([s_owned with { Epoch = null }], [parked]));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Disk_that_is_almost_full_is_found_before_it_is()
     {
         await using var disk = await SmallDisk.MountAsync(256 << 20);

@@ -1,23 +1,25 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Daybook.Servers;
+using Daybook.Servers.Debian;
 using Daybook.Servers.Processes;
 
 namespace Daybook.Native.Tests;
 
 /// <summary>A program with a book is published as applications are, and goes on with the book that it had before in another form.</summary>
+[Soak]
 public sealed class PublishedProgramTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
 
-    [SkippableFact]
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Book_is_read_and_written_by_the_program_as_it_is_trimmed_and_compiled_ahead_of_time()
     {
-        var linker = Array.Find(["clang", "gcc"], name => Environment.GetEnvironmentVariable("PATH")!.Split(':')
-            .Any(path => File.Exists(Path.Combine(path, name))));
-        Skip.If(!OperatingSystem.IsLinux() || linker is null, "Compiling ahead of time needs clang or gcc on Linux.");
+        Skip.IfNot(OperatingSystem.IsLinux(), "This test compiles ahead of time with the toolchain of Linux.");
+        var linker = DebianTool.Find("clang") is null ? "gcc" : "clang";
+        await DebianTool.RequireAsync(linker, linker);
         var trimmed = await PublishAsync("trimmed");
         var native = await PublishAsync("aot", $"-p:CppCompilerAndLinker={linker}");
 

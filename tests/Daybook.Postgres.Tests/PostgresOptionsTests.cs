@@ -38,7 +38,7 @@ public sealed class PostgresOptionsTests(SharedPostgres postgres)
         Assert.Contains("Port that is not between 1 and 65535", refused.Message, StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Pool_that_is_too_small_is_refused_with_the_size_needed_and_one_of_that_size_projects()
     {
         var database = await postgres.DatabaseAsync();

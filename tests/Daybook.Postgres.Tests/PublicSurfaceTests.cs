@@ -17,7 +17,7 @@ namespace Daybook.Postgres.Tests;
 [Collection(SharedPostgresCollection.Name)]
 public sealed class PublicSurfaceTests(SharedPostgres postgres)
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Members_answer_odd_arguments_with_errors_that_name_them()
     {
         var database = await postgres.DatabaseAsync();

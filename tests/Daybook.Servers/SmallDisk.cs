@@ -22,14 +22,14 @@ public sealed class SmallDisk : IAsyncDisposable
     public static async Task<SmallDisk> MountAsync(long bytes)
     {
         if (!OperatingSystem.IsLinux())
-            throw new MissingToolException("A small disk is mounted as tmpfs, which only Linux has.");
+            throw MissingToolException.Create("A small disk is mounted as tmpfs, which only Linux has.");
         var disk = new SmallDisk();
         var (code, error) = await RunAsync("mount", "-t", "tmpfs", "-o", $"size={Number(bytes)}", "daybook-test", disk._path);
         disk._isMounted = code == 0;
         if (disk._isMounted)
             return disk;
         await disk.DisposeAsync();
-        throw new MissingToolException($"A file system cannot be mounted here: {error.Trim()}");
+        throw MissingToolException.Create($"A file system cannot be mounted here: {error.Trim()}");
     }
 
     /// <summary>Gives the disk another size; what is on it stays.</summary>

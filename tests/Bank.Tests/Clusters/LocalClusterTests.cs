@@ -5,9 +5,10 @@ using Daybook.Servers.Processes;
 namespace Bank.Tests.Clusters;
 
 /// <summary>The cluster that <c>bank cluster</c> starts on one machine.</summary>
+[Integration]
 public sealed class LocalClusterTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Commands_go_on_after_a_silo_was_killed_and_the_import_is_complete()
     {
         await using var cluster = await ClusterProcess.StartAsync();
@@ -23,7 +24,7 @@ public sealed class LocalClusterTests
         await cluster.ShowsAsync(() => cluster.Commands > before + 100);
     }
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData("quit")]
     [InlineData("SIGTERM")]
     [InlineData("SIGKILL")]

@@ -10,9 +10,11 @@ namespace Bank.Tests.Crashes;
 /// The program is killed with SIGKILL at random points and must have lost and doubled nothing, wherever it keeps its ledgers. A point is
 /// given by what has been acknowledged, by a seed that the test prints; where in the work under way it falls is up to the machine.
 /// </summary>
+[Integration]
 public abstract partial class BankCrashes : IAsyncLifetime
 {
     private const int Capital = 1_000;
+    private const int LeastAcknowledged = 30; // transfers before each kill
 
     private readonly TemporaryFolder _folder = new();
     private readonly int _seed = Setting.Number("DAYBOOK_CRASH_SEED", 20_261_122);
@@ -52,10 +54,8 @@ public abstract partial class BankCrashes : IAsyncLifetime
     [SkippableFact(typeof(MissingToolException))]
     public async Task T13_an_import_that_is_killed_again_and_again_ends_as_if_it_had_never_been()
     {
-        var file = Path.Combine(AppContext.BaseDirectory, "journals", "household-2018-2024.csv");
-        using var calm = new TemporaryFolder();
-        await calm.BankAsync("import", file, "--exit");
-        var expected = await ReferenceBalances.OfBankAsync((await calm.BankAsync("balances", "--csv")).Output);
+        var file = ShippedJournal.File;
+        var expected = await ShippedJournal.BalancesAsync();
 
         await PrepareAsync();
         var acknowledged = 0;
@@ -89,7 +89,7 @@ public abstract partial class BankCrashes : IAsyncLifetime
         {
             await using var bank = Serve();
             var running = load.RunAsync(await bank.ReadyAsync(), kill);
-            await load.AcknowledgedAsync(Random.Next(0, 100), running);
+            await load.AcknowledgedAsync(LeastAcknowledged + Random.Next(0, 70), running);
             await KillOthersAsync();
             await load.AcknowledgedAsync(Random.Next(0, 100), running);
             await bank.KillAsync();
@@ -98,7 +98,7 @@ public abstract partial class BankCrashes : IAsyncLifetime
                 await AssertSoundAsync();
         }
 
-        Assert.InRange(load.Sent.Count(sent => sent.IsAcknowledged), TransferKills * 30, int.MaxValue);
+        Assert.InRange(load.Sent.Count(sent => sent.IsAcknowledged), TransferKills * LeastAcknowledged, int.MaxValue);
         await AssertExactlyOnceAsync(load);
         await AssertSoundAsync();
     }

@@ -16,9 +16,9 @@ public sealed class BookKeeperCrashTests(ITestOutputHelper output) : BankCrashes
     private BookieCluster? _cluster;
     private BookieProcess? _dead;
 
-    protected override int ImportKills => 6;
+    protected override int ImportKills => Tier.Size(1, soak: 6);
 
-    protected override int TransferKills => 10;
+    protected override int TransferKills => Tier.Size(2, soak: 10);
 
     protected override string[] Storage => ["--bookkeeper", _cluster!.ConnectString];
 

@@ -2,10 +2,10 @@ using Xunit.Abstractions;
 
 namespace Bank.Tests.Crashes;
 
-/// <summary>On ledgers in a folder: more than fifty kills.</summary>
+/// <summary>On ledgers in a folder.</summary>
 public sealed class CrashTests(ITestOutputHelper output) : BankCrashes(output)
 {
-    protected override int ImportKills => 20;
+    protected override int ImportKills => Tier.Size(3, soak: 20);
 
-    protected override int TransferKills => 35;
+    protected override int TransferKills => Tier.Size(3, soak: 35);
 }

@@ -23,7 +23,7 @@ public sealed partial class ApiPageTests
         Assert.DoesNotContain(routes, route => !Regex.IsMatch(s_page, $@"{Regex.Escape(route)}{(route.EndsWith('/') ? "[A-Z]" : "[`?]")}"));
     }
 
-    [Fact]
+    [Fact, Integration]
     public async Task Request_of_the_page_opens_an_account()
     {
         await using var bank = await RunningBank.StartAsync();

@@ -6,6 +6,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Bank.Tests.Http;
 
 /// <summary>How the page looks on narrow and wide screens, measured in a real browser.</summary>
+[Integration]
 public sealed class LayoutTests
 {
     // All that reaches beyond its card, or beyond the page.

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Daybook.Servers.Debian;
 using Bank.Tests.Running;
 using Microsoft.Playwright;
@@ -6,6 +7,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Bank.Tests.Http;
 
 /// <summary>The page in a real browser.</summary>
+[Integration]
 public sealed class PageTests
 {
     [SkippableFact(typeof(MissingToolException))]
@@ -43,6 +45,28 @@ public sealed class PageTests
 
         await Expect(page.Locator("#answer.bad")).ToHaveTextAsync("Account 'alice' holds 1000.50 EUR, less than 4000 EUR.");
         await Expect(Amount(page, "alice")).ToHaveTextAsync("1\u202f000.50");
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_balance_that_changes_after_its_movement_was_counted_is_shown()
+    {
+        await using var bank = await BankWithAccountsAsync();
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser = await Browser.LaunchAsync(playwright);
+        var page = await browser.NewPageAsync();
+        await page.RouteAsync("**/stats", async route =>
+        {
+            var stats = JsonNode.Parse((await bank.GetAsync("/stats")).Body.GetRawText())!;
+            (stats["accounts"], stats["movements"], stats["lag"]) = (2, 2, 0);
+            await route.FulfillAsync(new() { ContentType = "application/json", Body = stats.ToJsonString() });
+        });
+        await page.GotoAsync(bank.Address.ToString());
+        await Expect(Amount(page, "bob")).ToHaveTextAsync("0");
+
+        await bank.PostAsync("/deposits", """{"account":"bob","currency":"EUR","amount":"7"}""");
+
+        await Expect(Amount(page, "bob")).ToHaveTextAsync("7");
+        await page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.IgnoreErrors });
     }
 
     private static ILocator Amount(IPage page, string account) => page.Locator($"tr[data-key='{account}/EUR'] .amount");

@@ -5,14 +5,13 @@ using Daybook.Servers.Debian;
 namespace Bank.Tests.Program;
 
 /// <summary>A disk that is full or cannot be written: the real program on a real file system.</summary>
+[Integration]
 public sealed class DiskTests
 {
     private const long MiB = 1024 * 1024;
-    private static readonly string s_journal = Path.Combine(AppContext.BaseDirectory, "journals", "household-2018-2024.csv");
+    private static readonly string s_journal = ShippedJournal.File;
 
-    private static readonly Lazy<Task<SortedDictionary<string, decimal>>> s_expected = new(CalmImportAsync);
-
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_disk_without_room_for_the_journal_is_named_and_the_import_goes_well_once_there_is_room()
     {
         await using var disk = await SmallDisk.MountAsync(16 * MiB);
@@ -33,7 +32,7 @@ public sealed class DiskTests
         await AssertImportsAsync(disk);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_disk_that_became_read_only_is_named_and_nothing_is_lost()
     {
         await using var disk = await SmallDisk.MountAsync(256 * MiB);
@@ -61,7 +60,8 @@ public sealed class DiskTests
     {
         var run = await BankAsync(disk, "import", s_journal, "--exit");
         Assert.True(run.ExitCode == 0, run.Error);
-        Assert.Equal(await s_expected.Value, await ReferenceBalances.OfBankAsync((await BankAsync(disk, "balances", "--csv")).Output));
+        Assert.Equal(await ShippedJournal.BalancesAsync(),
+            await ReferenceBalances.OfBankAsync((await BankAsync(disk, "balances", "--csv")).Output));
         var audit = await BankAsync(disk, "audit");
         Assert.True(audit.ExitCode == 0, audit.Output + audit.Error);
     }
@@ -69,13 +69,4 @@ public sealed class DiskTests
     /// <summary>Runs the program on the disk, in a separate process.</summary>
     private static Task<BankRun> BankAsync(SmallDisk disk, params string[] args) =>
         BankProcess.RunAsync(Path.GetTempPath(), [.. args, "--data", disk.Data]);
-
-    private static async Task<SortedDictionary<string, decimal>> CalmImportAsync()
-    {
-        using var calm = new TemporaryFolder();
-        await calm.BankAsync("import", s_journal, "--exit");
-        var balances = await ReferenceBalances.OfBankAsync((await calm.BankAsync("balances", "--csv")).Output);
-        Assert.InRange(balances.Count, 50, int.MaxValue);
-        return balances;
-    }
 }

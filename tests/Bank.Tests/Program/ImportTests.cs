@@ -10,7 +10,7 @@ public sealed class ImportTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task The_shipped_journal_has_the_balances_that_beancount_computes()
     {
         await DebianTool.RequireAsync("bean-query", "beancount");
@@ -28,7 +28,7 @@ public sealed class ImportTests : IDisposable
         Assert.Contains("everything agrees", (await _folder.BankAsync("audit")).Output, StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task A_journal_of_hledger_has_the_balances_that_hledger_computes()
     {
         await DebianTool.RequireAsync("hledger", "hledger");

@@ -4,6 +4,7 @@ using Daybook.Servers.Processes;
 namespace Bank.Tests.Program;
 
 /// <summary>Relative paths are the caller's, also under <c>dotnet run --project</c>.</summary>
+[Integration]
 public sealed class WorkingFolderTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

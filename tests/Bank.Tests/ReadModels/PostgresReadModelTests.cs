@@ -12,6 +12,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Bank.Tests.ReadModels;
 
+[Integration]
 public sealed class PostgresReadModelTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -12,6 +12,7 @@ namespace Bank.Tests.Standby;
 /// Banks in separate processes, ended by signals: a second one is a standby and takes over; one whose servers are down waits for them. The
 /// times printed are the figures of docs/benchmarks.md, on a server whose tick is that of ZooKeeper's own default.
 /// </summary>
+[Integration]
 public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
 {
     /// <summary>A standby has been up for a while when its time comes: it has rehearsed, and the runtime has compiled that.</summary>

@@ -12,7 +12,8 @@ public sealed class CombinedScheduleTests
     public async Task L1_L2_L4_L10_L11_L13_L14_L19_hold_for_writers_recoveries_and_readers_together()
     {
         var (acknowledged, changes, recovered) = (0L, 0, 0);
-        for (var seed = 0; seed < Seeds; seed++)
+        var seeds = Tier.Size(400, soak: Seeds);
+        for (var seed = 0; seed < seeds; seed++)
         {
             var world = await RunAsync(seed, Flaw.None);
             Assert.True(world.Violations.Count == 0, $"seed {seed}: {string.Join("; ", world.Violations)}");
@@ -20,7 +21,7 @@ public sealed class CombinedScheduleTests
             changes += world.Ledgers.Sum(ledger => ledger.Now.Segments.Length - 1);
             recovered += world.Ledgers.Count(ledger => ledger.Recoverers.Results.Count > 0);
         }
-        Assert.True(acknowledged > 5000 && changes > 500 && recovered > 1000,
+        Assert.True(acknowledged > seeds * 5 / 2 && changes > seeds / 4 && recovered > seeds / 2,
             $"the schedules exercise too little: {acknowledged} acknowledged, {changes} changes, {recovered} recovered");
     }
 

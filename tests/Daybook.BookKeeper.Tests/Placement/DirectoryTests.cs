@@ -9,6 +9,7 @@ using Daybook.ZooKeeper;
 namespace Daybook.BookKeeper.Tests.Placement;
 
 [Collection(RealZooKeeperCollection.Name)]
+[Integration]
 public sealed class DirectoryTests(RealZooKeeper shared)
 {
     [SkippableFact(typeof(MissingToolException))]

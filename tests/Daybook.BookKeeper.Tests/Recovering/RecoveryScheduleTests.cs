@@ -7,7 +7,7 @@ public sealed class RecoveryScheduleTests
     [Fact]
     public void L10_two_recoveries_a_writer_and_lossy_bookies_agree_on_any_schedule()
     {
-        for (var seed = 0; seed < Seeds; seed++)
+        for (var seed = 0; seed < Tier.Size(500, soak: Seeds); seed++)
         {
             var violation = new RecoverySchedule(seed, SeededBug.None).Run();
             Assert.True(violation is null, $"Seed {seed}: {violation}");

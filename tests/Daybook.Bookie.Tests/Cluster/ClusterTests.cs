@@ -12,6 +12,7 @@ using Daybook.ZooKeeper;
 
 namespace Daybook.Bookie.Tests.Cluster;
 
+[Integration]
 public sealed class ClusterTests
 {
     [SkippableFact(typeof(MissingToolException))]
@@ -46,9 +47,10 @@ public sealed class ClusterTests
         var before = network.BytesPassed(ProxyDirection.ToClient);
         await bookie.RestartAsync();
         var answers = network.BytesPassed(ProxyDirection.ToClient) - before;
-        for (var cut = 1; cut < 8; cut++)
+        var parts = Tier.Size(3, soak: 8);
+        for (var cut = 1; cut < parts; cut++)
         {
-            network.DropAfter(ProxyDirection.ToClient, answers * cut / 8);
+            network.DropAfter(ProxyDirection.ToClient, answers * cut / parts);
             await bookie.RestartAsync();
         }
     }

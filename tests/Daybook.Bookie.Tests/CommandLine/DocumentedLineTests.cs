@@ -6,6 +6,7 @@ using Daybook.Servers.ZooKeeper;
 namespace Daybook.Bookie.Tests.CommandLine;
 
 /// <summary>Runs the command lines of the page on the bookie, with a ZooKeeper, a port and a folder of the test.</summary>
+[Integration]
 public sealed class DocumentedLineTests : IDisposable
 {
     private const string Start = "dotnet run --project src/Daybook.Bookie -- ";

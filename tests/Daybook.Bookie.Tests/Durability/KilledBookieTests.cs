@@ -6,9 +6,10 @@ using Daybook.Servers.BookKeeper;
 
 namespace Daybook.Bookie.Tests.Durability;
 
+[Integration]
 public sealed class KilledBookieTests
 {
-    private const int Rounds = 5;
+    private static int Rounds => Tier.Size(2, soak: 5);
     private const int Ledgers = 4;
     private const int Window = 300;
 

@@ -16,6 +16,7 @@ namespace Daybook.Cli.Tests.Importing;
 public sealed class SharedPostgres() : SharedServer<PostgresServer>(() => PostgresServer.StartAsync()), IAsyncLifetime;
 
 /// <summary>Event stores that the real Marten has made, copied by the tool.</summary>
+[Integration]
 public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IDisposable
 {
     private static readonly DateTimeOffset s_day = new(2026, 12, 21, 10, 11, 12, TimeSpan.FromHours(1));

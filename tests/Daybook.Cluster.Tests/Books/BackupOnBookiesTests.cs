@@ -7,6 +7,7 @@ using Daybook.Tiering;
 namespace Daybook.Cluster.Tests.Books;
 
 /// <summary>A book whose cluster is lost.</summary>
+[Integration]
 public sealed class BackupOnBookiesTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);

@@ -9,6 +9,7 @@ using Daybook.ZooKeeper;
 namespace Daybook.Cluster.Tests.Books;
 
 /// <summary>Whole books on three real bookies: ZooKeeper decides who tries, the bookies' fences decide who can.</summary>
+[Integration]
 public sealed class BookOnBookiesTests
 {
     private const int Seed = 20_261_125;
@@ -38,7 +39,7 @@ public sealed class BookOnBookiesTests
         await load.ExpectOnceAsync(next);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task J4_J5_book_goes_on_while_each_of_three_bookies_is_killed_in_turn_and_another_takes_over_with_two()
     {
         await using var cluster = await BookieCluster.StartAsync(3, new ZooKeeperServerOptions { MaxSessionTimeout = s_session });
@@ -62,7 +63,7 @@ public sealed class BookOnBookiesTests
         await load.ExpectOnceAsync(last);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task L1_J5_book_on_one_bookie_acknowledges_nothing_and_goes_on_once_there_are_two()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

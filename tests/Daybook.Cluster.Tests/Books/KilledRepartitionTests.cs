@@ -7,6 +7,7 @@ using Daybook.Servers.ZooKeeper;
 namespace Daybook.Cluster.Tests.Books;
 
 /// <summary>A process that re-partitions books is killed, after another step for each book.</summary>
+[Soak]
 public sealed class KilledRepartitionTests
 {
     /// <summary>Which of the records that a re-partitioning writes ends the old book. The next and last one begins the new book.</summary>

@@ -8,6 +8,7 @@ using Daybook.Tiering;
 namespace Daybook.Cluster.Tests.Books;
 
 /// <summary>A book moves from a folder to ZooKeeper and bookies.</summary>
+[Integration]
 public sealed class PromotionTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -26,7 +27,7 @@ public sealed class PromotionTests : IDisposable
         await ExpectAllAsync(cluster, 4);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task J5_book_that_is_used_moves_to_bookies_with_more_partitions()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

@@ -6,11 +6,12 @@ using Daybook.Tiering;
 namespace Daybook.Cluster.Tests.Books;
 
 /// <summary>Books on ZooKeeper and bookies that get another number of partitions while they are used.</summary>
+[Integration]
 public sealed class RepartitionTests
 {
     private readonly PassingLoad _load = new(seed: 20_261_224);
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Book_that_is_used_gets_more_partitions_on_its_cluster_or_another(bool moves)
@@ -31,7 +32,7 @@ public sealed class RepartitionTests
         await ExpectRestAsync(repartitioned);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Tool_repartitions_a_book_that_other_processes_use()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

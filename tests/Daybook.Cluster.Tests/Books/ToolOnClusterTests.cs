@@ -7,6 +7,7 @@ using Daybook.Servers.Debian;
 namespace Daybook.Cluster.Tests.Books;
 
 /// <summary>The tool looks at a book on a cluster while a process owns it, and takes nothing over.</summary>
+[Integration]
 public sealed class ToolOnClusterTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

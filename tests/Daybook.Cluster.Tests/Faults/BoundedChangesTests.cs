@@ -7,12 +7,13 @@ using Daybook.ZooKeeper;
 namespace Daybook.Cluster.Tests.Faults;
 
 /// <summary>Changes of a ledger's metadata are bounded by failures of bookies, not by the time that the failed ones stay away.</summary>
+[Integration]
 public sealed class BoundedChangesTests
 {
     private const int Stopped = 2;
     private static readonly TimeSpan s_away = TimeSpan.FromSeconds(5);
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData(3, 1)]
     [InlineData(4, 2)]
     public async Task Writer_that_still_reaches_its_quorum_goes_on_with_few_changes_while_bookies_are_away(int bookies, int ackQuorum)

@@ -6,6 +6,7 @@ using Daybook.ZooKeeper;
 namespace Daybook.Cluster.Tests.Faults;
 
 /// <summary>A bookie whose disk, a real file system, has no room any more under load.</summary>
+[Soak]
 public sealed class FullDiskTests
 {
     private const long MiB = 1024 * 1024;

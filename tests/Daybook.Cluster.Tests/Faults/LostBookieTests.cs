@@ -5,6 +5,7 @@ using Daybook.Servers.Debian;
 namespace Daybook.Cluster.Tests.Faults;
 
 /// <summary>Bookies that are gone, for a while or for good.</summary>
+[Integration]
 public sealed class LostBookieTests
 {
     private const long Entries = 300;

@@ -10,24 +10,28 @@ namespace Daybook.Cluster.Tests.Faults;
 /// DAYBOOK_CHAOS_SECONDS has it go on that long. After each schedule two clients take the ledger concurrently,
 /// while its writer lives and something is broken.
 /// </summary>
+[Integration]
 public sealed class ScheduleTests(ITestOutputHelper output)
 {
-    private const int DefaultRounds = 5;
+    private const int RoundsToFindSurvivor = 20;
     private static readonly TimeSpan s_endWithin = TimeSpan.FromMinutes(2);
 
     private readonly int _seed = Setting.Number("DAYBOOK_CHAOS_SEED", 20_261_125);
     private readonly TimeSpan _soak = TimeSpan.FromSeconds(Setting.Number("DAYBOOK_CHAOS_SECONDS", 0));
     private int _survivors;
 
+    /// <summary>Rounds are added until a writer has survived its faults, as only such a writer can be fenced.</summary>
+    private int Rounds => _survivors == 0 ? RoundsToFindSurvivor : Tier.Size(1, soak: 5);
+
     [SkippableFact(typeof(MissingToolException))]
     public Task L1_L4_L10_L19_F1_three_bookies_keep_what_was_acknowledged_and_nothing_else_is_ever_read() =>
     RunAsync(3, new CreateLedgerOptions());
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public Task L1_L4_L10_L12_F1_five_bookies_keep_what_was_acknowledged_while_others_take_the_place_of_those_that_fail() =>
         RunAsync(5, new CreateLedgerOptions());
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public Task L1_L4_L10_L19_F1_striped_entries_are_kept_likewise() => RunAsync(5, new CreateLedgerOptions { Ensemble = 5 });
 
     private async Task RunAsync(int bookies, CreateLedgerOptions shape)
@@ -35,7 +39,7 @@ public sealed class ScheduleTests(ITestOutputHelper output)
         output.WriteLine($"DAYBOOK_CHAOS_SEED={_seed}");
         await using var cluster = await FaultyCluster.StartAsync(bookies);
         var start = Stopwatch.GetTimestamp();
-        for (var round = 0; round < DefaultRounds || Stopwatch.GetElapsedTime(start) < _soak; round++)
+        for (var round = 0; round < Rounds || Stopwatch.GetElapsedTime(start) < _soak; round++)
         {
             output.WriteLine($"round {round}, {Stopwatch.GetElapsedTime(start).TotalSeconds:N0} s");
             await RoundAsync(cluster, shape, new Random(unchecked((_seed * 1_009) + round)));

@@ -8,6 +8,7 @@ using Daybook.ZooKeeper;
 namespace Daybook.Cluster.Tests.Security;
 
 /// <summary>Real bookies that serve only who has a certificate.</summary>
+[Integration]
 public sealed class SecuredBookiesTests
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -12,6 +12,7 @@ namespace Daybook.Cluster.Tests.Store;
 
 /// <summary>The suite of the embedded store, on bookies. A restart is a new client; the bookies go on.</summary>
 [Collection(ThreeBookiesCollection.Name)]
+[Integration]
 public class BookKeeperStoreComplianceTests(ThreeBookies shared) : LedgerStoreCompliance, IAsyncLifetime
 {
     private readonly BookKeeperStoreOptions _options = new() { Book = Guid.NewGuid().ToString() };

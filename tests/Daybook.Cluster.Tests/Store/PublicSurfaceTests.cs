@@ -14,6 +14,7 @@ namespace Daybook.Cluster.Tests.Store;
 /// Daybook or of the argument, never the trace of a bug. Every method that takes a token ends with it.
 /// </summary>
 [Collection(ThreeBookiesCollection.Name)]
+[Integration]
 public sealed class PublicSurfaceTests(ThreeBookies bookies)
 {
     private static readonly CreateLedgerOptions s_oneBookie = new() { Ensemble = 1, WriteQuorum = 1, AckQuorum = 1 };

@@ -11,7 +11,7 @@ public sealed class OwnerChangeTests
     [InlineData(false)]
     [InlineData(true)]
     public void J5_each_scheduled_command_has_one_effect_through_changes_of_the_owner(bool isSpread) => SimulatedCluster.Explore(
-        seeds: 40, book => book.AddHandlers(typeof(SeatHandlers)).AddTimers(), async cluster =>
+        Tier.Size(5, soak: 40), book => book.AddHandlers(typeof(SeatHandlers)).AddTimers(), async cluster =>
         {
             var later = cluster.Time.GetUtcNow() + TimeSpan.FromMinutes(25);
             await cluster.RunClientsAsync(Clients, async client =>

@@ -7,6 +7,7 @@ using Marten;
 namespace Daybook.Dashboard.Tests.Documentation;
 
 /// <summary>Runs each command line of the documentation, on a copy of the files and in the running application that it names.</summary>
+[Integration]
 public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : IClassFixture<DocumentedCommandTests.Shop>, IDisposable
 {
     private static readonly string[] s_paths = ["--book", "--from", "--to", "--under"];

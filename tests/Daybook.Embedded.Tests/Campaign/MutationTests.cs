@@ -4,13 +4,14 @@ using Daybook.Embedded.Tests.Truncation;
 namespace Daybook.Embedded.Tests.Campaign;
 
 /// <summary>
-/// Hundreds of changes to a closed book, each on a fresh copy. What opens is identical, documents too, unless a verification finds the
+/// Random changes to a closed book, each on a fresh copy. What opens is identical, documents too, unless a verification finds the
 /// damage to them; what does not open is a named error, has lost nothing that was there, and is identical once the original is put back.
 /// </summary>
 public sealed class MutationTests(MutationTests.Shared shared) : IClassFixture<MutationTests.Shared>
 {
-    private const int Mutations = 560;
     private const int Groups = 8;
+
+    private static int Mutations => Tier.Size(64, soak: 560);
 
     /// <summary>One book for all groups.</summary>
     public sealed class Shared : IAsyncLifetime

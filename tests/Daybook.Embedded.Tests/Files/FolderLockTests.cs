@@ -53,7 +53,7 @@ public sealed class FolderLockTests : IDisposable
     [DllImport("libc", EntryPoint = "dup"), DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Duplicate(int descriptor);
 
-    [Fact]
+    [Fact, Integration]
     public async Task F1_processes_with_the_locks_of_dotnet_switched_off_are_refused_all_the_same()
     {
         using var owner = StartWithoutLocks();

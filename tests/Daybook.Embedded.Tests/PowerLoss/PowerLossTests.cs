@@ -2,21 +2,16 @@ namespace Daybook.Embedded.Tests.PowerLoss;
 
 /// <summary>
 /// A whole book on a disk that loses what was not flushed: commands, transactions, snapshots, recovery points, new ledgers and truncation,
-/// through hundreds of power losses at random operations. Every acknowledged event is there once, no other is there twice.
+/// through many power losses at random operations. Every acknowledged event is there once, no other is there twice.
 /// </summary>
 public sealed class PowerLossTests
 {
     private const int Losses = 40;
 
+    public static TheoryData<int> Seeds => Tier.Range(1, 8, sample: [1, 2]);
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
-    [InlineData(5)]
-    [InlineData(6)]
-    [InlineData(7)]
-    [InlineData(8)]
+    [MemberData(nameof(Seeds))]
     public async Task S1_whole_book_keeps_what_it_acknowledged_through_power_losses(int seed)
     {
         var run = new PowerLossRun(seed);

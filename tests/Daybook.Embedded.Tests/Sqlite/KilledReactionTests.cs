@@ -3,9 +3,10 @@ using Daybook.Embedded.Crash;
 
 namespace Daybook.Embedded.Tests.Sqlite;
 
+[Integration]
 public sealed class KilledReactionTests
 {
-    private const int Kills = 12;
+    private static int Kills => Tier.Size(3, soak: 12);
 
     [Fact]
     public async Task J5_process_killed_again_and_again_reacts_to_all_acknowledged_in_order_and_repeats_one_record_a_partition_at_most()

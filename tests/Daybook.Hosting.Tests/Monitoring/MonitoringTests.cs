@@ -12,6 +12,7 @@ using OpenTelemetry.Metrics;
 namespace Daybook.Hosting.Tests.Monitoring;
 
 /// <summary>The files in <c>docs/monitoring</c>, in a real Prometheus that collects the metrics of a real book.</summary>
+[Integration]
 public sealed partial class MonitoringTests
 {
     private static readonly string s_files = Path.Combine(AppContext.BaseDirectory, "Monitoring");

@@ -3,6 +3,7 @@ using Daybook.Servers.Processes;
 
 namespace Daybook.Hosting.Tests.Templates;
 
+[Integration]
 public sealed class ApplicationTemplateTests
 {
     private static readonly string[] s_packages =

@@ -4,6 +4,7 @@ using Daybook.Servers.Processes;
 namespace Daybook.Hosting.Tests.Tutorial;
 
 /// <summary>Runs the first program of the README, and the requests that the page on hosting sends to the same accounts.</summary>
+[Integration]
 public sealed class FirstLinesTests : IDisposable
 {
     private const string Server = """

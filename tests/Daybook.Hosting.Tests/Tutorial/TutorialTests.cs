@@ -5,6 +5,7 @@ using Daybook.Servers.Processes;
 namespace Daybook.Hosting.Tests.Tutorial;
 
 /// <summary>Does what the tutorial says, outside of the repository and with the packages of this build.</summary>
+[Soak]
 public sealed class TutorialTests : IAsyncLifetime
 {
     private const int MostLines = 200;

@@ -13,6 +13,7 @@ namespace Daybook.Messaging.Tests.Nats;
 /// <summary>A NATS server that the tests of a class share.</summary>
 public sealed class SharedNats() : SharedServer<NatsServer>(NatsServer.StartAsync), IAsyncLifetime;
 
+[Integration]
 public sealed class NatsTests(SharedNats shared) : BrokerTests, IClassFixture<SharedNats>
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -11,6 +11,7 @@ namespace Daybook.Orleans.Tests.Invariants;
 
 /// <summary>Two silos whose leases are in ZooKeeper, and the second of them loses it. Orleans does not notice.</summary>
 [Collection(MembershipCollection.Name)]
+[Integration]
 public sealed class SilosWithoutZooKeeperTests(MembershipServer server) : IAsyncLifetime
 {
     private readonly MemoryCluster _cluster = new(book => book.Configure(options => options.RequestTimeout = TimeSpan.FromSeconds(1)));

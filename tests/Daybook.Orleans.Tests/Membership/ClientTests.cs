@@ -8,6 +8,7 @@ namespace Daybook.Orleans.Tests.Membership;
 
 /// <summary>A client outside the cluster, which knows no more than where ZooKeeper is.</summary>
 [Collection(MembershipCollection.Name)]
+[Integration]
 public sealed class ClientTests(MembershipServer server)
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -8,6 +8,7 @@ namespace Daybook.Orleans.Tests.Membership;
 
 /// <summary>What a silo makes of the sessions of the others.</summary>
 [Collection(MembershipCollection.Name)]
+[Integration]
 public sealed class ClusterWatchTests(MembershipServer server)
 {
     [SkippableFact(typeof(MissingToolException))]

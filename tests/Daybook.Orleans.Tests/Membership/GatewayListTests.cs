@@ -6,6 +6,7 @@ namespace Daybook.Orleans.Tests.Membership;
 
 /// <summary>What clients read of the table.</summary>
 [Collection(MembershipCollection.Name)]
+[Integration]
 public sealed class GatewayListTests(MembershipServer server)
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -4,6 +4,7 @@ namespace Daybook.Orleans.Tests.Membership;
 
 /// <summary>What Orleans expects of a membership table.</summary>
 [Collection(MembershipCollection.Name)]
+[Integration]
 public sealed class MembershipTableTests(MembershipServer server)
 {
     private readonly string _cluster = MembershipServer.NewCluster();

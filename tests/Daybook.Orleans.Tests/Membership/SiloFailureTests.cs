@@ -8,6 +8,7 @@ namespace Daybook.Orleans.Tests.Membership;
 /// the session of a silo ends after seconds.
 /// </summary>
 [Collection(MembershipCollection.Name)]
+[Integration]
 public sealed class SiloFailureTests(MembershipServer server)
 {
     private readonly string _cluster = MembershipServer.NewCluster();
@@ -22,7 +23,7 @@ public sealed class SiloFailureTests(MembershipServer server)
         await one.SeesAsync(two, SiloStatus.Dead);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task O4_frozen_silo_that_was_declared_dead_stays_dead_and_ends_when_it_goes_on()
     {
         await using var one = await StartAsync();
@@ -33,7 +34,7 @@ public sealed class SiloFailureTests(MembershipServer server)
         Assert.NotEqual(0, await two.Process.WaitForExitAsync());
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Cluster_whose_silos_were_all_killed_starts_again()
     {
         await using var one = await StartAsync();

@@ -8,6 +8,7 @@ namespace Daybook.Orleans.Tests.Membership;
 
 /// <summary>The session that a silo is present with, as other code of the silo sees it.</summary>
 [Collection(MembershipCollection.Name)]
+[Integration]
 public sealed class SiloSessionTests(MembershipServer server)
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -11,7 +11,7 @@ public sealed class TableClockTests(MembershipServer server)
     private static readonly TimeSpan s_anHour = TimeSpan.FromHours(1);
     private static readonly TimeSpan s_aMinute = TimeSpan.FromMinutes(1); // Orleans' limits are longer
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task T12_times_that_a_silo_with_another_clock_wrote_are_read_by_that_of_the_reader()
     {
         var (ahead, behind, cluster) = (

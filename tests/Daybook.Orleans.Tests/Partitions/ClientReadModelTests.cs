@@ -11,7 +11,7 @@ namespace Daybook.Orleans.Tests.Partitions;
 /// <summary>Clients read what the projections on silos write.</summary>
 public sealed class ClientReadModelTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Client_waits_for_a_projection_and_reads_its_documents()
     {
         await using var postgres = await PostgresServer.StartAsync();

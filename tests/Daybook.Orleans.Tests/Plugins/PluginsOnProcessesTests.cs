@@ -1,15 +1,17 @@
 using Daybook.Orleans.Tests.Silos;
 using Daybook.Plugins.Tests;
+using Daybook.Servers.Debian;
 using Daybook.Servers.Processes;
 
 namespace Daybook.Orleans.Tests.Plugins;
 
 /// <summary>Silos as processes on ZooKeeper and BookKeeper get plugins while they run.</summary>
+[Soak]
 public sealed class PluginsOnProcessesTests
 {
     private const int Commands = 200;
 
-    [Fact]
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Plugin_is_upgraded_under_load_and_outlives_the_silo_that_loaded_it()
     {
         using var folder = new PluginFolder();

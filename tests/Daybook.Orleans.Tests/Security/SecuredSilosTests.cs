@@ -8,6 +8,7 @@ using Orleans.Runtime.Messaging;
 namespace Daybook.Orleans.Tests.Security;
 
 /// <summary>A book with everything encrypted and closed to strangers.</summary>
+[Integration]
 public sealed class SecuredSilosTests(SharedSecuredSilos shared) : IClassFixture<SharedSecuredSilos>
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -12,6 +12,7 @@ using Xunit.Abstractions;
 namespace Daybook.Orleans.Tests.Silos;
 
 /// <summary>An operator looks at the dashboard of a front end while one of the silos is killed under load.</summary>
+[Soak]
 public sealed class KilledSiloOnDashboardTests(ITestOutputHelper output)
 {
     [SkippableFact(typeof(MissingToolException))]

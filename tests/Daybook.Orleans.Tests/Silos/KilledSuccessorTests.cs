@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Daybook.Orleans.Tests.Silos;
 
 /// <summary>A silo is killed while partitions move to it, each of which has come to another step.</summary>
+[Soak]
 public sealed class KilledSuccessorTests(ITestOutputHelper output)
 {
     private const int Fillers = 64;

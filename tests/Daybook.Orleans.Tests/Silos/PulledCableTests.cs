@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Daybook.Orleans.Tests.Silos;
 
 /// <summary>Two silos, one of them on a machine whose cable is pulled while clients work.</summary>
+[Soak]
 public sealed class PulledCableTests
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -8,6 +8,7 @@ namespace Daybook.Orleans.Tests.Silos;
 /// A book on real silos, bookies, ZooKeeper servers and a PostgreSQL that fail every few seconds while clients use it. DAYBOOK_STORM sets
 /// the number of transactions, with four faults for each 10,000; DAYBOOK_CHAOS_SEED sets the seed of the faults.
 /// </summary>
+[Integration]
 public sealed class StormTests(ITestOutputHelper output)
 {
     private const int TransactionsPerFault = 10_000;
@@ -17,7 +18,8 @@ public sealed class StormTests(ITestOutputHelper output)
     [SkippableFact(typeof(MissingToolException))]
     public async Task T1_T13_F1_F4_O3_O5_commands_happen_once_and_in_order_whatever_fails()
     {
-        var (transactions, seed) = (Setting.Number("DAYBOOK_STORM", 100_000), Setting.Number("DAYBOOK_CHAOS_SEED", 20_261_221));
+        var transactions = Setting.Number("DAYBOOK_STORM", Tier.Size(TransactionsPerFault, soak: 100_000));
+        var seed = Setting.Number("DAYBOOK_CHAOS_SEED", 20_261_221);
         await using var cluster = await SiloCluster.StartAsync();
         var (payments, lists, storm) = (new Payments(cluster.Book, purses: 1_000), new Lists(cluster.Book),
             new Storm(cluster, seed, output));

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Daybook.Orleans.Tests.Silos;
 
 /// <summary>Silos on machines whose dates are wrong.</summary>
+[Soak]
 public sealed class WrongClockTests
 {
     [SkippableFact(typeof(MissingToolException))]

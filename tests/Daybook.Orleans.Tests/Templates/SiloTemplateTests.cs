@@ -7,6 +7,7 @@ using Daybook.Servers.Processes;
 
 namespace Daybook.Orleans.Tests.Templates;
 
+[Soak]
 public sealed class SiloTemplateTests
 {
     private static readonly string[] s_packages =

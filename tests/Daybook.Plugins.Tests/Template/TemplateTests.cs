@@ -2,6 +2,7 @@ using Daybook.Servers.Packages;
 
 namespace Daybook.Plugins.Tests.Template;
 
+[Soak]
 public sealed class TemplateTests
 {
     [Fact]

@@ -23,7 +23,7 @@ public sealed class CancelledReadTests(SharedPostgres postgres)
         Assert.Null(guard.Meaning(new DaybookException(ErrorCode.Corrupted, "another error")));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task D4_reads_that_are_cancelled_while_their_connection_is_cut_end_as_cancelled()
     {
         var (server, database) = (await postgres.StartedAsync(), await postgres.DatabaseAsync());

@@ -15,9 +15,9 @@ namespace Daybook.Postgres.Tests.Books;
 /// variable DAYBOOK_CUT_SECONDS has.
 /// </summary>
 [Collection(BuildsCollection.Name)]
+[Integration]
 public sealed class CutConnectionTests(SharedPostgres postgres, ITestOutputHelper output)
 {
-    private const int Seeds = 20;
     private const int AtOnce = 5;
 
     private static readonly TimeSpan s_cuts = TimeSpan.FromSeconds(
@@ -28,7 +28,7 @@ public sealed class CutConnectionTests(SharedPostgres postgres, ITestOutputHelpe
     {
         await postgres.StartedAsync();
         var failures = new List<string>();
-        foreach (var seeds in Enumerable.Range(1, Seeds).Chunk(AtOnce))
+        foreach (var seeds in Enumerable.Range(1, Tier.Size(AtOnce, soak: 20)).Chunk(AtOnce))
             failures.AddRange((await Task.WhenAll(seeds.Select(RunAsync))).OfType<string>());
         Assert.True(failures.Count == 0, string.Join('\n', failures));
     }

@@ -10,6 +10,7 @@ namespace Daybook.Postgres.Tests.Books;
 
 /// <summary>The book works without its read models while their database is down, visibly.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class DatabaseAwayTests(SharedPostgres postgres) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

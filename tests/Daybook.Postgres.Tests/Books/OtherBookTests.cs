@@ -10,6 +10,7 @@ namespace Daybook.Postgres.Tests.Books;
 
 /// <summary>A checkpoint belongs to a book: read models of another one are refused, not gone on with.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -10,6 +10,7 @@ using Npgsql;
 namespace Daybook.Postgres.Tests.Books;
 
 /// <summary>What a server really does to its clients, each with the outcome that the table of failures has.</summary>
+[Integration]
 public sealed class ServerFaultTests : IAsyncLifetime
 {
     private const string Terminate = "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'app'";

@@ -11,6 +11,7 @@ namespace Daybook.Postgres.Tests.Builds;
 
 /// <summary>Builds of a projection whose tables would have names that the server cuts.</summary>
 [Collection(BuildsCollection.Name)]
+[Integration]
 public sealed class LongNameTests(SharedPostgres postgres)
 {
     private const string Name = "a234567890b234567890c234567890d234567890";

@@ -10,6 +10,7 @@ namespace Daybook.Postgres.Tests.Builds;
 
 /// <summary>Parked projections, seen and set going from outside of the node; and commands that cannot be carried out.</summary>
 [Collection(BuildsCollection.Name)]
+[Integration]
 public sealed class ParkedTests(SharedPostgres postgres)
 {
     private readonly MemoryEventFeed _zero = new(default);

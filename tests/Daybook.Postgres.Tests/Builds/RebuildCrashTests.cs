@@ -8,6 +8,7 @@ using Daybook.Servers.Postgres;
 namespace Daybook.Postgres.Tests.Builds;
 
 [Collection(BuildsCollection.Name)] // with its own server, but not beside the cuts of other tests
+[Soak]
 public sealed class RebuildCrashTests
 {
     private const int MaxRounds = 80;

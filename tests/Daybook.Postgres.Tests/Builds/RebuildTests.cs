@@ -9,6 +9,7 @@ namespace Daybook.Postgres.Tests.Builds;
 
 /// <summary>A build beside the one that is shown, the switch, the way back, and what is dropped.</summary>
 [Collection(BuildsCollection.Name)]
+[Integration]
 public sealed class RebuildTests(SharedPostgres postgres)
 {
     private const string Shown = "select coalesce(string_agg(key || '=' || (document->>'Sum'), ' ' order by key), 'nothing') from " +

@@ -9,6 +9,7 @@ namespace Daybook.Postgres.Tests.Builds;
 
 /// <summary>What operators and logs are shown of faults.</summary>
 [Collection(BuildsCollection.Name)]
+[Integration]
 public sealed class StatusTests(SharedPostgres postgres)
 {
     private readonly MemoryEventFeed[] _feeds = [.. Enumerable.Range(0, 3).Select(i => new MemoryEventFeed(new PartitionId(i)))];

@@ -11,6 +11,7 @@ namespace Daybook.Postgres.Tests.Builds;
 
 /// <summary>What readers see while builds are switched under live traffic.</summary>
 [Collection(BuildsCollection.Name)]
+[Integration]
 public sealed class SwitchTests(SharedPostgres postgres)
 {
     // One event and one key for each record: what the view counts is where the checkpoints of the current build are, in one moment.

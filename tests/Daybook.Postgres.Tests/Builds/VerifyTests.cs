@@ -11,6 +11,7 @@ namespace Daybook.Postgres.Tests.Builds;
 
 /// <summary>What is stored, compared with what the events make.</summary>
 [Collection(BuildsCollection.Name)]
+[Integration]
 public sealed class VerifyTests(SharedPostgres postgres)
 {
     private readonly MemoryEventFeed _zero = new(default);

@@ -7,6 +7,7 @@ using Daybook.Servers.Debian;
 namespace Daybook.Postgres.Tests.Documents;
 
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class JsonbValueTests(SharedPostgres postgres)
 {
     [SkippableTheory(typeof(MissingToolException))]

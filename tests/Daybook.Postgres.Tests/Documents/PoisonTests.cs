@@ -7,6 +7,7 @@ namespace Daybook.Postgres.Tests.Documents;
 
 /// <summary>What jsonb does with documents that JSON allows.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class PoisonTests(SharedPostgres postgres)
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -6,6 +6,7 @@ using Daybook.Testing.Compliance;
 namespace Daybook.Postgres.Tests.Documents;
 
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class PostgresProjectionsComplianceTests(SharedPostgres postgres) : ProjectionCompliance, IAsyncLifetime
 {
     private readonly Sinks _sinks = new();

@@ -9,6 +9,7 @@ namespace Daybook.Postgres.Tests.EntityFramework;
 
 /// <summary>Reading what other projections have written, as docs/ef-core.md describes.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class KeylessReadTests(SharedPostgres postgres)
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -7,6 +7,7 @@ using Npgsql;
 namespace Daybook.Postgres.Tests.EntityFramework;
 
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class PostgresEntityTests(SharedPostgres postgres) : EntityProjectionTests, IAsyncLifetime
 {
     private readonly Sinks _sinks = new();

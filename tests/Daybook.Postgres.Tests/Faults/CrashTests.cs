@@ -4,12 +4,13 @@ using Daybook.Servers.Postgres;
 
 namespace Daybook.Postgres.Tests.Faults;
 
+[Integration]
 public sealed class CrashTests
 {
-    private const int Rounds = 50;
+    private static int Rounds => Tier.Size(4, soak: 50);
 
     [SkippableFact(typeof(MissingToolException))]
-    public async Task F8_read_model_is_the_fold_of_its_checkpoints_after_fifty_kills_of_projector_and_server_at_random_points()
+    public async Task F8_read_model_is_the_fold_of_its_checkpoints_after_kills_of_projector_and_server_at_random_points()
     {
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
         var random = new Random(5);

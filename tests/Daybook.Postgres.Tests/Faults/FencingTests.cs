@@ -6,6 +6,7 @@ namespace Daybook.Postgres.Tests.Faults;
 
 /// <summary>Two nodes on one read model, the one stopped in the middle of its transaction.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class FencingTests(SharedPostgres postgres)
 {
     [SkippableFact(typeof(MissingToolException))]

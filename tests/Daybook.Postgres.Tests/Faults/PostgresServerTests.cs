@@ -6,6 +6,7 @@ using Npgsql;
 namespace Daybook.Postgres.Tests.Faults;
 
 /// <summary>The fixture itself: what the other tests rest on.</summary>
+[Integration]
 public sealed class PostgresServerTests
 {
     [SkippableFact(typeof(MissingToolException))]

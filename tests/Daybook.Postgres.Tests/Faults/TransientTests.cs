@@ -10,6 +10,7 @@ namespace Daybook.Postgres.Tests.Faults;
 
 /// <summary>What passes by itself is reported as such, and the next attempt goes on.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class TransientTests(SharedPostgres postgres)
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -13,7 +13,7 @@ public sealed class MartenProjectionTests(SharedPostgres postgres)
 {
     private static readonly DateTimeOffset s_day = new(2026, 12, 21, 0, 0, 0, TimeSpan.Zero);
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task F8_documents_are_committed_with_the_checkpoint_or_not_at_all()
     {
         var database = await postgres.DatabaseAsync();
@@ -39,7 +39,7 @@ public sealed class MartenProjectionTests(SharedPostgres postgres)
         Assert.Equal(new JournalOffset(5), await writer.StartAsync(default, new Epoch(2)));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Partitions_that_change_one_document_at_the_same_time_lose_nothing()
     {
         var database = await postgres.DatabaseAsync();
@@ -57,7 +57,7 @@ public sealed class MartenProjectionTests(SharedPostgres postgres)
         Assert.Equal(30, await SpentAsync(store, "amy"));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Documents_are_verified_rebuilt_beside_the_old_ones_and_dropped()
     {
         var database = await postgres.DatabaseAsync();
@@ -85,7 +85,7 @@ public sealed class MartenProjectionTests(SharedPostgres postgres)
             database, "select nspname from pg_namespace where nspname like 'daybook_%' order by 1")); // 2 and 3 were for the comparisons
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Readers_use_the_indexes_of_the_documents()
     {
         var database = await postgres.DatabaseAsync();

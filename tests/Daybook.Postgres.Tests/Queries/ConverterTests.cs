@@ -12,6 +12,7 @@ namespace Daybook.Postgres.Tests.Queries;
 
 /// <summary>Properties with their own converters, and values at the ends of their ranges, in queries and indexes.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class ConverterTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private static readonly DateTimeOffset s_at = new(2026, 3, 1, 10, 0, 0, TimeSpan.FromHours(5));

@@ -11,6 +11,7 @@ using Npgsql;
 namespace Daybook.Postgres.Tests.Queries;
 
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class QueryTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private readonly Sinks _sinks = new();

@@ -7,6 +7,7 @@ using Npgsql;
 namespace Daybook.Postgres.Tests.Raw;
 
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class RawProjectionTests(SharedPostgres postgres)
 {
     [SkippableFact(typeof(MissingToolException))]

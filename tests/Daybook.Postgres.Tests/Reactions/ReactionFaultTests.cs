@@ -8,6 +8,7 @@ using Daybook.Servers.Postgres;
 namespace Daybook.Postgres.Tests.Reactions;
 
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class ReactionFaultTests(SharedPostgres postgres)
 {
     private static CancellationToken Limit => new CancellationTokenSource(TimeSpan.FromSeconds(60)).Token;

@@ -8,6 +8,7 @@ namespace Daybook.Postgres.Tests.Reactions;
 
 /// <summary>The tool gives a book another number of partitions whose reactions keep their progress in PostgreSQL.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class RepartitionedReactionTests(SharedPostgres postgres) : IDisposable
 {
     private const int Handled = 300;

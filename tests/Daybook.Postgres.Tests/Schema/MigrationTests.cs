@@ -5,6 +5,7 @@ using Daybook.Testing.Compliance;
 namespace Daybook.Postgres.Tests.Schema;
 
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class MigrationTests(SharedPostgres postgres)
 {
     [SkippableFact(typeof(MissingToolException))]

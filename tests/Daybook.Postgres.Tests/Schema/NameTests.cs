@@ -70,7 +70,7 @@ public sealed class NameTests(SharedPostgres postgres) : IAsyncLifetime
         BuildKey.RequireApart(x, new ProjectionId("a_v1_summary", 1));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Projection_that_would_take_the_place_of_anothers_view_is_refused_in_one_book_and_beside_a_stored_one()
     {
         var database = await postgres.DatabaseAsync();
@@ -99,7 +99,7 @@ public sealed class NameTests(SharedPostgres postgres) : IAsyncLifetime
         sink.ReadModel<First>(new Both());
     }
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Integration]
     [InlineData("user")]
     [InlineData("order")]
     [InlineData("select")]

@@ -8,7 +8,7 @@ namespace Daybook.Postgres.Tests.Schema;
 [Collection(SharedPostgresCollection.Name)]
 public sealed class SchemaTests(SharedPostgres postgres)
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Many_concurrent_nodes_create_one_schema_and_start_one_projection()
     {
         var database = await postgres.DatabaseAsync();
@@ -24,7 +24,7 @@ public sealed class SchemaTests(SharedPostgres postgres)
         Assert.Equal("8", await Sql.QueryAsync(database, "select count(*) from daybook.checkpoints"));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Schemas_of_one_database_are_books_of_their_own()
     {
         var database = await postgres.DatabaseAsync();
@@ -38,7 +38,7 @@ public sealed class SchemaTests(SharedPostgres postgres)
         Assert.Null(await yours.ReadModel(new CountingProjection()).GetAsync("a"));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Schema_of_a_newer_version_is_refused_and_left_alone()
     {
         var database = await postgres.DatabaseAsync();
@@ -52,7 +52,7 @@ public sealed class SchemaTests(SharedPostgres postgres)
         Assert.Contains("format 9999", refused.Message, StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task User_without_rights_gets_an_error_that_names_them_and_works_once_granted()
     {
         var server = await postgres.StartedAsync();
@@ -70,7 +70,7 @@ public sealed class SchemaTests(SharedPostgres postgres)
         Assert.Equal(default, await sink.Writer(new CountingProjection()).StartAsync(default, new Epoch(1)));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Wrong_connection_strings_are_refused_with_what_is_wrong()
     {
         var server = await postgres.StartedAsync();

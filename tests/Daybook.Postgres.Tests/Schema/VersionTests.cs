@@ -9,7 +9,7 @@ namespace Daybook.Postgres.Tests.Schema;
 [Collection(SharedPostgresCollection.Name)]
 public sealed class VersionTests(SharedPostgres postgres)
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Changed_code_without_a_new_version_is_refused_with_what_to_do()
     {
         var database = await postgres.DatabaseAsync();
@@ -29,7 +29,7 @@ public sealed class VersionTests(SharedPostgres postgres)
         await sinks.Open(database).Writer(new Before()).StartAsync(default, new Epoch(2));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Versions_stay_beside_each_other_after_the_new_one_has_caught_up()
     {
         var database = await postgres.DatabaseAsync();
@@ -50,7 +50,7 @@ public sealed class VersionTests(SharedPostgres postgres)
             await Sql.QueryAsync(database, "select version, caught_up from daybook.checkpoints order by version"));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Table_that_is_gone_is_not_taken_for_an_empty_one()
     {
         var database = await postgres.DatabaseAsync();

@@ -13,7 +13,7 @@ public sealed class PostgresSubjectKeyStoreTests(SharedPostgres postgres) : Subj
 
     public static TheoryData<string> Statements => [.. StatementsOf<SubjectKeyStoreCompliance>()];
 
-    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Statements))]
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Statements)), Integration]
     public Task Holds(string statement) => RunAsync(statement);
 
     [Fact]

@@ -8,6 +8,7 @@ namespace Daybook.Postgres.Tests.Tables;
 
 /// <summary>What rows are after changes, and which change is refused, does not depend on how the changes are cut into batches.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class AddTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private const decimal Max = decimal.MaxValue;

@@ -36,7 +36,7 @@ public sealed class ColumnTests(SharedPostgres postgres)
             (refused.Code, refused.Message));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Reserved_words_upper_case_and_names_of_63_bytes_are_columns()
     {
         await using var sinks = new Sinks();
@@ -50,7 +50,7 @@ public sealed class ColumnTests(SharedPostgres postgres)
         Assert.Equal("1|6|t|12|15", await Sql.QueryAsync(database, "select * from daybook.projection_odd_names_v1"));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Statement_of_a_projection_that_the_server_refuses_is_an_error_that_is_not_tried_again()
     {
         await using var sinks = new Sinks();

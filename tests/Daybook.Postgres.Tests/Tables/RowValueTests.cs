@@ -9,6 +9,7 @@ namespace Daybook.Postgres.Tests.Tables;
 
 /// <summary>Values at the ends of their ranges, and values that the database cannot hold.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class RowValueTests(SharedPostgres postgres) : IAsyncLifetime
 {
     private static readonly DateTimeOffset s_noon = new(2026, 3, 1, 12, 0, 0, TimeSpan.FromHours(2));

@@ -15,7 +15,7 @@ public sealed class TableProjectionTests(SharedPostgres postgres) : IAsyncLifeti
 
     public async Task DisposeAsync() => await _sinks.DisposeAsync();
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Changes_of_a_row_are_put_together_whether_they_come_in_one_batch_or_in_many()
     {
         RowChange<Row>[] changes =
@@ -40,7 +40,7 @@ public sealed class TableProjectionTests(SharedPostgres postgres) : IAsyncLifeti
         }
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Keys_of_several_columns_and_columns_of_every_type_are_kept()
     {
         var (database, writer) = await StartAsync(new Wide());
@@ -60,7 +60,7 @@ public sealed class TableProjectionTests(SharedPostgres postgres) : IAsyncLifeti
                 """));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task J8_rows_without_key_or_that_the_table_refuses_are_poison_at_their_event()
     {
         var (database, writer) = await StartAsync(new Rows());
@@ -78,7 +78,7 @@ public sealed class TableProjectionTests(SharedPostgres postgres) : IAsyncLifeti
             "select (select next_offset from daybook.checkpoints), count(*) from daybook.projection_rows_v1"));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task F8_partitions_that_add_to_the_same_rows_concurrently_lose_nothing_and_an_overtaken_one_adds_nothing()
     {
         var (database, writer) = await StartAsync(new Rows());

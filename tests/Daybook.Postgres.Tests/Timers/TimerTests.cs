@@ -6,6 +6,7 @@ namespace Daybook.Postgres.Tests.Timers;
 
 /// <summary>Timers that are kept in PostgreSQL.</summary>
 [Collection(SharedPostgresCollection.Name)]
+[Integration]
 public sealed class TimerTests(SharedPostgres postgres)
 {
     private const int Lamps = 1200;

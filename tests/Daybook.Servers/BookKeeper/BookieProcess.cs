@@ -125,6 +125,6 @@ public sealed class BookieProcess : IAsyncDisposable
         var built = Checkout.Root is null ? []
             : Directory.GetFiles(Checkout.PathOf("src", "Daybook.Bookie", "bin"), Program, SearchOption.AllDirectories);
         return built.OrderByDescending(File.GetLastWriteTimeUtc).FirstOrDefault()
-            ?? throw new MissingToolException("The bookie is not built; build src/Daybook.Bookie.");
+            ?? throw MissingToolException.Create("The bookie is not built; build src/Daybook.Bookie.");
     }
 }

@@ -18,7 +18,7 @@ public static class DebianTool
             return;
         var failure = await s_installs.GetOrAdd(package, name => new Lazy<Task<string?>>(() => InstallAsync(program, name))).Value;
         if (!Exists(program))
-            throw new MissingToolException($"'{program}' (Debian package '{package}') is not installed and cannot be installed " +
+            throw MissingToolException.Create($"'{program}' (Debian package '{package}') is not installed and cannot be installed " +
                 $"here: {failure ?? "the package lacks it"}.");
     }
 

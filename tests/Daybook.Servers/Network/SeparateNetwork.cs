@@ -65,6 +65,6 @@ public sealed class SeparateNetwork : IAsyncDisposable
     {
         var run = await Tool.RunAsync("ip", command.Split(' '));
         if (run.ExitCode != 0)
-            throw new MissingToolException($"This process may not make networks: 'ip {command}' failed: {run.Error.Trim()}");
+            throw MissingToolException.Create($"This process may not make networks: 'ip {command}' failed: {run.Error.Trim()}");
     }
 }

@@ -23,7 +23,7 @@ internal static class InstalledPackage
     internal static async Task<string> FromCondaAsync(string name, string version, string program)
     {
         if (DebianTool.Find("micromamba") is null)
-            throw new MissingToolException($"'{name}' of conda-forge cannot be installed: 'micromamba' is not on this machine.");
+            throw MissingToolException.Create($"'{name}' of conda-forge cannot be installed: 'micromamba' is not on this machine.");
         var installed = await RequireAsync("micromamba", $"{name}={version}", (package, folder) =>
             ["create", "--yes", "--quiet", "--prefix", folder, "--override-channels", "--channel", "conda-forge", package]);
         return Path.Combine(installed, "bin", program);
@@ -41,7 +41,7 @@ internal static class InstalledPackage
             Directory.Delete(begun, recursive: true); // of an installation that was interrupted
         var run = await Tool.RunAsync(manager, install(package, begun));
         if (run.ExitCode != 0)
-            throw new MissingToolException($"The package '{package}' cannot be installed here: {run.Error.Trim()}");
+            throw MissingToolException.Create($"The package '{package}' cannot be installed here: {run.Error.Trim()}");
         Directory.Move(begun, folder);
         return folder;
     }

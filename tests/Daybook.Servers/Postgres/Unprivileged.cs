@@ -24,7 +24,7 @@ internal static class Unprivileged
         if (!IsRoot)
             return (program, args);
         if (DebianTool.Find("setpriv") is null)
-            throw new MissingToolException("PostgreSQL refuses to run as root, and there is no setpriv to run it as another user.");
+            throw MissingToolException.Create("PostgreSQL refuses to run as root, and there is no setpriv to run it as another user.");
         return ("setpriv", [$"--reuid={Id}", $"--regid={Id}", "--clear-groups", "--pdeathsig", "KILL", "--", program, .. args]);
     }
 }

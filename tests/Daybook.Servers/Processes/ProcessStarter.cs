@@ -17,8 +17,10 @@ internal static class ProcessStarter
 
     internal static Process Start(ProcessStartInfo start)
     {
+        if (Environment.GetEnvironmentVariable("DAYBOOK_TIER") == "quick")
+            throw new InvalidOperationException($"The quick tier does not start '{start.FileName}'. Mark this test [Integration].");
         if (DebianTool.Find(start.FileName) is null)
-            throw new MissingToolException($"'{start.FileName}' is not on this machine.");
+            throw MissingToolException.Create($"'{start.FileName}' is not on this machine.");
         var wrapped = Wrap(start);
         var started = new TaskCompletionSource<Process>(TaskCreationOptions.RunContinuationsAsynchronously);
         s_starts.Add(() => Complete(started, wrapped));

@@ -7,7 +7,7 @@ namespace Daybook.Testing.Tests.Clusters;
 /// <summary>What a failing cluster does in the background leaves most of the time to others.</summary>
 public sealed class BackgroundShareTests
 {
-    private const int Seeds = 20;
+    private static int Seeds => Tier.Size(2, soak: 20);
 
     /// <summary>How many calls may follow each other without a rest.</summary>
     private const int CallsInARow = 5;

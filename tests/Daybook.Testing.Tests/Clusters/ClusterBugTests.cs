@@ -44,7 +44,7 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     public void F4_O2_seeded_bug_is_found_by_reads_of_a_book_spread_over_silos(string name) =>
         Find(name, ByClients, null, book => book.AddHandlers(typeof(RegisterHandlers)), Registers.RunAsync, isSpread: true);
 
-    [Fact]
+    [Fact, Soak]
     public void J1_L19_seeded_bug_is_found_by_a_subscriber() =>
         Find(nameof(ClusterBug.DroppedFence), "subscription: ", null, SimulatedClusterTests.Register, Subscriber.RunAsync);
 

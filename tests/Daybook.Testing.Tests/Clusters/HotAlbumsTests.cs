@@ -7,7 +7,7 @@ namespace Daybook.Testing.Tests.Clusters;
 /// <summary>Processes that fail while they write and read ten times what their memory tier holds. Their under-store lies.</summary>
 public sealed class HotAlbumsTests
 {
-    private const int Seeds = 6;
+    private static int Seeds => Tier.Size(1, soak: 6);
     private const int Clients = 5;
     private const int PhotoBytes = 60_000; // about a page
     private const int PhotosInBetween = 24; // more than the memory tier holds

@@ -8,7 +8,8 @@ namespace Daybook.Testing.Tests.Clusters;
 public sealed class SimulatedClusterTests
 {
     /// <summary>Set DAYBOOK_SEEDS to look further.</summary>
-    private static readonly int s_seeds = int.TryParse(Environment.GetEnvironmentVariable("DAYBOOK_SEEDS"), out var seeds) ? seeds : 1500;
+    private static readonly int s_seeds =
+        int.TryParse(Environment.GetEnvironmentVariable("DAYBOOK_SEEDS"), out var seeds) ? seeds : Tier.Size(100, soak: 1500);
 
     [Fact]
     public void T13_histories_of_a_failing_cluster_are_strictly_serializable() =>

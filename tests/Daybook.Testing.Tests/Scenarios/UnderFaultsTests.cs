@@ -8,13 +8,13 @@ public sealed class UnderFaultsTests
     private const string Bob = "bob";
 
     [Fact]
-    public async Task J5_transfer_has_one_effect_under_a_thousand_schedules_of_faults() =>
+    public async Task J5_transfer_has_one_effect_under_many_schedules_of_faults() =>
         await Scenario.For(typeof(PurseHandlers))
             .Given(Alice, new Opened("EUR"), new Deposited(100)).And(Bob, new Opened("EUR"))
             .When(new Transfer(Alice, Bob, 30))
             .Then(Alice, new Withdrawn(30)).And(Bob, new Deposited(30))
             .ThenState<Purse>(Alice, purse => purse.Amount == 70)
-            .UnderFaults(seeds: 1000);
+            .UnderFaults(seeds: Tier.Size(100, soak: 1000));
 
     [Fact]
     public async Task T1_transaction_over_many_streams_is_all_or_nothing_under_faults()

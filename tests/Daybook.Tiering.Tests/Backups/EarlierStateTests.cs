@@ -110,11 +110,10 @@ public sealed class EarlierStateTests : IDisposable
         Assert.Contains("earlier backup", refused.Message, StringComparison.Ordinal);
     }
 
+    public static TheoryData<int> Looks => Tier.Range(3, 6, sample: [4]);
+
     [Theory]
-    [InlineData(3)]
-    [InlineData(4)]
-    [InlineData(5)]
-    [InlineData(6)]
+    [MemberData(nameof(Looks))]
     public async Task Backup_during_which_a_book_is_truncated_has_all_states(int look)
     {
         await using (var book = await _books.Forgetful().OpenAsync())

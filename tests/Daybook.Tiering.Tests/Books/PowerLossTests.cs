@@ -15,11 +15,10 @@ public sealed class PowerLossTests
     private TieredLedgerStore? _tiers;
     private readonly HashSet<LedgerId> _left = [];
 
+    public static TheoryData<int> Seeds => Tier.Range(1, 4, sample: [1]);
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
+    [MemberData(nameof(Seeds))]
     public async Task K5_whole_book_keeps_what_it_acknowledged_while_its_ledgers_move(int seed)
     {
         var run = new PowerLossRun(seed) { Prepare = AddTiers, Meanwhile = OffloadAsync };

@@ -14,15 +14,10 @@ public sealed class ShrinkingBookTests : IDisposable
 
     private readonly JarBooks _books = new();
 
+    public static TheoryData<int> ExpiryLooks => Tier.Range(1, 8, sample: [2, 6]);
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
-    [InlineData(5)]
-    [InlineData(6)]
-    [InlineData(7)]
-    [InlineData(8)]
+    [MemberData(nameof(ExpiryLooks))]
     public async Task Book_whose_events_expire_meanwhile_has_all_states(int look)
     {
         await using (var book = await Sensing("book", 2).OpenAsync())
@@ -36,14 +31,10 @@ public sealed class ShrinkingBookTests : IDisposable
         await ExpectAsync(repartitioned, 2);
     }
 
+    public static TheoryData<int> TruncationLooks => Tier.Range(1, 7, sample: [2, 5]);
+
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
-    [InlineData(5)]
-    [InlineData(6)]
-    [InlineData(7)]
+    [MemberData(nameof(TruncationLooks))]
     public async Task Book_that_is_truncated_meanwhile_has_all_states(int look)
     {
         await using (var book = await _books.Forgetful().OpenAsync())

@@ -20,7 +20,7 @@ public sealed class AzureBlobUnderStoreTests(SharedAzurite shared) : ServiceUnde
 {
     private readonly string _container = $"c{Guid.NewGuid():N}";
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Integration]
     [InlineData(HttpStatusCode.Forbidden, "AuthenticationFailed", "Renew or correct the credentials, or set the clock of this machine.")]
     [InlineData(HttpStatusCode.Forbidden, "AuthorizationPermissionMismatch",
         "Let these credentials read, write, delete and list the blobs of the container.")]
@@ -30,7 +30,7 @@ public sealed class AzureBlobUnderStoreTests(SharedAzurite shared) : ServiceUnde
     public Task Refusal_is_explained(HttpStatusCode status, string code, string expected) =>
         ExpectRefusalAsync(status, code, answer => answer.Headers.Add("x-ms-error-code", code), expected);
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Wrong_credentials_and_missing_container_are_named()
     {
         var port = await PortAsync();

@@ -20,7 +20,7 @@ public sealed class S3UnderStoreTests(SharedS3 shared) : ServiceUnderStoreTests,
     private readonly string _bucket = $"b{Guid.NewGuid():N}";
 
     /// <summary>Some services with the interface of S3 ignore the condition of a put.</summary>
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Service_is_not_asked_to_replace_an_object()
     {
         var http = new InterceptedHttp();
@@ -32,7 +32,7 @@ public sealed class S3UnderStoreTests(SharedS3 shared) : ServiceUnderStoreTests,
             (await Assert.ThrowsAsync<DaybookException>(() => store.PutAsync("a", new byte[] { 1 }).AsTask())).Code);
     }
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Integration]
     [InlineData(HttpStatusCode.Forbidden, "SignatureDoesNotMatch", "No. Renew or correct the credentials.")]
     [InlineData(HttpStatusCode.BadRequest, "ExpiredToken", "No. Renew or correct the credentials.")]
     [InlineData(HttpStatusCode.Forbidden, "AccessDenied", "No. Let these credentials get, put, delete and list the objects of the bucket.")]
@@ -44,7 +44,7 @@ public sealed class S3UnderStoreTests(SharedS3 shared) : ServiceUnderStoreTests,
     public Task Refusal_is_explained(HttpStatusCode status, string code, string expected) =>
         ExpectRefusalAsync(status, code, _ => { }, expected);
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Wrong_credentials_and_missing_bucket_are_named()
     {
         var port = await PortAsync();

@@ -9,6 +9,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Tiering.Tests.UnderStores;
 
 /// <summary>What every under-store in a service must do, on a real server and with what networks and services do wrong.</summary>
+[Integration]
 public abstract class ServiceUnderStoreTests : UnderStoreCompliance
 {
     private static readonly byte[] s_content = [.. Enumerable.Range(0, 3_000_000).Select(i => (byte)(i * 7 / 3))];

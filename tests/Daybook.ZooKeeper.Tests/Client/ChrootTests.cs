@@ -4,6 +4,7 @@ namespace Daybook.ZooKeeper.Tests.Client;
 
 /// <summary>C10: below a chroot no result contains the path of the chroot.</summary>
 [Collection(RealServerCollection.Name)]
+[Integration]
 public sealed class ChrootTests(RealServer server)
 {
     [SkippableTheory(typeof(MissingToolException))]

@@ -5,6 +5,7 @@ using Daybook.Servers.ZooKeeper;
 namespace Daybook.ZooKeeper.Tests.Client;
 
 /// <summary>Three servers, of which some are killed.</summary>
+[Integration]
 public sealed class EnsembleTests
 {
     /// <summary>A server that stalls for less than a minute (300 ticks) stays in the quorum.</summary>

@@ -3,6 +3,7 @@ using Daybook.Servers.Debian;
 namespace Daybook.ZooKeeper.Tests.Client;
 
 [Collection(RealServerCollection.Name)]
+[Integration]
 public sealed class MultiTests(RealServer server)
 {
     [SkippableFact(typeof(MissingToolException))]

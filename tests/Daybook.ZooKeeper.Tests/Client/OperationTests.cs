@@ -4,6 +4,7 @@ using Daybook.Servers.Debian;
 namespace Daybook.ZooKeeper.Tests.Client;
 
 [Collection(RealServerCollection.Name)]
+[Integration]
 public sealed class OperationTests(RealServer server)
 {
     [SkippableTheory(typeof(MissingToolException))]

@@ -6,6 +6,7 @@ namespace Daybook.ZooKeeper.Tests.Client;
 
 /// <summary>What this client writes others read, and the reverse.</summary>
 [Collection(RealServerCollection.Name)]
+[Integration]
 public sealed class PeerTests(RealServer server)
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -16,7 +16,7 @@ public sealed class PublicSurfaceTests(RealServer server)
 {
     private const string Root = "/surface";
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Extreme_arguments_are_refused_by_name_or_accepted()
     {
         await using var sessions = new SessionKeeper(await OptionsAsync());
@@ -26,7 +26,7 @@ public sealed class PublicSurfaceTests(RealServer server)
         Assert.True(surface.Failures.Count == 0, string.Join('\n', surface.Failures));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Objects_of_a_session_refuse_extreme_arguments_by_name_also_once_they_are_disposed()
     {
         await using var sessions = new SessionKeeper(await OptionsAsync());
@@ -41,7 +41,7 @@ public sealed class PublicSurfaceTests(RealServer server)
         Assert.True(surface.Failures.Count == 0, string.Join('\n', surface.Failures));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Closed_coordinator_answers_that_it_is_closed()
     {
         var coordinator = await ZooKeeperCoordinator.OpenAsync(await OptionsAsync(), Root);
@@ -61,7 +61,7 @@ public sealed class PublicSurfaceTests(RealServer server)
         }
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Token_that_is_cancelled_before_ends_every_method()
     {
         await using var sessions = new SessionKeeper(await OptionsAsync());

@@ -7,6 +7,7 @@ namespace Daybook.ZooKeeper.Tests.Client;
 
 /// <summary>C3, C4 and C6 on a real server behind a network that fails.</summary>
 [Collection(RealServerCollection.Name)]
+[Integration]
 public sealed class ReconnectTests(RealServer server)
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -9,7 +9,7 @@ namespace Daybook.ZooKeeper.Tests.Client;
 /// <summary>Logins by SASL DIGEST-MD5.</summary>
 public sealed class SaslTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Server_that_requires_a_login_serves_its_users_and_nobody_else()
     {
         var users = new Dictionary<string, string> { ["bob"] = "secret", ["zoë"] = "größe", ["иван"] = "пароль" };
@@ -31,7 +31,7 @@ public sealed class SaslTests
             StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Session_logs_in_again_on_each_connection()
     {
         await using var server = await ZooKeeperServer.StartAsync(
@@ -69,7 +69,7 @@ public sealed class SaslTests
         Assert.Empty(heard);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Server_without_users_is_told_apart()
     {
         await using var server = await ZooKeeperServer.StartAsync();

@@ -7,6 +7,7 @@ using Daybook.Servers.ZooKeeper;
 namespace Daybook.ZooKeeper.Tests.Client;
 
 /// <summary>Servers that are killed, restarted and frozen.</summary>
+[Integration]
 public sealed class ServerFailureTests
 {
     private static readonly ZooKeeperServerOptions s_fast = new() { TickTime = TimeSpan.FromMilliseconds(100) };

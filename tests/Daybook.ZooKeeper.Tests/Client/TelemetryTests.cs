@@ -8,6 +8,7 @@ using Daybook.Servers.Network;
 namespace Daybook.ZooKeeper.Tests.Client;
 
 [Collection(nameof(ProcessCounters))]
+[Integration]
 public sealed class TelemetryTests(RealServer server) : IClassFixture<RealServer>
 {
     private const string Name = "Daybook.ZooKeeper";

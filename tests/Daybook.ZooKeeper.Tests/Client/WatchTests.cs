@@ -5,6 +5,7 @@ using Daybook.Servers.Network;
 namespace Daybook.ZooKeeper.Tests.Client;
 
 [Collection(RealServerCollection.Name)]
+[Integration]
 public sealed class WatchTests(RealServer server)
 {
     [SkippableFact(typeof(MissingToolException))]

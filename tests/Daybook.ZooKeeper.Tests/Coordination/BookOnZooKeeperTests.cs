@@ -20,7 +20,7 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
     /// <summary>The clock of the sessions that go through a proxy.</summary>
     private readonly SkippingTime _time = new();
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task F1_book_that_is_cut_off_acknowledges_nothing_after_another_took_over()
     {
         var server = await shared.StartedAsync();
@@ -42,7 +42,7 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
         Assert.Equal(taken, await ValueAsync(next));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task F4_book_that_is_cut_off_answers_nothing_from_memory()
     {
         var server = await shared.StartedAsync();
@@ -57,7 +57,7 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
         Assert.Equal(1, await ValueAsync(book));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task C4_book_goes_on_with_a_higher_epoch_after_its_session_has_expired()
     {
         var server = await shared.StartedAsync();
@@ -78,7 +78,7 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
         Assert.Equal(20, await ValueAsync(book));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task F4_subscribers_of_a_name_share_its_events_and_take_over_from_one_that_is_cut_off()
     {
         var server = await shared.StartedAsync();

@@ -14,6 +14,7 @@ public sealed class LostAnswerTests(RecipeServer shared)
     private const int Step = 12;
     private readonly string _root = RecipeServer.NewRoot();
 
+    [Integration]
     [SkippableTheory(typeof(MissingToolException)), InlineData(ProxyDirection.ToClient, 420), InlineData(ProxyDirection.ToServer, 560)]
     public async Task C2_update_whose_answer_is_lost_has_one_effect_and_is_no_lost_race(ProxyDirection direction, int bytes)
     {
@@ -33,6 +34,7 @@ public sealed class LostAnswerTests(RecipeServer shared)
         Assert.Equal(1 + updates, await DataVersionAsync());
     }
 
+    [Integration]
     [SkippableTheory(typeof(MissingToolException)), InlineData(ProxyDirection.ToClient, 420), InlineData(ProxyDirection.ToServer, 560)]
     public async Task C2_creation_and_deletion_whose_answers_are_lost_have_one_effect(ProxyDirection direction, int bytes)
     {
@@ -50,7 +52,7 @@ public sealed class LostAnswerTests(RecipeServer shared)
         }
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Node_made_anew_with_the_same_data_version_is_not_taken_for_the_one_that_was_read()
     {
         await using var one = new Participant(await shared.StartedAsync(), _root);

@@ -11,6 +11,7 @@ namespace Daybook.ZooKeeper.Tests.Coordination;
 
 /// <summary>The process that uses the coordinator is killed: its session lives on without it until it expires.</summary>
 [Collection(RecipeCollection.Name)]
+[Integration]
 public class ZooKeeperCoordinatorComplianceTests(RecipeServer shared) : CoordinatorCompliance, IAsyncLifetime
 {
     private readonly string _root = RecipeServer.NewRoot();

@@ -7,6 +7,7 @@ namespace Daybook.ZooKeeper.Tests.Recipes;
 
 /// <summary>Our lock and Curator's stock recipes on the same line of nodes: each waits for the other.</summary>
 [Collection(RecipeCollection.Name)]
+[Integration]
 public sealed class CuratorLockTests(RecipeServer shared)
 {
     private const string Name = "shared";

@@ -5,6 +5,7 @@ using Daybook.ZooKeeper.Recipes;
 namespace Daybook.ZooKeeper.Tests.Recipes;
 
 [Collection(RecipeCollection.Name)]
+[Integration]
 public sealed class ElectionTests(RecipeServer shared)
 {
     private readonly string _root = RecipeServer.NewRoot();

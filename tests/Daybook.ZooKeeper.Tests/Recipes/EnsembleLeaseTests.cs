@@ -5,6 +5,7 @@ using Daybook.ZooKeeper.Recipes;
 
 namespace Daybook.ZooKeeper.Tests.Recipes;
 
+[Integration]
 public sealed class EnsembleLeaseTests
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -7,6 +7,7 @@ namespace Daybook.ZooKeeper.Tests.Recipes;
 
 /// <summary>Our lock and kazoo's on the same line of nodes: each counts the other's as contenders.</summary>
 [Collection(RecipeCollection.Name)]
+[Integration]
 public sealed class KazooLockTests(RecipeServer shared)
 {
     private const string Name = "shared";

@@ -10,6 +10,7 @@ namespace Daybook.ZooKeeper.Tests.Recipes;
 /// Two processes that contend for a lease while their networks, sessions and server fail at random; and more such pairs beside them, each
 /// with its own lease, as most of the time passes with waiting for sessions.
 /// </summary>
+[Soak]
 public sealed class LeaseSafetyTests(ITestOutputHelper output)
 {
     private const int Cycles = 1000;

@@ -5,6 +5,7 @@ namespace Daybook.ZooKeeper.Tests.Recipes;
 
 /// <summary>The steps of taking a lease, called one after the other on one session: nothing races, and nothing waits for a time.</summary>
 [Collection(RecipeCollection.Name)]
+[Integration]
 public sealed class LeaseStepTests(RecipeServer shared)
 {
     private readonly string _root = RecipeServer.NewRoot();

@@ -7,6 +7,7 @@ using Daybook.ZooKeeper.Recipes;
 namespace Daybook.ZooKeeper.Tests.Recipes;
 
 [Collection(RecipeCollection.Name)]
+[Integration]
 public sealed class LeaseTests(RecipeServer shared)
 {
     private const string Name = "partitions/7";

@@ -7,6 +7,7 @@ using Daybook.ZooKeeper.Recipes;
 namespace Daybook.ZooKeeper.Tests.Recipes;
 
 [Collection(RecipeCollection.Name)]
+[Integration]
 public sealed class MembershipTests(RecipeServer shared)
 {
     private readonly string _root = RecipeServer.NewRoot();

@@ -3,6 +3,7 @@ using Daybook.Servers.Processes;
 
 namespace Daybook.ZooKeeper.Tests.Servers;
 
+[Integration]
 public sealed class ServerProcessTests
 {
     [SkippableFact(typeof(MissingToolException))]
@@ -54,7 +55,7 @@ public sealed class ServerProcessTests
     [Fact]
     public void A_program_that_is_not_there_is_named()
     {
-        var missing = Assert.Throws<MissingToolException>(() => ServerProcess.Start("no-such-program", []));
+        var missing = Assert.ThrowsAny<MissingToolException>(() => ServerProcess.Start("no-such-program", []));
         Assert.Contains("no-such-program", missing.Message, StringComparison.Ordinal);
     }
 

@@ -5,6 +5,7 @@ using Daybook.Servers.ZooKeeper;
 
 namespace Daybook.ZooKeeper.Tests.Servers;
 
+[Integration]
 public sealed class ZooKeeperEnsembleTests
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -8,6 +8,7 @@ using Daybook.Servers.ZooKeeper;
 
 namespace Daybook.ZooKeeper.Tests.Servers;
 
+[Integration]
 public sealed class ZooKeeperServerTests
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -6,6 +6,7 @@ using Daybook.Servers.Network;
 namespace Daybook.BookKeeper.Tests.Metadata.Real;
 
 [Collection(RealZooKeeperCollection.Name)]
+[Integration]
 public sealed class ChangeTests(RealZooKeeper shared)
 {
     private static readonly LedgerId s_ledger = new(5);

@@ -6,6 +6,7 @@ using Daybook.Servers.Debian;
 namespace Daybook.BookKeeper.Tests.Metadata.Real;
 
 [Collection(RealZooKeeperCollection.Name)]
+[Integration]
 public sealed class ClusterTests(RealZooKeeper shared)
 {
     [SkippableTheory(typeof(MissingToolException)), InlineData("Hierarchical", "/ledgers"), InlineData("LongHierarchical", "/ledgers-long")]

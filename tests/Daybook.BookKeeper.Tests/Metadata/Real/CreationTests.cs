@@ -7,6 +7,7 @@ using Daybook.Servers.Network;
 namespace Daybook.BookKeeper.Tests.Metadata.Real;
 
 [Collection(RealZooKeeperCollection.Name)]
+[Integration]
 public sealed class CreationTests(RealZooKeeper shared)
 {
     [SkippableFact(typeof(MissingToolException))]

@@ -4,6 +4,7 @@ using Daybook.Embedded.Store;
 
 namespace Daybook.Embedded.Tests.Store.Crashes;
 
+[Integration]
 public sealed class KilledProcessTests
 {
     [Fact]
@@ -11,7 +12,7 @@ public sealed class KilledProcessTests
     {
         using var folder = new TemporaryFolder();
         var random = new Random(20);
-        for (var round = 0; round < 4; round++)
+        for (var round = 0; round < Tier.Size(2, soak: 4); round++)
         {
             var acknowledged = await AppendUntilKilledAsync(folder["ledgers"], random.Next(1, 2000));
             await using var store = await EmbeddedLedgerStore.OpenAsync(folder["ledgers"]);

@@ -20,7 +20,7 @@ public class SeededListBugTests
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public void A_hundred_thousand_transactions_are_checked_and_one_wrong_read_among_them_is_found()
     {
         var right = new ListWorkload(1, ListFault.None, clients: 10, transactionsEach: 10_000, keys: 2_000).Run();

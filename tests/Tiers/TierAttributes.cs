@@ -1,0 +1,16 @@
+using Xunit.Sdk;
+
+// xunit's own trait discoverer reads the constructor arguments from metadata, where the compiler puts their default values.
+#pragma warning disable CS9113
+
+namespace Daybook.Tiers;
+
+/// <summary>Marks tests that need a server, a child process or a package build. The quick tier leaves them out.</summary>
+[TraitDiscoverer("Xunit.Sdk.TraitDiscoverer", "xunit.core")]
+[AttributeUsage(AttributeTargets.Assembly | AttributeTargets.Class | AttributeTargets.Method)]
+internal sealed class IntegrationAttribute(string name = "Tier", string value = "Integration") : Attribute, ITraitAttribute;
+
+/// <summary>Marks tests that are too slow for every run. Only the soak tier runs them.</summary>
+[TraitDiscoverer("Xunit.Sdk.TraitDiscoverer", "xunit.core")]
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+internal sealed class SoakAttribute(string name = "Tier", string value = "Soak") : Attribute, ITraitAttribute;
