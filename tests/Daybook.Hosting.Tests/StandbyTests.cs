@@ -1,10 +1,10 @@
-using System.Diagnostics;
 using Daybook.Coordination;
 using Daybook.Embedded;
 using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
+using Daybook.Testing.Time;
 using Microsoft.Extensions.Hosting;
 
 namespace Daybook.Hosting.Tests;
@@ -103,7 +103,8 @@ public sealed class StandbyTests : IDisposable
     [Fact]
     public async Task Command_that_is_under_way_when_the_host_stops_is_answered_and_a_later_one_is_refused_as_closed()
     {
-        await using var host = await TestHost.StartAsync(book => book.UseMemory());
+        // The clock stands still, so the time that a closing book allows a running handler does not end.
+        await using var host = await TestHost.StartAsync(book => book.UseMemory(), new ManualTime());
         var book = host.Book;
         var underWay = book.SendAsync(new SlowPut("a", 1), new CommandId(Guid.NewGuid())).AsTask();
         var stopping = host.StopAsync();
@@ -137,11 +138,13 @@ public sealed class StandbyTests : IDisposable
     [InlineData("sink")]
     public async Task Server_that_never_answers_holds_up_neither_start_nor_stop(string absent)
     {
-        var started = Stopwatch.GetTimestamp();
-        var host = await TestHost.StartAsync(book => On(book, new Outage { Hangs = true }, absent));
+        var outage = new Outage { Hangs = true };
+        var host = await TestHost.StartAsync(book => On(book, outage, absent));
+        await Wait.UntilAsync(() => outage.Hanging is not null, "the server was asked");
         Assert.Equal(HealthStatus("Unhealthy"), (await host.HealthAsync("ready")).Status);
+        Assert.False(outage.Hanging!.IsCompleted);
         await host.StopAsync();
-        Assert.InRange(Stopwatch.GetElapsedTime(started), TimeSpan.Zero, TimeSpan.FromSeconds(45));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => outage.Hanging.WaitAsync(Wait.Limit));
     }
 
     [Fact]
@@ -216,10 +219,13 @@ public sealed class StandbyTests : IDisposable
 
         public volatile bool IsOver;
 
+        /// <summary>The connection attempt that gets no answer.</summary>
+        public volatile Task? Hanging;
+
         public async ValueTask<T> OpenAsync<T>(bool isDown, Func<T> open, CancellationToken cancellationToken)
         {
             if (isDown && Hangs)
-                await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+                await (Hanging = Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken));
             return isDown && !IsOver ? throw new DaybookException(ErrorCode.Unavailable, "There is no answer from 127.0.0.1.") : open();
         }
     }

@@ -50,12 +50,15 @@ internal sealed class TestHost : IAsyncDisposable
 {
     private readonly IHost _host;
 
-    public TestHost(Action<DaybookBuilder> configure)
+    public TestHost(Action<DaybookBuilder> configure, TimeProvider? time = null)
     {
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Logging.AddProvider(Log).SetMinimumLevel(LogLevel.Information);
+        builder.Services.Configure<HostOptions>(options => options.ShutdownTimeout = Timeout.InfiniteTimeSpan); // would hide a hang
+        builder.Services.AddSingleton(time ?? TimeProvider.System);
         builder.AddDaybook(book =>
         {
+            book.Configure(options => options.HandlerTimeout = Wait.Limit);
             book.AddHandlers(typeof(JarHandlers)).AddProjection<Jars, JarRow>().Configure(options => options.Partitions = 3);
             configure(book);
         });
@@ -72,9 +75,9 @@ internal sealed class TestHost : IAsyncDisposable
 
     public IProjections Projections => _host.Services.GetRequiredService<IProjections>();
 
-    public static async Task<TestHost> StartAsync(Action<DaybookBuilder> configure)
+    public static async Task<TestHost> StartAsync(Action<DaybookBuilder> configure, TimeProvider? time = null)
     {
-        var host = new TestHost(configure);
+        var host = new TestHost(configure, time);
         await host.StartAsync();
         return host;
     }

@@ -82,7 +82,7 @@ public sealed class PluginTests
         var counted = await Task.WhenAll(Enumerable.Range(0, 2).Select(item => book.LastOfAsync($"item-{item}")));
         Assert.Equal(
             sent, counted.Sum(last => JsonDocument.Parse(last["stock.counted ".Length..]).RootElement.GetProperty("count").GetInt32()));
-        await Wait.UntilAsync(() => plugins.HasLeft(), "the first version has left memory", TimeSpan.FromSeconds(30));
+        await Wait.UntilAsync(() => plugins.HasLeft(), "the first version has left memory");
         Assert.All(book.Projections.Status, projection => Assert.Null(projection.Error));
     }
 

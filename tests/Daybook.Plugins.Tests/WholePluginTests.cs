@@ -42,7 +42,7 @@ public sealed class WholePluginTests
             GC.Collect();
             GC.WaitForPendingFinalizers();
             return !plugins.List.Single().IsReplacedInMemory;
-        }, "the first version has left memory", TimeSpan.FromSeconds(30));
+        }, "the first version has left memory");
         await plugins.RemoveAsync("shop");
         Assert.Empty(book.Projections.Registered);
     }

@@ -14,7 +14,7 @@ namespace Daybook.Bookie.Tests.Probes;
 /// <summary>A connection that sends and receives frames as they are.</summary>
 internal sealed class RawClient : IDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_patience = Wait.Limit;
 
     private readonly TcpClient _tcp = new() { NoDelay = true };
     private readonly ArrayBufferWriter<byte> _output = new();

@@ -1,6 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Ledgers;
 using Daybook.Memory;
+using Daybook.Servers;
 
 namespace Daybook.Core.Tests.Engine;
 
@@ -13,6 +14,7 @@ internal static class Books
             .UseLedgers(_ => new(ledgers ?? new MemoryLedgerStore(ordered)))
             .UseCoordinator(_ => new(coordinator ?? new MemoryCoordinator()))
             .AddHandlers(typeof(WalletHandlers))
+            .Configure(o => o.HandlerTimeout = Wait.Limit)
             .Configure(options ?? (_ => { }))
             .OpenAsync();
 

@@ -13,11 +13,14 @@ public sealed class NobodyWaitsForEverTests
     [Fact]
     public async Task Requests_in_the_turn_of_a_handler_that_does_not_return_are_answered_and_give_their_places_back()
     {
+        var time = new ManualTime();
         await using var book = await Blocking.OpenAsync(
-            o => (o.Partitions, o.MaxRequestsInFlight, o.HandlerTimeout) = (1, Behind + 2, TimeSpan.FromSeconds(1)));
+            o => (o.Partitions, o.MaxRequestsInFlight, o.HandlerTimeout) = (1, Behind + 2, Blocking.ShortTimeout), time: time);
+        var epoch = book.Partitions[0].Epoch;
         await book.Send(new Open("a", 100));
         using var stuck = new Blocking();
         var behind = await SendBehindAsync(book, stuck);
+        await Blocking.PassUntilAsync(time, () => stuck.Answer.IsCompleted, "the handler was given up");
         Assert.Equal(ErrorCode.HandlerFailed,
             (await Assert.ThrowsAsync<DaybookException>(() => stuck.Answer.WaitAsync(Blocking.Patience))).Code);
         foreach (var waiting in behind)
@@ -28,13 +31,14 @@ public sealed class NobodyWaitsForEverTests
                 " A handler did not return; the partition recovers without it. Nothing was written; send again with the same id.",
                 refused.Message, StringComparison.Ordinal);
         }
+        await Blocking.PassUntilAsync(time, () => book.Partitions[0].Epoch > epoch, "the partition had its next owner");
         await ExpectAllPlacesFreeAsync(book);
     }
 
     [Fact]
     public async Task Requests_in_the_turn_of_a_handler_that_does_not_return_are_answered_by_dispose()
     {
-        var book = await Blocking.OpenAsync(o => (o.Partitions, o.HandlerTimeout) = (1, TimeSpan.FromSeconds(1)));
+        var book = await Blocking.OpenAsync(o => o.Partitions = 1);
         using var stuck = new Blocking();
         var behind = await SendBehindAsync(book, stuck);
         await book.DisposeAsync().AsTask().WaitAsync(Blocking.Patience);
@@ -104,7 +108,7 @@ public sealed class NobodyWaitsForEverTests
         var time = new ManualTime();
         using var serializer = new RudeSerializer(hangs);
         await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(WalletHandlers)).UseSerializer(serializer)
-            .Configure(o => (o.Partitions, o.HandlerTimeout) = (1, TimeSpan.FromSeconds(1))).OpenAsync(time: time);
+            .Configure(o => (o.Partitions, o.HandlerTimeout) = (1, Blocking.ShortTimeout)).OpenAsync(time: time);
         await book.Send(new Open("a", 100));
         var failing = book.Send(new Change("a", 13)).AsTask();
         await Wait.UntilAsync(() => serializer.WasCalled, "the serializer is called");
@@ -184,7 +188,7 @@ public sealed class NobodyWaitsForEverTests
         var behind = Enumerable.Range(0, Behind - 2).Select(i => book.Send(new Open($"n{i}", 1)).AsTask() as Task)
             .Append(book.ReadAsync<Wallet>("a").AsTask()).Append(book.OutcomeOfAsync(Books.NewId()).AsTask()).ToArray();
         first.Release();
-        await first.Answer;
+        await stuck.EnteredAsync();
         return behind;
     }
 

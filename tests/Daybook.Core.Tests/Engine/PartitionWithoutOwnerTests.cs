@@ -1,5 +1,6 @@
 using Daybook.Ledgers;
 using Daybook.Memory;
+using Daybook.Servers;
 using Daybook.Testing.Faults;
 
 namespace Daybook.Core.Tests.Engine;
@@ -8,7 +9,7 @@ namespace Daybook.Core.Tests.Engine;
 /// work.</summary>
 public sealed class PartitionWithoutOwnerTests
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_patience = Wait.Limit;
 
     [Fact]
     public async Task T11_transactions_over_it_are_refused_and_those_beside_it_go_on()

@@ -1,4 +1,5 @@
 using Daybook.Memory;
+using Daybook.Testing.Time;
 
 namespace Daybook.Core.Tests.Engine;
 
@@ -40,26 +41,19 @@ public sealed class RestartTests
     {
         using var release = new ManualResetEventSlim();
         HangingHandlers.Release = release;
+        var time = new ManualTime();
         await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(WalletHandlers))
             .AddHandlers(typeof(HangingHandlers))
-            .Configure(o => (o.Partitions, o.HandlerTimeout) = (1, TimeSpan.FromMilliseconds(200))).OpenAsync();
+            .Configure(o => (o.Partitions, o.HandlerTimeout) = (1, Blocking.ShortTimeout)).OpenAsync(time: time);
         await book.Send(new Open("a", 100));
-        var hung = await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new Hang("a")));
+        var epoch = book.Partitions[0].Epoch;
+        var hanging = book.Send(new Hang("a")).AsTask();
+        await Blocking.PassUntilAsync(time, () => hanging.IsCompleted, "the handler was given up");
+        var hung = await Assert.ThrowsAsync<DaybookException>(() => hanging);
         Assert.Equal(ErrorCode.HandlerFailed, hung.Code);
         Assert.Contains("HandlerTimeout", hung.Message, StringComparison.Ordinal);
-        Outcome? outcome = null;
-        while (outcome is null)
-        {
-            try
-            {
-                outcome = await book.Send(new Change("a", 7));
-            }
-            catch (DaybookException e) when (e.IsTransient)
-            {
-                await Task.Yield();
-            }
-        }
-        Assert.IsType<Outcome.Accepted>(outcome);
+        await Blocking.PassUntilAsync(time, () => book.Partitions[0].Epoch > epoch, "the partition had its next owner");
+        Assert.IsType<Outcome.Accepted>(await book.Insist(new Change("a", 7)));
         release.Set();
         Assert.Equal(7, await book.AmountOf("a"));
     }

@@ -1,5 +1,7 @@
 using Daybook.Core.Serialization;
 using Daybook.Memory;
+using Daybook.Servers;
+using Daybook.Testing.Time;
 
 namespace Daybook.Core.Tests.Engine;
 
@@ -9,6 +11,7 @@ public sealed class StoredEventCodeTests : IDisposable
     private readonly MemoryLedgerStore _ledgers = new();
     private readonly MemoryCoordinator _coordinator = new();
     private readonly ChangedSerializer _serializer = new();
+    private readonly ManualTime _time = new();
 
     public void Dispose() => _serializer.Release.Set();
 
@@ -16,7 +19,7 @@ public sealed class StoredEventCodeTests : IDisposable
     public async Task J7_code_that_does_not_return_from_a_stored_event_fails_the_requests_of_its_stream_alone()
     {
         await StoreAsync();
-        var book = await OpenAsync();
+        var book = await OpenAsync(Blocking.ShortTimeout, _time);
         _serializer.HangsOn = typeof(Changed);
         foreach (var request in new Func<Task>[]
         {
@@ -25,7 +28,7 @@ public sealed class StoredEventCodeTests : IDisposable
             () => book.Send(new Change("a", 1)).AsTask(),
         })
         {
-            var failed = await Assert.ThrowsAsync<DaybookException>(() => request().WaitAsync(Blocking.Patience));
+            var failed = await FailureOfAsync(request);
             Assert.Equal(ErrorCode.HandlerFailed, failed.Code);
             Assert.Contains("Event 2 ('test.changed') of stream 'wallet/a'", failed.Message, StringComparison.Ordinal);
         }
@@ -71,11 +74,11 @@ public sealed class StoredEventCodeTests : IDisposable
     public async Task Serializer_that_cannot_read_a_kept_state_fails_the_read_by_the_name_of_its_stream(bool hangs, string why)
     {
         await StoreAsync();
-        await using var book = await OpenAsync();
+        await using var book = await OpenAsync(Blocking.ShortTimeout, _time);
         await book.ReadAsync<Wallet>("a");
         _serializer.Throws = new KeyNotFoundException("no such state");
         _serializer.HangsOn = hangs ? typeof(Wallet) : null;
-        var failed = await Assert.ThrowsAsync<DaybookException>(() => book.ReadAsync<Wallet>("a").AsTask().WaitAsync(Blocking.Patience));
+        var failed = await FailureOfAsync(() => book.ReadAsync<Wallet>("a").AsTask());
         Assert.Equal(ErrorCode.HandlerFailed, failed.Code);
         Assert.Contains("'wallet/a'", failed.Message, StringComparison.Ordinal);
         Assert.Contains(why, failed.Message, StringComparison.Ordinal);
@@ -124,20 +127,32 @@ public sealed class StoredEventCodeTests : IDisposable
         await book.Send(new Change("a", 1));
     }
 
-    private ValueTask<Book> OpenAsync(TimeSpan? timeout = null) => new DaybookBuilder()
+    /// <summary>Moves the clock only once the serializer hangs, so that no other code can time out.</summary>
+    private async Task<DaybookException> FailureOfAsync(Func<Task> request)
+    {
+        var (before, call) = (_serializer.Hangs, request());
+        await Wait.UntilAsync(() => call.IsCompleted || _serializer.Hangs > before, "the serializer hung");
+        await Blocking.PassUntilAsync(_time, () => call.IsCompleted, "the request was given up");
+        return await Assert.ThrowsAsync<DaybookException>(() => call);
+    }
+
+    private ValueTask<Book> OpenAsync(TimeSpan? timeout = null, TimeProvider? time = null) => new DaybookBuilder()
         .UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator)).AddHandlers(typeof(WalletHandlers))
         .UseSerializer(_serializer)
-        .Configure(o => (o.Partitions, o.HandlerTimeout) = (1, timeout ?? TimeSpan.FromSeconds(1))).OpenAsync();
+        .Configure(o => (o.Partitions, o.HandlerTimeout) = (1, timeout ?? Wait.Limit)).OpenAsync(time: time);
 
     /// <summary>A serializer that a later version of the program has replaced: it reads the first event, and fails on what comes after
     /// it.</summary>
     private sealed class ChangedSerializer : IEventSerializer
     {
         private readonly JsonEventSerializer _json = new();
+        private int _hangs;
 
         public ManualResetEventSlim Release { get; } = new();
 
         public Type? HangsOn { get; set; }
+
+        public int Hangs => Volatile.Read(ref _hangs);
 
         public bool ReturnsNull { get; set; }
 
@@ -157,7 +172,10 @@ public sealed class StoredEventCodeTests : IDisposable
             if (type == typeof(Opened))
                 return _json.Deserialize(type, data);
             if (HangsOn == type)
+            {
+                Interlocked.Increment(ref _hangs);
                 Release.Wait();
+            }
             if (Throws is { } error)
                 throw error;
             return ReturnsNull && type == typeof(Changed) ? null! : _json.Deserialize(type, data);

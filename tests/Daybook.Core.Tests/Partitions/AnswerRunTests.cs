@@ -1,14 +1,15 @@
 using Daybook.Core.Deciding;
 using Daybook.Core.Inputs;
-using Daybook.Core.Serialization;
 using Daybook.Core.Partitions;
+using Daybook.Core.Serialization;
 using Daybook.Scheduling;
+using Daybook.Servers;
 
 namespace Daybook.Core.Tests.Partitions;
 
 public class AnswerRunTests
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_patience = Wait.Limit;
 
     [Fact]
     public async Task Client_that_blocks_its_thread_holds_up_no_other()

@@ -4,6 +4,7 @@ using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Journals;
 using Daybook.Ledgers;
 using Daybook.Memory;
+using Daybook.Servers;
 using Daybook.Testing.Faults;
 
 namespace Daybook.Core.Tests.Partitions;
@@ -20,8 +21,17 @@ public sealed class RecoveryPointTests
         await using var book = await OpenAsync(coordinator);
         var epoch = book.Partitions[0].Epoch;
         coordinator.BeforeUpdate = Once(new DaybookException(ErrorCode.VersionMismatch, "Another process changed the record."));
-        while (book.Partitions[0].Epoch is not { } now || now == epoch)
-            await FillAsync(book, 100);
+        var sent = 0;
+        await Wait.UntilAsync(
+            async () =>
+            {
+                await FillAsync(book, 100);
+                sent += 100;
+                return book.Partitions[0].Epoch > epoch;
+            },
+            "the partition had its next owner");
+        Assert.InRange(sent, 1000, int.MaxValue); // no recovery point is due before that
+        Assert.Equal(sent, await book.AmountOf("a"));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Daybook.Scheduling;
+using Daybook.Servers;
 
 namespace Daybook.Core.Tests.Scheduling;
 
@@ -43,6 +44,7 @@ public sealed class PrimitivesTests
         var signal = new Signal(s_scheduler);
         var value = 0;
         var waiters = Enumerable.Range(1, 100).Select(v => signal.WaitForAsync(() => Volatile.Read(ref value) >= v).AsTask()).ToList();
+        Assert.DoesNotContain(waiters, waiter => waiter.IsCompleted);
 
         for (var i = 0; i < 100; i++)
         {
@@ -50,7 +52,7 @@ public sealed class PrimitivesTests
             signal.Raise();
         }
 
-        await Task.WhenAll(waiters);
+        await Task.WhenAll(waiters).WaitAsync(Wait.Limit);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using Daybook.Embedded.Coordination;
 using Daybook.Embedded.Sqlite;
 using Daybook.Embedded.Store;
@@ -33,11 +34,10 @@ public sealed class FolderLockTests : IDisposable
     }
 
     /// <summary>Between fork and exec a child has copies of all descriptors, also of those that its parent closes meanwhile.</summary>
-    [Fact]
+    [SkippableFact]
     public void Folder_is_free_once_it_is_let_go_although_a_child_still_has_the_descriptors()
     {
-        if (!OperatingSystem.IsLinux())
-            return;
+        Skip.IfNot(OperatingSystem.IsLinux(), "Only Linux lists the descriptors of a process in /proc.");
         var held = _files.Lock(_folder["LOCK"]);
         var folder = _folder.Path.TrimEnd(Path.DirectorySeparatorChar);
         var copies = Directory.GetFileSystemEntries("/proc/self/fd")
@@ -76,22 +76,20 @@ public sealed class FolderLockTests : IDisposable
             RedirectStandardOutput = true, RedirectStandardError = true, Environment = { ["DOTNET_SYSTEM_IO_DISABLEFILELOCKING"] = "1" },
         })!;
 
-    [Fact]
+    [SkippableFact]
     public void Lock_whose_file_was_removed_still_keeps_others_out()
     {
-        if (OperatingSystem.IsWindows())
-            return; // there a file that is held cannot be removed
+        Skip.If(OperatingSystem.IsWindows(), "Windows does not remove a file that is open.");
         using var held = _files.Lock(_folder["LOCK"]);
         File.Delete(_folder["LOCK"]);
         Assert.Equal(ErrorCode.AlreadyInUse, Assert.Throws<DaybookException>(() => _files.Lock(_folder["LOCK"])).Code);
         Assert.True(held.IsHeld);
     }
 
-    [Fact]
+    [SkippableFact]
     public void Owner_on_a_shared_file_system_notices_another_that_wrote_itself_into_the_lock()
     {
-        if (OperatingSystem.IsWindows())
-            return; // a locked file cannot be written there
+        Skip.If(OperatingSystem.IsWindows(), "Windows does not let others write to a locked file.");
         using var held = PhysicalFolderLock.Take(_folder["LOCK"], isLocal: false);
         Assert.True(held.IsHeld);
         using (var other = new SafeFileHandle(NativeMethods.OpenUnlocked(_folder["LOCK"]), ownsHandle: true))
@@ -99,14 +97,13 @@ public sealed class FolderLockTests : IDisposable
         Assert.False(held.IsHeld);
     }
 
-    [Theory]
+    [SkippableTheory]
     [InlineData("moved")]
     [InlineData("moved with the folder around it")]
     [InlineData("deleted")]
     public void Owner_notices_within_a_second_that_its_folder_is_gone(string what)
     {
-        if (!OperatingSystem.IsLinux())
-            return; // only Linux knows where an open folder is
+        Skip.IfNot(OperatingSystem.IsLinux(), "Only Linux reports where an open folder is.");
         var data = Directory.CreateDirectory(_folder["outer/data"]).FullName;
         var time = new ManualTime();
         using var held = PhysicalFolderLock.Take(Path.Combine(data, "LOCK"), isLocal: true, time);
@@ -148,11 +145,11 @@ public sealed class FolderLockTests : IDisposable
         await later.CreateAsync("c", new byte[1]);
     }
 
-    [Fact]
+    [SkippableFact]
+    [UnsupportedOSPlatform("windows")]
     public async Task Folders_are_open_to_their_owner_only()
     {
-        if (OperatingSystem.IsWindows())
-            return; // has no such modes
+        Skip.If(OperatingSystem.IsWindows(), "Windows has no Unix file modes.");
         await using (await EmbeddedLedgerStore.OpenAsync(_folder["data/ledgers"]))
         await using (await LocalCoordinator.OpenAsync(_folder["data/coordination"]))
         await using (var read = new SqliteProjections(new SqliteProjectionOptions { Path = _folder["read/models.db"] }))

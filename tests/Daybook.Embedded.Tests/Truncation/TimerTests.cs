@@ -30,11 +30,8 @@ public sealed class TimerTests : IAsyncLifetime
     private async Task DripAsync(string jar, TimeSpan after) => Assert.IsType<Outcome.Accepted>(
         await _cellar.Book.SendAsync(new Drip(jar, 7, DateTimeOffset.UtcNow + after), new CommandId(Guid.NewGuid())));
 
-    private async Task FilledAsync(string jar, int amount)
-    {
-        while ((await _cellar.Book.ReadAsync<Jar>(jar)).State?.Amount != amount)
-            await Task.Yield();
-    }
+    private Task FilledAsync(string jar, int amount) => Wait.UntilAsync(
+        async () => (await _cellar.Book.ReadAsync<Jar>(jar)).State?.Amount == amount, $"the jar '{jar}' held {amount}");
 
     /// <summary>The system's clock, set forwards.</summary>
     private sealed class LaterTime(TimeSpan by) : TimeProvider

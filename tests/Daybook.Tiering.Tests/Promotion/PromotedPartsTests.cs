@@ -127,8 +127,7 @@ public sealed class PromotedPartsTests : IDisposable
         Taste.Waits.SetResult();
         await using var promoted = await _books.Book("larger").UseSqliteProjections(_books.Folder["book/read-models.db"])
             .AddReaction<Taste>().OpenAsync();
-        while (Taste.Tasted < JarBooks.Jars)
-            await Task.Yield();
+        await Wait.UntilAsync(() => Taste.Tasted >= JarBooks.Jars, "the promoted book had reacted to every jar");
     }
 
     [Fact]
