@@ -1,5 +1,6 @@
 using Daybook.Servers;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
 using Daybook.Servers.ZooKeeper;
 using Daybook.ZooKeeper.Tests.FakeServer;
 using Daybook.ZooKeeper.Wire;
@@ -36,14 +37,17 @@ public sealed class SaslTests
     {
         await using var server = await ZooKeeperServer.StartAsync(
             new ZooKeeperServerOptions { SaslUsers = new Dictionary<string, string> { ["bob"] = "secret" }, RequireSasl = true });
+        await using var network = FaultProxy.Start(server.Port);
         await using var client = await ZooKeeperClient.ConnectAsync(
-            Clients.Options(server.ConnectString) with { Credentials = [ZooKeeperCredentials.Sasl("bob", "secret")] });
+            Clients.Options(network.Address) with { Credentials = [ZooKeeperCredentials.Sasl("bob", "secret")] });
         await client.CreateAsync("/his", acl: ZooKeeperAcl.Creator);
         var session = client.SessionId;
 
+        await network.RefuseConnectionsAsync(); // a server that is starting may accept a connection and never answer it
         await server.KillAsync();
         await client.ReachesAsync(ZooKeeperState.Suspended);
         await server.RestartAsync();
+        network.AcceptConnections();
 
         Assert.Equal(1, (await client.SetAsync("/his", new byte[] { 1 }).WaitAsync(Clients.Patience)).Version);
         Assert.Equal(session, client.SessionId);

@@ -16,15 +16,18 @@ public sealed class ServerFailureTests
     public async Task Session_outlives_a_server_that_is_killed_and_comes_back()
     {
         await using var server = await ZooKeeperServer.StartAsync(s_fast);
-        await using var client = await ZooKeeperClient.ConnectAsync(Clients.Options(server.ConnectString));
+        await using var network = FaultProxy.Start(server.Port);
+        await using var client = await ZooKeeperClient.ConnectAsync(Clients.Options(network.Address));
         var session = client.SessionId;
         await client.CreateAsync("/mine", mode: CreateMode.Ephemeral);
         var missed = await client.ExistsAndWatchAsync("/never");
         var zxid = client.LastZxid;
+        await network.RefuseConnectionsAsync(); // a server that is starting may accept a connection and never answer it
         await server.KillAsync();
         await client.ReachesAsync(ZooKeeperState.Suspended);
         var waiting = client.SetAsync("/mine", new byte[] { 1 });
         await server.RestartAsync();
+        network.AcceptConnections();
         Assert.Equal(1, (await waiting.WaitAsync(Clients.Patience)).Version);
         Assert.Equal((session, session), (client.SessionId, (await client.ExistsAsync("/mine"))!.EphemeralOwner));
         Assert.True(client.LastZxid > zxid);
