@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading.Channels;
 using Daybook.BookKeeper.Metadata;
+using Daybook.Servers;
 using Daybook.Servers.Processes;
 
 namespace Daybook.BookKeeper.Tests.Connections;
@@ -11,7 +12,7 @@ namespace Daybook.BookKeeper.Tests.Connections;
 /// drops or breaks them.</summary>
 internal sealed class FakeBookie : IAsyncDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_patience = Wait.Limit;
 
     private readonly Channel<FakeRequest> _requests = Channel.CreateUnbounded<FakeRequest>();
     private readonly CancellationTokenSource _end = new();

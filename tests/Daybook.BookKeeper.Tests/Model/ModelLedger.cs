@@ -3,6 +3,7 @@ using Daybook.BookKeeper.Digests;
 using Daybook.BookKeeper.Metadata;
 using Daybook.BookKeeper.Recovering;
 using Daybook.BookKeeper.Tests.Recovering;
+using Daybook.Servers;
 
 namespace Daybook.BookKeeper.Tests.Model;
 
@@ -10,7 +11,7 @@ namespace Daybook.BookKeeper.Tests.Model;
 /// and what must hold of it at every step.</summary>
 internal sealed class ModelLedger
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_patience = Wait.Limit;
 
     private readonly CombinedWorld _world;
     private readonly BookKeeperWriter _writer;

@@ -1,12 +1,13 @@
 using Daybook.BookKeeper.Metadata;
 using Daybook.BookKeeper.Reading;
+using Daybook.Servers;
 
 namespace Daybook.BookKeeper.Tests.Model;
 
 /// <summary>Follows a ledger of the model with a real reader, opened when it first can, and reads what it may.</summary>
 internal sealed class TailReader(CombinedWorld world, ModelLedger ledger)
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_patience = Wait.Limit;
 
     private readonly string _actor = $"reader of {ledger.Id}";
     private BookKeeperReader? _reader;

@@ -72,7 +72,7 @@ public sealed class DirectoryTests(RealZooKeeper shared)
     [SkippableTheory(typeof(MissingToolException)), InlineData(false), InlineData(true)]
     public async Task Lists_stay_without_a_server_and_are_right_again_afterwards(bool sessionEnds)
     {
-        await using var one = await ClusterClient.OpenAsync(shared, session: sessionEnds ? 1 : 10);
+        await using var one = await ClusterClient.OpenAsync(shared);
         await RegisterAsync(one, "a", "host", 1);
         await RegisterAsync(one, "b", "host", 2);
         await using var directory = await OpenAsync(one);
@@ -80,7 +80,7 @@ public sealed class DirectoryTests(RealZooKeeper shared)
         await one.Network.RefuseConnectionsAsync();
         one.Network.CutAll();
         if (sessionEnds)
-            await Wait.UntilAsync(() => session.Ended.IsCancellationRequested, "the session was over");
+            await one.SessionTime.SkipUntilAsync(() => session.Ended.IsCancellationRequested, "the session was over");
         await one.Direct.DeleteAsync($"{one.Paths.Available}/a");
         await RegisterAsync(one, "c", "host", 3);
         Assert.Equal(["a", "b"], Names(directory.Writable));
@@ -96,19 +96,22 @@ public sealed class DirectoryTests(RealZooKeeper shared)
         await RegisterAsync(one, "a", "host", 1);
         await using var directory = await OpenAsync(one);
         var server = await own.Shared.StartedAsync();
+        await one.Network.RefuseConnectionsAsync(); // a server that is starting may accept a connection and never answer it
         await server.KillAsync();
         Assert.Equal(["a"], Names(directory.Writable));
         await server.RestartAsync();
-        await RegisterAsync(one, "b", "host", 2);
+        one.Network.AcceptConnections();
+        await using var other = await ClusterClient.OpenAsync(own.Shared, root: one.Root);
+        await RegisterAsync(other, "b", "host", 2);
         await Wait.UntilAsync(() => Names(directory.Writable) is ["a", "b"], "the new one was there");
     }
 
     [SkippableFact(typeof(MissingToolException))]
     public async Task Zookeeper_out_of_reach_at_the_start_is_a_typed_error()
     {
-        await using var one = await ClusterClient.OpenAsync(shared, timeout: 1);
+        await using var one = await ClusterClient.OpenAsync(shared);
         one.Network.HoldAll();
-        var error = await Assert.ThrowsAsync<BookKeeperException>(() => OpenAsync(one));
+        var error = await Assert.ThrowsAsync<BookKeeperException>(() => one.MetadataTime.SkipUntilAsync(OpenAsync(one)));
         Assert.Equal(BookKeeperError.MetadataUnavailable, error.Error);
         one.Network.ReleaseAll();
     }

@@ -1,4 +1,5 @@
 using Daybook.BookKeeper.Placement;
+using Daybook.Servers;
 
 namespace Daybook.BookKeeper.Tests.Placement;
 
@@ -57,12 +58,10 @@ public sealed class RackTests
     }
 
     [Fact]
-    public void Search_without_a_solution_ends()
+    public async Task Search_without_a_solution_ends()
     {
-        var started = TimeProvider.System.GetTimestamp();
-        Assert.Empty(Policy(strict: true)
-            .ChooseEnsemble(Request(41, 2, string.Join(' ', Enumerable.Range(0, 20).Select(rack => $"r{rack}:{(rack == 0 ? 30 : 1)}")))));
-        Assert.InRange(TimeProvider.System.GetElapsedTime(started).TotalSeconds, 0, 20);
+        var request = Request(41, 2, string.Join(' ', Enumerable.Range(0, 20).Select(rack => $"r{rack}:{(rack == 0 ? 30 : 1)}")));
+        Assert.Empty(await Task.Run(() => Policy(strict: true).ChooseEnsemble(request)).WaitAsync(Wait.Limit));
     }
 
     [Fact]

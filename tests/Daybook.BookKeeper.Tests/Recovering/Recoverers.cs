@@ -1,4 +1,5 @@
 using Daybook.BookKeeper.Metadata;
+using Daybook.Servers;
 
 namespace Daybook.BookKeeper.Tests.Recovering;
 
@@ -7,7 +8,7 @@ internal sealed class Recoverers(Func<CancellationToken, ValueTask<VersionedMeta
 {
     public const int Count = 2;
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_patience = Wait.Limit;
 
     private readonly (Task<VersionedMetadata>? Task, CancellationTokenSource? Death)[] _slots =
         new (Task<VersionedMetadata>?, CancellationTokenSource?)[Count];

@@ -92,7 +92,7 @@ internal sealed class WriterBench
 
 internal static class Soon
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_patience = Wait.Limit;
 
     public static Task<T> WithinReason<T>(this Task<T> task) => task.WaitAsync(s_patience);
 

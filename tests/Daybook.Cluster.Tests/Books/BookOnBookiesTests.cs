@@ -1,10 +1,10 @@
 using Daybook.BookKeeper;
 using Daybook.BookKeeper.Store;
+using Daybook.Cluster.Tests.Support;
 using Daybook.Servers.BookKeeper;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
 using Daybook.Servers.ZooKeeper;
-using Daybook.ZooKeeper;
 
 namespace Daybook.Cluster.Tests.Books;
 
@@ -13,23 +13,26 @@ namespace Daybook.Cluster.Tests.Books;
 public sealed class BookOnBookiesTests
 {
     private const int Seed = 20_261_125;
-    private static readonly TimeSpan s_session = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
 
     [SkippableFact(typeof(MissingToolException))]
     public async Task F1_J3_J5_book_that_ZooKeeper_lost_acknowledges_nothing_on_bookies_after_another_took_over()
     {
-        await using var cluster = await BookieCluster.StartAsync(3);
+        await using var cluster = await BookieCluster.StartAsync(3, ZooKeeperServerOptions.WithoutExpiry);
         await using var network = FaultProxy.Start(cluster.ZooKeeper.Port);
-        await using var old = await OpenAsync(network.Address);
+        var (sessions, time) = (new SessionExpiry(cluster.ZooKeeper, network), new SkippingTime());
+        await using var old = await OpenAsync(network.Address, time);
         var load = new PassingLoad(Seed);
         await load.SendAsync(old, 500);
         Assert.Equal(500, load.Accepted);
 
         var opening = OpenAsync(cluster.ConnectString);
         network.HoldAll();
-        await load.SendUntilAsync(old, opening).WaitAsync(s_patience);
+        var sending = load.SendUntilAsync(old, opening);
+        await sessions.ExpireAllAsync();
         await using var next = await opening;
+        time.Skip(TimeSpan.FromHours(1)); // only now can the old book know that its session is over
+        await sending.WaitAsync(s_patience);
         var before = load.Accepted;
         await load.SendAsync(old, 50).WaitAsync(s_patience);
         Assert.Equal(before, load.Accepted);
@@ -42,7 +45,7 @@ public sealed class BookOnBookiesTests
     [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task J4_J5_book_goes_on_while_each_of_three_bookies_is_killed_in_turn_and_another_takes_over_with_two()
     {
-        await using var cluster = await BookieCluster.StartAsync(3, new ZooKeeperServerOptions { MaxSessionTimeout = s_session });
+        await using var cluster = await BookieCluster.StartAsync(3, ZooKeeperServerOptions.WithoutExpiry);
         var load = new PassingLoad(Seed);
         foreach (var bookie in cluster.Bookies)
         {
@@ -51,8 +54,7 @@ public sealed class BookOnBookiesTests
                 await load.SendUntilAsync(book, bookie.KillAsync());
                 await ExpectAcceptedAsync(book, load, 500);
             }
-            await using var client = await BookKeeperClient.ConnectAsync(cluster.ConnectString);
-            await Wait.UntilAsync(() => client.Bookies.Count == 2, "the registration of the dead bookie was gone");
+            await cluster.UnregisterAsync(bookie);
             await using var next = await OpenAsync(cluster.ConnectString);
             await ExpectAcceptedAsync(next, load, 500);
             await load.SendUntilAsync(next, bookie.RestartAsync());
@@ -66,7 +68,7 @@ public sealed class BookOnBookiesTests
     [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task L1_J5_book_on_one_bookie_acknowledges_nothing_and_goes_on_once_there_are_two()
     {
-        await using var cluster = await BookieCluster.StartAsync(3);
+        await using var cluster = await BookieCluster.StartAsync(3, ZooKeeperServerOptions.WithoutExpiry);
         await using var book = await OpenAsync(cluster.ConnectString);
         var load = new PassingLoad(Seed);
         await load.SendAsync(book, 200);
@@ -75,6 +77,7 @@ public sealed class BookOnBookiesTests
         var before = load.Accepted;
         await load.SendAsync(book, 50).WaitAsync(s_patience);
         Assert.Equal(before, load.Accepted);
+        await cluster.UnregisterAsync(cluster.Bookies[0]);
         await cluster.Bookies[1].RestartAsync();
         await Wait.UntilAsync(() => book.Partitions.All(partition => partition.IsOwned), "the book owned its partitions again");
         await load.ExpectOnceAsync(book);
@@ -97,12 +100,9 @@ public sealed class BookOnBookiesTests
         Assert.Equal([2, 3], sizes.Order());
     }
 
-    private static async Task<Book> OpenAsync(string zooKeeper)
+    private static async Task<Book> OpenAsync(string zooKeeper, TimeProvider? sessionTime = null)
     {
-        var client = new BookKeeperOptions(new ZooKeeperOptions(zooKeeper) { SessionTimeout = s_session })
-        {
-            AddTimeout = TimeSpan.FromSeconds(3), ReadTimeout = TimeSpan.FromSeconds(3), AvoidFor = TimeSpan.FromSeconds(2),
-        };
+        var client = Clients.Options(zooKeeper, sessionTime) with { AvoidFor = TimeSpan.FromSeconds(2) };
         return await new DaybookBuilder()
             .UseBookKeeper(client, new BookKeeperStoreOptions())
             .AddHandlers(typeof(PurseHandlers))

@@ -14,8 +14,6 @@ public sealed class InterruptedRepartitionTests
 {
     private const int Seed = 20_261_225;
 
-    private static readonly ZooKeeperServerOptions s_shortSessions = new() { MaxSessionTimeout = TimeSpan.FromSeconds(8) };
-
     [SkippableFact(typeof(MissingToolException))]
     public async Task Repartitioning_that_is_cancelled_at_any_step_leaves_the_book_to_its_owner()
     {
@@ -49,8 +47,9 @@ public sealed class InterruptedRepartitionTests
     [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task F1_process_that_ZooKeeper_lost_cannot_end_a_book_that_its_owner_took_back()
     {
-        await using var cluster = await BookieCluster.StartAsync(3, s_shortSessions);
+        await using var cluster = await BookieCluster.StartAsync(3, ZooKeeperServerOptions.WithoutExpiry);
         await using var network = FaultProxy.Start(cluster.ZooKeeper.Port);
+        var sessions = new SessionExpiry(cluster.ZooKeeper, network);
         var purses = new LeavingPurses(cluster.ConnectString, Seed);
         await using (var book = await purses.Old.OpenAsync())
         {
@@ -65,6 +64,7 @@ public sealed class InterruptedRepartitionTests
                 if (written != "book/former")
                     return;
                 network.HoldAll(); // all journals are sealed, and the old book is about to end
+                await sessions.ExpireAllAsync();
                 await purses.ExpectAcceptedAsync(book);
                 network.ReleaseAll();
             }

@@ -1,6 +1,7 @@
 using Daybook.Cli;
 using Daybook.Servers.BookKeeper;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
 using Daybook.Servers.Processes;
 using Daybook.Servers.ZooKeeper;
 
@@ -15,12 +16,10 @@ public sealed class KilledRepartitionTests
 
     private const int Books = End + 2; // the last one is not interrupted
 
-    private static readonly ZooKeeperServerOptions s_shortSessions = new() { MaxSessionTimeout = TimeSpan.FromSeconds(8) };
-
     [SkippableFact(typeof(MissingToolException))]
     public async Task J5_kill_after_any_step_of_a_repartitioning_leaves_one_book_that_has_every_command_once()
     {
-        await using var cluster = await BookieCluster.StartAsync(3, s_shortSessions);
+        await using var cluster = await BookieCluster.StartAsync(3, ZooKeeperServerOptions.WithoutExpiry);
         var books = await Task.WhenAll(Enumerable.Range(1, Books).Select(async step =>
         {
             var purses = new LeavingPurses(cluster.ConnectString, step, $"/old-{step}", $"/new-{step}");
@@ -29,7 +28,10 @@ public sealed class KilledRepartitionTests
             return (Step: step, Purses: purses, Book: book);
         }));
         var sending = Task.WhenAll(books.Where(book => book.Step >= End).Select(book => book.Purses.Load.SendUntilRefusedAsync(book.Book)));
-        await KillAsync(cluster.ConnectString);
+        await using var network = FaultProxy.Start(cluster.ZooKeeper.Port);
+        var sessions = new SessionExpiry(cluster.ZooKeeper, network);
+        await KillAsync(network.Address);
+        await sessions.ExpireAllAsync();
         await sending;
         await Task.WhenAll(books.Select(book => ExpectOneAsync(book.Step, book.Purses, book.Book)));
     }

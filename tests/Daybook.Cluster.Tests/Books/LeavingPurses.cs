@@ -1,4 +1,5 @@
 using Daybook.BookKeeper;
+using Daybook.Cluster.Tests.Support;
 
 namespace Daybook.Cluster.Tests.Books;
 
@@ -21,7 +22,7 @@ internal sealed class LeavingPurses(string zooKeeper, int seed, string from = "/
 
     public static DaybookBuilder At(string zooKeeper, string root, int partitions) =>
         new DaybookBuilder().AddHandlers(typeof(PurseHandlers)).Configure(options => options.Partitions = partitions)
-            .UseBookKeeper(zooKeeper, root: root);
+            .UseBookKeeper(Clients.Options(zooKeeper), root);
 
     /// <summary>Waits until the owner has taken all partitions back.</summary>
     public Task ExpectAcceptedAsync(Book book) => Wait.UntilAsync(() => Load.TrySendAsync(book, 40), "the book went on");

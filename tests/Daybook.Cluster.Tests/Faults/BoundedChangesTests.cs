@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Daybook.BookKeeper;
 using Daybook.BookKeeper.Metadata;
+using Daybook.Cluster.Tests.Support;
 using Daybook.Servers.Debian;
 using Daybook.ZooKeeper;
 
@@ -81,7 +82,7 @@ public sealed class BoundedChangesTests
 
     private static async Task<int> VersionAsync(FaultyCluster cluster, LedgerId ledger)
     {
-        var options = new BookKeeperOptions(new ZooKeeperOptions(cluster.Servers.ConnectString));
+        var options = Clients.Options(cluster.Servers.ConnectString);
         await using var sessions = new SessionKeeper(options.ZooKeeper);
         var metadata = await ZooKeeperMetadataStore.OpenAsync(sessions, options, CancellationToken.None);
         return (await metadata.ReadAsync(ledger)).Version;

@@ -11,10 +11,11 @@ internal sealed class FaultyCluster : IAsyncDisposable
 {
     private readonly BookieCluster _servers;
     private readonly Dictionary<BookieId, FaultProxy> _networks;
+    private readonly TimeSpan _timeout;
 
-    private FaultyCluster(BookieCluster servers)
+    private FaultyCluster(BookieCluster servers, TimeSpan timeout)
     {
-        _servers = servers;
+        (_servers, _timeout) = (servers, timeout);
         _networks = servers.Bookies.ToDictionary(bookie => new BookieId(bookie.Id), bookie => FaultProxy.Start(bookie.Port));
     }
 
@@ -22,7 +23,10 @@ internal sealed class FaultyCluster : IAsyncDisposable
 
     public IReadOnlyList<BookieProcess> Bookies => _servers.Bookies;
 
-    public static async Task<FaultyCluster> StartAsync(int bookies) => new(await BookieCluster.StartAsync(bookies));
+    /// <param name="bookies">How many.</param>
+    /// <param name="timeout">How long a bookie has for an answer, for a test that tolerates a timeout at any moment.</param>
+    public static async Task<FaultyCluster> StartAsync(int bookies, TimeSpan? timeout = null) =>
+        new(await BookieCluster.StartAsync(bookies), timeout ?? Wait.Limit);
 
     public FaultProxy NetworkTo(BookieProcess bookie) => _networks[new BookieId(bookie.Id)];
 
@@ -40,13 +44,12 @@ internal sealed class FaultyCluster : IAsyncDisposable
         await _servers.DisposeAsync();
     }
 
-    /// <summary>Short, so that a bookie times out within a test, and longer than a busy disk takes to flush.</summary>
     private BookKeeperOptions Options => new(new ZooKeeperOptions(_servers.ConnectString))
     {
-        AddTimeout = TimeSpan.FromSeconds(3),
-        ReadTimeout = TimeSpan.FromSeconds(3),
+        AddTimeout = _timeout,
+        ReadTimeout = _timeout,
         SpeculativeReadAfter = TimeSpan.FromMilliseconds(100),
-        ConnectTimeout = TimeSpan.FromSeconds(1),
+        ConnectTimeout = _timeout,
         LongPollTimeout = TimeSpan.FromMilliseconds(200),
         AvoidFor = TimeSpan.FromSeconds(1),
     };

@@ -1,7 +1,7 @@
 using Daybook.BookKeeper;
+using Daybook.Cluster.Tests.Support;
 using Daybook.Servers.BookKeeper;
 using Daybook.Servers.Debian;
-using Daybook.ZooKeeper;
 
 namespace Daybook.Cluster.Tests.Faults;
 
@@ -19,7 +19,7 @@ public sealed class FullDiskTests
         await using var cluster = await BookieCluster.StartAsync(2);
         var small = await cluster.AddBookieOnAsync(disk.Data, "--min-free", "0");
         await using var client = await BookKeeperClient.ConnectAsync(
-            new BookKeeperOptions(new ZooKeeperOptions(cluster.ConnectString)) { AvoidFor = TimeSpan.FromSeconds(1) });
+            Clients.Options(cluster.ConnectString) with { AvoidFor = TimeSpan.FromSeconds(1) });
         await using var writer = await client.CreateAsync();
         var written = 0;
         for (; IsWritable(client, small) && written < 4_000; written += 20)
@@ -31,7 +31,7 @@ public sealed class FullDiskTests
         await small.RestartAsync();
         await AppendAsync(writer, written + 20, 20);
         await cluster.Bookies[0].KillAsync();
-        await using var other = await BookKeeperClient.ConnectAsync(cluster.ConnectString);
+        await using var other = await BookKeeperClient.ConnectAsync(Clients.Options(cluster.ConnectString));
         var taken = await Patience.TryAsync(() => other.RecoverAsync(writer.Id));
         Assert.Equal(written + 39, taken.LastAddConfirmed.Value);
         await foreach (var entry in taken.ReadAsync(new EntryId(0), taken.LastAddConfirmed))

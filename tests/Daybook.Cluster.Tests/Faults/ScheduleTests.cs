@@ -37,7 +37,7 @@ public sealed class ScheduleTests(ITestOutputHelper output)
     private async Task RunAsync(int bookies, CreateLedgerOptions shape)
     {
         output.WriteLine($"DAYBOOK_CHAOS_SEED={_seed}");
-        await using var cluster = await FaultyCluster.StartAsync(bookies);
+        await using var cluster = await FaultyCluster.StartAsync(bookies, timeout: TimeSpan.FromSeconds(3));
         var start = Stopwatch.GetTimestamp();
         for (var round = 0; round < Rounds || Stopwatch.GetElapsedTime(start) < _soak; round++)
         {

@@ -6,7 +6,6 @@ using Daybook.Memory;
 using Daybook.Servers.Debian;
 using Daybook.Testing.Compliance;
 using Daybook.Tiering;
-using Daybook.ZooKeeper;
 
 namespace Daybook.Cluster.Tests.Store;
 
@@ -40,7 +39,7 @@ public class BookKeeperStoreComplianceTests(ThreeBookies shared) : LedgerStoreCo
 
     protected override async ValueTask<ILedgerStore> OpenStoreAsync()
     {
-        var client = new BookKeeperOptions(new ZooKeeperOptions(_zooKeeper)) { Protocol = Protocol };
+        var client = Clients.Options(_zooKeeper) with { Protocol = Protocol };
         var store = await BookKeeperLedgerStore.OpenAsync(client, _options);
         _opened.Add(store);
         return store;

@@ -1,5 +1,4 @@
 using Daybook.BookKeeper.Metadata;
-using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
 
@@ -96,13 +95,13 @@ public sealed class ChangeTests(RealZooKeeper shared)
     [SkippableFact(typeof(MissingToolException))]
     public async Task L11_lost_answer_is_resolved_by_the_next_session_too()
     {
-        await using var one = await ClusterClient.OpenAsync(shared, session: 1);
+        await using var one = await ClusterClient.OpenAsync(shared);
         var created = await one.Store.CreateAtAsync(ClusterClient.Metadata(5));
         var session = await one.Sessions.GetAsync();
 
         var written = await one.LoseAnswerAsync(
             () => one.Store.WriteAsync(created.Value.InRecovery(), 0), () => one.HasVersionAsync(one.Paths.PathOf(s_ledger), 1),
-            () => Wait.UntilAsync(() => session.Ended.IsCancellationRequested, "the session was over"));
+            () => one.SessionTime.SkipUntilAsync(() => session.Ended.IsCancellationRequested, "the session was over"));
 
         Assert.Equal(1, written.Version);
         Assert.NotSame(session, await one.Sessions.GetAsync());
@@ -138,11 +137,13 @@ public sealed class ChangeTests(RealZooKeeper shared)
     [SkippableFact(typeof(MissingToolException))]
     public async Task Zookeeper_out_of_reach_is_waited_for_and_then_a_typed_error()
     {
-        await using var one = await ClusterClient.OpenAsync(shared, timeout: 1);
+        await using var one = await ClusterClient.OpenAsync(shared);
         var created = await one.Store.CreateAtAsync(ClusterClient.Metadata(5));
         one.Network.HoldAll();
-        var read = await Assert.ThrowsAsync<BookKeeperException>(async () => await one.Store.ReadAsync(s_ledger));
-        var written = await Assert.ThrowsAsync<BookKeeperException>(async () => await one.Store.WriteAsync(created.Value.InRecovery(), 0));
+        var read = await Assert.ThrowsAsync<BookKeeperException>(
+            () => one.MetadataTime.SkipUntilAsync(one.Store.ReadAsync(s_ledger).AsTask()));
+        var written = await Assert.ThrowsAsync<BookKeeperException>(
+            () => one.MetadataTime.SkipUntilAsync(one.Store.WriteAsync(created.Value.InRecovery(), 0).AsTask()));
 
         Assert.All([read, written], error => Assert.Equal((BookKeeperError.MetadataUnavailable, s_ledger), (error.Error, error.Ledger)));
         Assert.Contains(one.Network.Address, read.Message, StringComparison.Ordinal);
@@ -185,12 +186,16 @@ public sealed class ChangeTests(RealZooKeeper shared)
     [SkippableTheory(typeof(MissingToolException)), InlineData(false), InlineData(true)]
     public async Task Watch_reports_changes_missed_without_a_connection_and_the_end_of_the_session(bool sessionEnds)
     {
-        await using var one = await ClusterClient.OpenAsync(shared, session: sessionEnds ? 1 : 10);
+        await using var one = await ClusterClient.OpenAsync(shared);
         var created = await one.Store.CreateAtAsync(ClusterClient.Metadata(5));
         var watched = await one.Store.ReadAndWatchAsync(s_ledger);
         await one.Network.RefuseConnectionsAsync();
         one.Network.CutAll();
-        if (!sessionEnds)
+        if (sessionEnds)
+        {
+            await one.SessionTime.SkipUntilAsync(watched.Changed);
+        }
+        else
         {
             await one.Direct.SetAsync(one.Paths.PathOf(s_ledger), LedgerMetadataCodec.Encode(created.Value.InRecovery()), 0);
             one.Network.AcceptConnections();

@@ -11,20 +11,28 @@ namespace Daybook.BookKeeper.Tests.Metadata.Real;
 /// <summary>A client of a cluster, over its own network, and a session that bypasses that network to inspect the nodes.</summary>
 internal sealed class ClusterClient : IAsyncDisposable
 {
-    private ClusterClient(ZooKeeperServer server, string root, TimeSpan sessionTimeout, TimeSpan metadataTimeout)
+    private ClusterClient(ZooKeeperServer server, string root,  TimeSpan metadataTimeout)
     {
         Network = FaultProxy.Start(server.Port);
         Options = new BookKeeperOptions(
-            new ZooKeeperOptions(Network.Address) { SessionTimeout = sessionTimeout, ConnectTimeout = TimeSpan.FromSeconds(30) })
+            new ZooKeeperOptions(Network.Address)
+            {
+                SessionTimeout = Wait.Limit, ConnectTimeout = Wait.Limit, Time = SessionTime, Scheduler = new QuickReconnects(),
+            })
         {
             LedgersRoot = root,
             MetadataTimeout = metadataTimeout,
+            Time = MetadataTime,
         };
         Sessions = new SessionKeeper(Options.ZooKeeper);
         Calls = new MetadataCalls(Sessions, Options);
     }
 
     public FaultProxy Network { get; }
+
+    public SkippingTime SessionTime { get; } = new();
+
+    public SkippingTime MetadataTime { get; } = new();
 
     public BookKeeperOptions Options { get; }
 
@@ -48,11 +56,10 @@ internal sealed class ClusterClient : IAsyncDisposable
 
     /// <summary>A client of a new cluster, or of one that is there.</summary>
     public static async Task<ClusterClient> OpenAsync(
-        RealZooKeeper shared, LedgerLayoutKind kind = LedgerLayoutKind.Hierarchical, string? root = null, double session = 10,
-        double timeout = 30)
+        RealZooKeeper shared, LedgerLayoutKind kind = LedgerLayoutKind.Hierarchical, string? root = null, double timeout = 60)
     {
         var server = await shared.StartedAsync();
-        var client = new ClusterClient(server, root ?? NewRoot(), TimeSpan.FromSeconds(session), TimeSpan.FromSeconds(timeout));
+        var client = new ClusterClient(server, root ?? NewRoot(),  TimeSpan.FromSeconds(timeout));
         await ClusterLayout.FormatAsync(client.Calls, client.Root, kind, default);
         client.Store = await ZooKeeperMetadataStore.OpenAsync(client.Sessions, client.Options);
         client.Direct = await ZooKeeperClient.ConnectAsync(
