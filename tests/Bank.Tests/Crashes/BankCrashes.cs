@@ -51,6 +51,9 @@ public abstract partial class BankCrashes : IAsyncLifetime
     /// <summary>What else is killed under load, before the bank is.</summary>
     protected virtual Task KillOthersAsync() => Task.CompletedTask;
 
+    /// <summary>Ends what killed processes still hold, before the next bank starts.</summary>
+    protected virtual Task ExpireAsync() => Task.CompletedTask;
+
     [SkippableFact(typeof(MissingToolException))]
     public async Task T13_an_import_that_is_killed_again_and_again_ends_as_if_it_had_never_been()
     {
@@ -61,7 +64,7 @@ public abstract partial class BankCrashes : IAsyncLifetime
         var acknowledged = 0;
         for (var kill = 0; kill < ImportKills; kill++)
         {
-            await using var bank = Start("import", file, "--exit");
+            await using var bank = await StartAsync("import", file, "--exit");
             var tenth = kill * 10 / ImportKills;
             await bank.SaidAsync(tenth == 0 ? "Importing" : $" {tenth * 10}%");
             await KillOthersAsync();
@@ -87,7 +90,7 @@ public abstract partial class BankCrashes : IAsyncLifetime
         await OpenAccountsAsync();
         for (var kill = 0; kill < TransferKills; kill++)
         {
-            await using var bank = Serve();
+            await using var bank = await ServeAsync();
             var running = load.RunAsync(await bank.ReadyAsync(), kill);
             await load.AcknowledgedAsync(LeastAcknowledged + Random.Next(0, 70), running);
             await KillOthersAsync();
@@ -122,18 +125,26 @@ public abstract partial class BankCrashes : IAsyncLifetime
     /// </summary>
     private Task RandomPauseAsync() => Task.Delay(Random.Next(0, 40));
 
-    private BankProcess Start(params string[] args) => BankProcess.Start(_folder.Path, [.. args, .. Storage]);
+    private async Task<BankProcess> StartAsync(params string[] args)
+    {
+        await ExpireAsync();
+        return BankProcess.Start(_folder.Path, [.. args, .. Storage]);
+    }
 
-    private BankProcess Serve() => Start("import", Empty(), "--urls", "http://127.0.0.1:0");
+    private Task<BankProcess> ServeAsync() => StartAsync("import", Empty(), "--urls", "http://127.0.0.1:0");
 
     /// <summary>Runs the program on the book to its end.</summary>
-    private protected virtual Task<BankRun> RunAsync(params string[] args) => _folder.BankAsync([.. args, .. Storage]);
+    private async Task<BankRun> RunAsync(params string[] args)
+    {
+        await ExpireAsync();
+        return await _folder.BankAsync([.. args, .. Storage]);
+    }
 
     private string Empty() => _folder.Write("empty.csv", "id,date,flag,payee,narration,account,number,currency\n");
 
     private async Task OpenAccountsAsync()
     {
-        await using var bank = Serve();
+        await using var bank = await ServeAsync();
         using var client = new ApiClient(await bank.ReadyAsync());
         for (var account = 0; account < TransferLoad.Accounts; account++)
         {
@@ -150,7 +161,7 @@ public abstract partial class BankCrashes : IAsyncLifetime
     /// </summary>
     private async Task AssertExactlyOnceAsync(TransferLoad load)
     {
-        await using var bank = Serve();
+        await using var bank = await ServeAsync();
         using var client = new ApiClient(await bank.ReadyAsync());
         var expected = Enumerable.Repeat(Capital, TransferLoad.Accounts).ToArray();
         foreach (var sent in load.Sent)

@@ -1,38 +1,44 @@
-using Bank.Tests.Running;
 using Daybook.Servers.BookKeeper;
+using Daybook.Servers.Network;
 using Daybook.Servers.ZooKeeper;
+using Daybook.ZooKeeper;
 using Xunit.Abstractions;
 
 namespace Bank.Tests.Crashes;
 
 /// <summary>
 /// On three bookies, one of which is killed as well while the load runs, before each kill of the bank; it comes back immediately, or only
-/// before the next one is killed. Fewer kills than on a folder: each start waits for the lease of the killed bank to expire.
+/// before the next one is killed. The test expires the sessions of a killed bank before it starts the next one.
 /// </summary>
 public sealed class BookKeeperCrashTests(ITestOutputHelper output) : BankCrashes(output)
 {
-    private static readonly TimeSpan s_lease = TimeSpan.FromSeconds(3);
-
     private BookieCluster? _cluster;
     private BookieProcess? _dead;
+    private FaultProxy? _network;
+    private SessionExpiry? _sessions;
 
     protected override int ImportKills => Tier.Size(1, soak: 6);
 
     protected override int TransferKills => Tier.Size(2, soak: 10);
 
-    protected override string[] Storage => ["--bookkeeper", _cluster!.ConnectString];
+    protected override string[] Storage => ["--bookkeeper", _network!.Address];
 
-    protected override async Task PrepareAsync() =>
-        _cluster = await BookieCluster.StartAsync(3, new ZooKeeperServerOptions { MaxSessionTimeout = s_lease });
-
-    /// <summary>A lease this short is lost when the machine is busy elsewhere for too long; the program then reports that and ends, and is
-    /// run again.</summary>
-    private protected override async Task<BankRun> RunAsync(params string[] args)
+    protected override async Task PrepareAsync()
     {
-        var run = await base.RunAsync(args);
-        for (var again = 0; again < 3 && run.Error.Contains(" its lease ", StringComparison.Ordinal); again++)
-            run = await base.RunAsync(args);
-        return run;
+        _cluster = await BookieCluster.StartAsync(3, ZooKeeperServerOptions.WithoutExpiry);
+        _network = FaultProxy.Start(_cluster.ZooKeeper.Port);
+        _sessions = new SessionExpiry(_cluster.ZooKeeper, _network);
+    }
+
+    protected override async Task ExpireAsync()
+    {
+        await _sessions!.ExpireAllAsync();
+        if (_dead is null)
+            return;
+        await using var client = await ZooKeeperClient.ConnectAsync(_cluster!.ConnectString);
+        var registration = $"/ledgers/available/{_dead.Id}";
+        if (await client.ExistsAsync(registration) is not null)
+            await client.DeleteAsync(registration);
     }
 
     protected override async Task KillOthersAsync()
@@ -49,6 +55,8 @@ public sealed class BookKeeperCrashTests(ITestOutputHelper output) : BankCrashes
 
     public override async Task DisposeAsync()
     {
+        if (_network is not null)
+            await _network.DisposeAsync();
         if (_cluster is not null)
             await _cluster.DisposeAsync();
         await base.DisposeAsync();

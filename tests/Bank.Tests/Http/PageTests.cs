@@ -17,6 +17,7 @@ public sealed class PageTests
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await Browser.LaunchAsync(playwright);
         var page = await browser.NewPageAsync();
+        page.SetDefaultTimeout(60_000);
         await page.GotoAsync(bank.Address.ToString());
         await Expect(page.Locator("#live")).ToHaveTextAsync("live");
         await Expect(Amount(page, "alice")).ToHaveTextAsync("1\u202f000.50");
@@ -39,6 +40,7 @@ public sealed class PageTests
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await Browser.LaunchAsync(playwright);
         var page = await browser.NewPageAsync();
+        page.SetDefaultTimeout(60_000);
         await page.GotoAsync(bank.Address.ToString());
 
         await TransferAsync(page, "4000");

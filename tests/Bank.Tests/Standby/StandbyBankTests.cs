@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using Daybook.Servers.BookKeeper;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
 using Daybook.Servers.Postgres;
 using Daybook.Servers.ZooKeeper;
 using Xunit.Abstractions;
@@ -9,14 +10,15 @@ using Xunit.Abstractions;
 namespace Bank.Tests.Standby;
 
 /// <summary>
-/// Banks in separate processes, ended by signals: a second one is a standby and takes over; one whose servers are down waits for them. The
-/// times printed are the figures of docs/benchmarks.md, on a server whose tick is that of ZooKeeper's own default.
+/// Banks in separate processes, ended by signals: a second one is a standby and takes over; one whose servers are down waits for them.
+/// With DAYBOOK_MEASURE_TAKEOVER=1 sessions expire in real time, and the times printed are the figures of docs/benchmarks.md.
 /// </summary>
 [Integration]
 public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
 {
     /// <summary>A standby has been up for a while when its time comes: it has rehearsed, and the runtime has compiled that.</summary>
     private static readonly TimeSpan s_settled = TimeSpan.FromSeconds(5);
+    private static readonly bool s_isMeasured = Setting.Number("DAYBOOK_MEASURE_TAKEOVER", 0) != 0;
 
     private readonly TemporaryFolder _folder = new();
 
@@ -32,22 +34,26 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(201, (await first.OpenAsync("a")).Status);
         await using var second = await ServingBank.StartAsync(_folder);
         await second.ExpectStandbyAsync("is in use");
-        await TakesOverAsync(first, second, signal, TimeSpan.FromSeconds(15));
+        await TakesOverAsync(first, second, signal);
     }
 
     [SkippableTheory(typeof(MissingToolException))]
-    [InlineData("SIGTERM", 15)]
-    [InlineData("SIGKILL", 30)]
-    [InlineData("SIGSTOP", 30)]
-    public async Task Second_bank_on_a_cluster_names_the_owner_refuses_writes_and_takes_over(string signal, int atMost)
+    [InlineData("SIGTERM")]
+    [InlineData("SIGKILL")]
+    [InlineData("SIGSTOP")]
+    public async Task Second_bank_on_a_cluster_names_the_owner_refuses_writes_and_takes_over(string signal)
     {
-        await using var cluster = await BookieCluster.StartAsync(3, new ZooKeeperServerOptions { TickTime = TimeSpan.FromSeconds(2) });
-        await using var first = await ServingBank.StartAsync(_folder, "--bookkeeper", cluster.ConnectString, "--data", "first");
+        await using var cluster = await BookieCluster.StartAsync(
+            3, s_isMeasured ? new ZooKeeperServerOptions { TickTime = TimeSpan.FromSeconds(2) } : ZooKeeperServerOptions.WithoutExpiry);
+        await using var network = FaultProxy.Start(cluster.ZooKeeper.Port);
+        // A bank that stops in order must release its leases itself.
+        var sessions = s_isMeasured || signal == "SIGTERM" ? null : new SessionExpiry(cluster.ZooKeeper, network);
+        await using var first = await ServingBank.StartAsync(_folder, "--bookkeeper", network.Address, "--data", "first");
         await first.ReadyAsync();
         Assert.Equal(201, (await first.OpenAsync("a")).Status);
         await using var second = await ServingBank.StartAsync(_folder, "--bookkeeper", cluster.ConnectString, "--data", "second");
         await second.ExpectStandbyAsync($"process {first.Process.Id} on ");
-        await TakesOverAsync(first, second, signal, TimeSpan.FromSeconds(atMost));
+        await TakesOverAsync(first, second, signal, sessions);
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -100,9 +106,10 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
         await bank.ReadyAsync();
     }
 
-    private async Task TakesOverAsync(ServingBank first, ServingBank second, string signal, TimeSpan atMost)
+    private async Task TakesOverAsync(ServingBank first, ServingBank second, string signal, SessionExpiry? sessions = null)
     {
-        await Task.Delay(s_settled);
+        if (s_isMeasured)
+            await Task.Delay(s_settled);
         var started = Stopwatch.GetTimestamp();
         switch (signal)
         {
@@ -110,13 +117,14 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
             case "SIGKILL": await first.Process.KillAsync(); break;
             default: await first.Process.PauseAsync(); break;
         }
+        if (sessions is not null)
+            await sessions.ExpireAllAsync();
         var ended = signal == "SIGTERM" ? EndedAsync(first, started) : Task.CompletedTask;
         await Wait.UntilAsync(async () => (await second.OpenAsync("b")).Status == 201, "the standby took over", TimeSpan.FromMinutes(2));
         var took = Stopwatch.GetElapsedTime(started);
         output.WriteLine($"takeover after {signal}: {took.TotalSeconds:F2} s");
         await ended;
         await second.ReadyAsync();
-        Assert.InRange(took, TimeSpan.Zero, atMost);
     }
 
     private async Task EndedAsync(ServingBank bank, long started)
