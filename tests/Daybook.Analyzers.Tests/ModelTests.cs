@@ -74,7 +74,8 @@ public sealed class ModelTests
         "public static class H { public static Decision Handle(Find c, Account account) => Decision.Nothing; }", "key type 'object'")]
     [InlineData("public sealed record Find(string Account, object Any); " +
         "public static class H { public static Decision Handle(Find c, Account account) => Decision.Nothing; }", "cannot hold a 'object'")]
-    [InlineData("public sealed record Lost(int A) { public static Lost Create(Opened e) => new(1); Lost Apply(Opened e) => this; } " +
+    [InlineData("public sealed record Lost(int A) { public static Lost Create(Opened e) => new(1); Lost Apply(Other e) => this; } " +
+        "[EventType(\"other.v1\")] public sealed record Other; " +
         "public sealed record Find(string Lost); public static class H { public static Decision Handle(Find c, Lost lost) => " +
         "Decision.Nothing; }", "not public")]
     [InlineData("[EventType(\"e.v1\")] public sealed record E { public int Amount { get; private set; } }", "does not bring it back")]
@@ -84,6 +85,41 @@ public sealed class ModelTests
     public async Task What_cannot_be_registered_is_an_error_with_its_reason(string types, string reason) =>
         Assert.Contains(await Code.Of(With(types)).MessagesAsync("DAYBOOK010"),
             message => message.Contains(reason, StringComparison.Ordinal));
+
+    [Fact]
+    public async Task Keys_without_a_proof_and_helpers_are_registered()
+    {
+        var code = Code.Of(With("""
+            public readonly record struct Seat(int Row, int Number) : System.IFormattable
+            {
+                public string ToString(string? format, System.IFormatProvider? provider) => $"{Row}-{Number}";
+            }
+            public readonly record struct Sku(string Value)
+            {
+                public bool Equals(Sku other) => Value == other.Value;
+                public override int GetHashCode() => 0;
+            }
+            public sealed record Hall(int Seats)
+            {
+                public static Hall Create(Opened e) => new Hall(0).Apply(e);
+                private Hall Apply(Opened e) => this;
+            }
+            public sealed record Find(Seat Seat, Sku Sku, System.Uri Link);
+            public static class Handlers
+            {
+                public static Decision Handle(Find c, Hall seat, Hall sku, Hall link) => Handle(1);
+                private static Decision Handle(int times) => Decision.Nothing;
+            }
+            """, "Find"));
+        var compilation = await code.CompilationAsync();
+        CSharpGeneratorDriver.Create([new ModelGenerator().AsSourceGenerator()], null,
+            (CSharpParseOptions)compilation.SyntaxTrees.First().Options)
+            .RunGeneratorsAndUpdateCompilation(compilation, out var complete, out _);
+
+        Assert.Empty(await code.MessagesAsync("DAYBOOK010"));
+        Assert.Empty(complete.GetDiagnostics().Where(found => found.Severity == DiagnosticSeverity.Error));
+        Assert.Contains("AddFormattableKey<global::System.Uri>", complete.SyntaxTrees.Last().ToString(), StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task Type_that_JSON_does_not_know_is_found_and_named()

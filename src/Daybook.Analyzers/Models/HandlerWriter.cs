@@ -13,9 +13,17 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
     /// <summary>The types that must be known to JSON: commands, results and what is prepared.</summary>
     public List<ITypeSymbol> Written { get; } = [];
 
-    /// <summary>Whether a method was written as a handler.</summary>
-    public static bool IsHandler(IMethodSymbol method) => method.Name is "Handle" or "HandleAsync" && (IsDecision(method.ReturnType)
-        || (method.ReturnType is INamedTypeSymbol { TypeArguments: [var only] } && IsDecision(only)));
+    /// <summary>The methods that were written as handlers, without the helpers that only share their name.</summary>
+    public static IEnumerable<IMethodSymbol> HandlersIn(IEnumerable<INamedTypeSymbol> types)
+    {
+        var named = types.SelectMany(type => type.GetMembers().OfType<IMethodSymbol>()).Where(LooksLikeHandler).ToArray();
+        return named.Where(method => method.DeclaredAccessibility == Accessibility.Public
+            || !named.Any(other => other.DeclaredAccessibility == Accessibility.Public
+                && SymbolEqualityComparer.Default.Equals(other.ContainingType, method.ContainingType)));
+    }
+
+    private static bool LooksLikeHandler(IMethodSymbol method) => method.Name is "Handle" or "HandleAsync"
+        && (IsDecision(method.ReturnType) || (method.ReturnType is INamedTypeSymbol { TypeArguments: [var only] } && IsDecision(only)));
 
     /// <summary>Writes one handler.</summary>
     public void Add(IMethodSymbol method)

@@ -3,8 +3,11 @@ using Microsoft.CodeAnalysis;
 namespace Daybook.Analyzers.Models;
 
 /// <summary>Writes how a property names an aggregate, and the text of keys that the application has defined.</summary>
-internal sealed class KeyWriter(Findings findings)
+/// <param name="findings">Receives the code and the refusals.</param>
+/// <param name="needsProof">Refuses keys whose text is not proved to distinguish their values, as tags and unique values do.</param>
+internal sealed class KeyWriter(Findings findings, bool needsProof)
 {
+    private const int MaxNesting = 8;
     private const string Cure = "use a string, a Guid, a number, an enum, a date or time, or a record with one such property";
 
     /// <summary>The key of a command or event, made of one property or several.</summary>
@@ -33,7 +36,7 @@ internal sealed class KeyWriter(Findings findings)
         return $"{Maker}.Of<{Symbols.CodeOf(owner)}, {Symbols.CodeOf(property.Type)}>(\"{property.Name}\", static x => x.@{property.Name})";
     }
 
-    private void Examine(ISymbol where, ITypeSymbol type)
+    private void Examine(ISymbol where, ITypeSymbol type, int depth = 0)
     {
         if (PlainTypes.AreKeys(type))
             return;
@@ -42,24 +45,28 @@ internal sealed class KeyWriter(Findings findings)
             if (type.AllInterfaces.Any(i => i is { Name: "IParsable", TypeArguments: [var parsed] }
                 && SymbolEqualityComparer.Default.Equals(parsed, type)))
                 findings.Write($"model.AddKey<{Symbols.CodeOf(type)}>();");
+            else if (!needsProof && !type.IsAbstract)
+                findings.Write($"model.AddFormattableKey<{Symbols.CodeOf(type)}>();");
             else
                 findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' does not implement IParsable of itself; {Cure}");
             return;
         }
-        if (OnlyProperty(type) is not { } only)
+        if (depth == MaxNesting || OnlyProperty(type) is not { } only)
         {
             findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' is no record with one property and nothing else; {Cure}");
             return;
         }
-        Examine(where, Symbols.UnderlyingOf(only.Type) ?? only.Type);
+        Examine(where, Symbols.UnderlyingOf(only.Type) ?? only.Type, depth + 1);
         findings.Write($"model.AddKey<{Symbols.CodeOf(type)}, {Symbols.CodeOf(only.Type)}>(\"{only.Name}\", static x => x.@{only.Name});");
     }
 
-    /// <summary>The only property of a type that has no other state, and no Equals of its own.</summary>
-    private static IPropertySymbol? OnlyProperty(ITypeSymbol type)
+    /// <summary>The only public property of a type. As a proof, the type must have no other state and no Equals of its own.</summary>
+    private IPropertySymbol? OnlyProperty(ITypeSymbol type)
     {
         if (type.IsAbstract || type.TypeKind is not (TypeKind.Class or TypeKind.Struct) || PlainTypes.IsOfFramework(type))
             return null;
+        if (!needsProof)
+            return Symbols.PropertiesOf(type).ToArray() is [var property] ? property : null;
         var methods = Symbols.Inherited(type).Where(t => !PlainTypes.IsOfFramework(t)).SelectMany(t => t.GetMembers())
             .OfType<IMethodSymbol>();
         return Symbols.FieldsOf(type).ToArray() is [var field] && Symbols.PropertiesOf(type).ToArray() is [var only]

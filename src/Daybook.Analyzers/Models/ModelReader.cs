@@ -19,13 +19,13 @@ internal static class ModelReader
         var findings = new Findings();
         var types = Symbols.In(compilation.Assembly.GlobalNamespace).Where(Symbols.IsVisible).ToArray();
         var stored = new StoredTypes(findings, compilation);
-        var keys = new KeyWriter(findings);
+        var keys = new KeyWriter(findings, needsProof: true);
         var events = new EventWriter(findings, stored, keys);
         var states = new StateWriter(findings, stored, keys, events);
-        var handlers = new HandlerWriter(findings, new ContentWriter(findings), keys, states, stored);
+        var handlers = new HandlerWriter(findings, new ContentWriter(findings), new KeyWriter(findings, needsProof: false), states, stored);
         foreach (var type in types.Where(EventWriter.IsEvent))
             events.Add(type);
-        foreach (var handler in types.SelectMany(type => type.GetMembers().OfType<IMethodSymbol>()).Where(HandlerWriter.IsHandler))
+        foreach (var handler in HandlerWriter.HandlersIn(types))
         {
             cancellationToken.ThrowIfCancellationRequested();
             handlers.Add(handler);

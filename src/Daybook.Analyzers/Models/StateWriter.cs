@@ -59,13 +59,19 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
         {
             if (WhyUnusable(method, state) is not { } why)
                 usable.Add(method);
-            else if (method.Parameters.Length > 0 && (EventWriter.IsFolded(method.Parameters[0].Type)
+            else if (method.Parameters.Length > 0 && ((EventWriter.IsFolded(method.Parameters[0].Type) && !IsHelper(method, state))
                 || method is { Name: "Apply", IsStatic: false, DeclaredAccessibility: Accessibility.Public, IsGenericMethod: false,
                     Parameters.Length: 1 }))
                 findings.Refuse(method, why);
         }
         return [.. usable.GroupBy(method => Symbols.CodeOf(method.Parameters[0].Type)).Select(same => same.First())];
     }
+
+    /// <summary>Whether the state folds the method's event with another method.</summary>
+    private static bool IsHelper(IMethodSymbol method, INamedTypeSymbol state) =>
+        Symbols.Inherited(state).SelectMany(type => type.GetMembers()).OfType<IMethodSymbol>().Any(other =>
+            other.Name is "Create" or "Apply" && WhyUnusable(other, state) is null
+            && SymbolEqualityComparer.Default.Equals(other.Parameters[0].Type, method.Parameters[0].Type));
 
     private static string? WhyUnusable(IMethodSymbol method, INamedTypeSymbol state)
     {

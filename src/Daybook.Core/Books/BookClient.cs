@@ -20,6 +20,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
 {
     private CommandPipeline Pipeline => field ??= new(models, Send);
 
+    private KeyedStreams Keys => field ??= new(models, partitions);
+
     /// <summary>What is registered now.</summary>
     public CurrentModel Models => models;
 
@@ -167,6 +169,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         cancellationToken.ThrowIfCancellationRequested();
         var aggregate = models.Now.Aggregate(typeof(TState));
         var stream = aggregate.StreamOf(KeyText.Of(key));
+        if (KeyText.HasTwoSpellings(key))
+            stream = await Keys.OfAsync(aggregate, key, cancellationToken).ConfigureAwait(false);
         var (version, state) = await partitions.ReadStateAsync(stream, aggregate, at, cancellationToken).ConfigureAwait(false);
         return new Aggregate<TState>(stream, version, (TState?)state);
     }
@@ -203,7 +207,16 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
 
     private ValueTask<Outcome> Send(WriteRequest request)
     {
+        if (request.HasTwoSpellings)
+            return SendRespelledAsync(request);
         RequestCheck.Targets(request, maxStreams);
         return partitions.SendAsync(request);
+    }
+
+    private async ValueTask<Outcome> SendRespelledAsync(WriteRequest request)
+    {
+        await Keys.RespellAsync(request).ConfigureAwait(false);
+        RequestCheck.Targets(request, maxStreams);
+        return await partitions.SendAsync(request).ConfigureAwait(false);
     }
 }

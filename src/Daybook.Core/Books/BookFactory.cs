@@ -27,6 +27,9 @@ internal sealed record BookPlan
 
     public RetentionRules? Retention { get; init; }
 
+    /// <summary>The naming that the application has chosen; null to leave it to the book.</summary>
+    public KeyNaming? KeyNaming { get; init; }
+
     public required ReadModelPlan ReadModels { get; init; }
 
     public required CurrentModel Models { get; init; }
@@ -52,12 +55,8 @@ internal static class BookFactory
         var (options, parts, readiness, closing) = (plan.Options, new OwnedParts(), new BookReadiness(plan.Scheduler), new BookClosing());
         var limits = plan.Seams.Limits(LimitsOf(options));
         var logger = logging.CreateLogger<Book>();
-        var storage = parts.Own(new Opening<BookStorage>("store of the book", token => BookStorage.OpenAsync(
-            plan.Ledgers, plan.Coordinator,
-            plan.Tiers is { } tiers ? (ledgers, records) => tiers(ledgers, records, plan.Seams.CachePeers, plan.Scheduler, time, logging)
-                : null,
-            ledgers => Check(limits, ledgers), options.Partitions, plan.Scheduler.NewRandom(), token), readiness, plan.Scheduler, time,
-            logger));
+        var storage = parts.Own(new Opening<BookStorage>(
+            "store of the book", token => OpenStorageAsync(plan, limits, time, logging, token), readiness, plan.Scheduler, time, logger));
         var models = parts.Own(new ReadModels(plan.ReadModels, readiness, closing, time, logging));
         var projections = parts.Own(new BookProjections(new ProjectionSet(models, storage), options.Partitions, closing));
         Func<Guid> id = () => IdOf(storage);
@@ -107,6 +106,19 @@ internal static class BookFactory
         book.Expiry?.Start();
         parts.Own(new BackgroundWork(new EndedBook(storage, router, plan.Scheduler, time).RunAsync, plan.Scheduler)).Start();
         return book;
+    }
+
+    private static async ValueTask<BookStorage> OpenStorageAsync(
+        BookPlan plan, PartitionLimits limits, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)
+    {
+        var storage = await BookStorage.OpenAsync(
+            plan.Ledgers, plan.Coordinator,
+            plan.Tiers is { } tiers ? (ledgers, records) => tiers(ledgers, records, plan.Seams.CachePeers, plan.Scheduler, time, logging)
+                : null,
+            ledgers => Check(limits, ledgers), plan.Options.Partitions, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken)
+            .ConfigureAwait(false);
+        plan.Models.Naming = storage.Naming;
+        return storage;
     }
 
     private static void FollowForgotten(SubjectKeyRing? keys, PartitionRouter router, OwnedParts parts, Scheduler scheduler,

@@ -24,11 +24,19 @@ public sealed partial class DaybookBuilder
     internal BookModel BuildModel()
     {
         _options.Validate();
-        return _built ??= _model.Build();
+        return _built ??= Build();
     }
 
+    private BookModel Build()
+    {
+        ApplyOptions(_model);
+        return _model.Build();
+    }
+
+    private void ApplyOptions(BookModelBuilder model) => model.WritesSnapshots = _options.SnapshotEvery > 0;
+
     /// <summary>All that handlers, states and events were registered by so far: what makes the same model anew.</summary>
-    internal IReadOnlyList<Action<BookModelBuilder>> Registrations => [.. _registrations];
+    internal IReadOnlyList<Action<BookModelBuilder>> Registrations => [ApplyOptions, .. _registrations];
 
     /// <summary>The read models alone, for a process that owns nothing of the book. It must have chosen their store.</summary>
     internal ReadModels ReadModels(IServiceProvider services, BookClosing closing, TimeProvider time, ILoggerFactory logging) =>

@@ -28,6 +28,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     private ProjectionOptions _projectionOptions = new();
     private Func<CancellationToken, ValueTask<IProjectionSink>>? _sink;
     private BookModel? _built;
+    private KeyNaming? _keyNaming;
     private ILoggerFactory? _logging;
 
     /// <summary>The documents of the projections that were added; for hosts that register read models elsewhere.</summary>
@@ -232,6 +233,17 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             .UseCoordinator(_ => new(new MemoryCoordinator { Scheduler = Scheduler }))
             .UseSubjectKeysByDefault(new MemorySubjectKeyStore());
 
+    /// <summary>
+    /// Chooses the stream of a key that may mean two, in a book that both 0.1.0-preview and 0.1.0 have written to. No other book needs
+    /// this. The book records the choice; stop all of its processes before you make or change it.
+    /// </summary>
+    /// <param name="naming">The naming to use where the existing streams do not decide.</param>
+    public DaybookBuilder UseKeyNaming(KeyNaming naming)
+    {
+        _keyNaming = Enum.IsDefined(naming) ? naming : throw new ArgumentOutOfRangeException(nameof(naming), naming, "No such naming.");
+        return this;
+    }
+
     /// <summary>Chooses the threads that the book runs on.</summary>
     public DaybookBuilder UseScheduler(Scheduler scheduler)
     {
@@ -285,7 +297,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         _options.Validate();
         _logging = logging;
         var seams = Seams(services);
-        var models = new CurrentModel(seams.Model ?? _built ?? _model.Build(), new InjectedObjects(services));
+        var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services));
         if (Extension is not null)
             (models.Now, models.MayChange) = (Extension.Begin(this, services, logging ?? NullLoggerFactory.Instance, seams.Network is null),
                 true);
@@ -295,6 +307,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             Ledgers = Chosen(Ledgers, "ledgers"),
             Coordinator = Chosen(Coordinator, "coordinator"),
             Tiers = Tiers,
+            KeyNaming = _keyNaming,
             Retention = Retention?.For(models.First),
             ReadModels = PlanOf(_projections, new CodecDecoder(models), services),
             Models = models,

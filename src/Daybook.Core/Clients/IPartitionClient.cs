@@ -52,6 +52,9 @@ internal interface IPartitionClient : ISubscriptionRecords
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot; the message has the reason.</exception>
     ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken);
 
+    /// <summary>How the book spells keys in the names of streams. Every process that may own a partition knows.</summary>
+    ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken);
+
     /// <summary>What a partition holds of records.</summary>
     ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken);
 

@@ -75,6 +75,9 @@ internal sealed class LocalPartitionClient(
             yield return reading.Current;
     }
 
+    public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        agreement.NamingAsync(cancellationToken);
+
     public ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         var owner = router.OwnerOf(partition);

@@ -11,7 +11,7 @@ namespace Daybook.Core.Deciding;
 /// </summary>
 internal sealed class Decider(PartitionContext context, Recorder recorder)
 {
-    private readonly DecisionPlan _plan = new(context.Model.ChecksFolds);
+    private readonly DecisionPlan _plan = new(context.Model.ChecksFolds, context.Naming);
 
     /// <summary>Forgets the last decision, which may be the last thing that keeps a plugin in memory.</summary>
     public void Forget() => _plan.Clear();

@@ -6,12 +6,12 @@ using Daybook.Core.Subjects;
 namespace Daybook.Core.Deciding;
 
 /// <summary>Turns a decision into what it does to each stream, and checks that it makes sense (invariant J7).</summary>
-internal sealed class DecisionPlan(bool checks)
+internal sealed class DecisionPlan(bool checks, BookNaming naming)
 {
     private readonly List<Emission> _emissions = [];
     private readonly List<StreamWrite> _writes = [];
     private readonly object[] _fewEvents = new object[4];
-    private readonly EventRouting _routing = new();
+    private readonly EventRouting _routing = new(naming);
     private readonly UniqueClaims _claims = new();
     private Rejection? _forgotten;
 
@@ -40,7 +40,7 @@ internal sealed class DecisionPlan(bool checks)
     /// <returns>One write for each stream that got events, in the order of the targets. The list is valid until the next call;
     /// so are, for a single target, the events in it. Null when it concerns aggregates that are
     /// <see cref="Missing"/>, and for a <see cref="Refusal"/>.</returns>
-    /// <exception cref="DaybookException">An event is of an unknown type or taken by no method of its state; its key names none of the
+    /// <exception cref="DaybookException">An event is of an unknown type or needs a state that does not exist; its key names none of the
     /// aggregates; it cannot be stored; or the fold fails.</exception>
     public List<StreamWrite>? Make(
         Decision decision, ReadOnlySpan<Target> targets, int named, ReadOnlySpan<StreamState> states)
@@ -149,8 +149,8 @@ internal sealed class DecisionPlan(bool checks)
             var isFirst = state is null;
             if (isKnown ? target.Model.TryFold(ref state, read) : target.Model.Knows(read.GetType()))
                 return;
-            if (changesState)
-                throw Untaken(target, read.GetType(), isFirst && isKnown);
+            if (changesState && isFirst && isKnown && target.Model.Knows(read.GetType()))
+                throw Untaken(target, read.GetType());
             if (isFirst && emitted is ScheduledCommand or CancelledCommand)
                 throw new DaybookException(ErrorCode.HandlerFailed,
                     $"A timer belongs to an aggregate, and '{target.Stream}' does not exist yet. Emit the event that creates it first.");
@@ -162,9 +162,9 @@ internal sealed class DecisionPlan(bool checks)
         }
     }
 
-    private static DaybookException Untaken(Target target, Type type, bool isFirst) => new(ErrorCode.HandlerFailed,
-        $"'{target.Model.StateType}' has no {(isFirst ? "Create" : "Apply")} method for '{type}', " +
-        $"which {(isFirst ? "would be the first event of" : "was emitted for")} " +
+    /// <summary>The state has an Apply method for the event, so recording it before the state exists would lose its effect.</summary>
+    private static DaybookException Untaken(Target target, Type type) => new(ErrorCode.HandlerFailed,
+        $"'{target.Model.StateType}' has no Create method for '{type}', which would be the first event of " +
         $"stream '{target.Stream}'. Add the method, or mark the event type with [EventType(\"…\", ChangesState = false)].");
 
     private static EmittedEvent Taken(EventCodec codec, object @event)

@@ -6,7 +6,7 @@ namespace Daybook.Core.Deciding;
 
 /// <summary>Finds the aggregates that each event of a decision belongs to: the one that it is emitted for,
 /// and those that its tags name.</summary>
-internal sealed class EventRouting
+internal sealed class EventRouting(BookNaming naming)
 {
     private readonly List<Target> _tags = [];
     private readonly List<RoutedEvent> _routed = [];
@@ -34,7 +34,9 @@ internal sealed class EventRouting
         foreach (var emission in emissions)
         {
             _tags.Clear();
-            targets[0].Model.Tags?.Collect(emission.Event, _tags);
+            targets[0].Model.Tags?.Collect(emission.Event, _tags, naming.Default);
+            if (_tags.Count > 0 && naming.IsMixed)
+                RespellTags(emission.Event, targets[..named]);
             if (_tags.Count > 0)
                 RouteTagged(emission, targets, named, index);
             else
@@ -44,6 +46,22 @@ internal sealed class EventRouting
             return null;
         _routed.Sort();
         return _routed;
+    }
+
+    /// <summary>In a mixed book, a tag with two spellings means the one that the command names, or else the chosen one.</summary>
+    private void RespellTags(object @event, ReadOnlySpan<Target> named)
+    {
+        var others = new List<Target>();
+        named[0].Model.Tags!.Collect(@event, others, naming.Default == KeyNaming.Exact ? KeyNaming.Preview : KeyNaming.Exact);
+        for (var i = 0; i < others.Count; i++)
+        {
+            if (others[i].Stream == _tags[i].Stream || PlaceOf(_tags[i].Stream, named) >= 0)
+                continue;
+            if (PlaceOf(others[i].Stream, named) >= 0)
+                _tags[i] = others[i];
+            else if (naming.Chosen is null)
+                throw BookNaming.Ambiguous(_tags[i].Stream, others[i].Stream);
+        }
     }
 
     /// <summary>The first tag is the event's own stream, so that this does not depend on the handler; unless the event is emitted for an

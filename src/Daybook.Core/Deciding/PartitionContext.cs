@@ -25,6 +25,9 @@ internal sealed class PartitionContext(Ownership ownership, PartitionState state
 
     public BookModel Model { get; private set; } = model;
 
+    /// <summary>How the book spells the keys that tags hold.</summary>
+    public BookNaming Naming { get; init; } = BookNaming.Exact;
+
     public HandlerWatch Watch { get; } = watch;
 
     public PartitionState State { get; } = state;

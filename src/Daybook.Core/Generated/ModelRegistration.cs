@@ -97,7 +97,12 @@ public sealed class ModelRegistration
     public void AddKey<TKey>()
         where TKey : IFormattable, IParsable<TKey> => KeyText.Add(KeyFormats.Checked<TKey>());
 
-    /// <summary>The text of keys that hold one property and nothing else.</summary>
+    /// <summary>The text of keys that cannot be parsed back.</summary>
+    [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
+    public void AddFormattableKey<TKey>()
+        where TKey : IFormattable => KeyText.Add(KeyFormats.Unchecked<TKey>());
+
+    /// <summary>The text of keys that have one public property.</summary>
     [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
     public void AddKey<TKey, TValue>(string property, Func<TKey, TValue?> read)
         where TKey : notnull => KeyText.Add(KeyText.Whole(property, read));

@@ -10,7 +10,7 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
 {
     private CommandBinding<TCommand> _binding;
     private readonly TCommand _command;
-    private readonly Target _first;
+    private Target _first;
 
     /// <summary>Finds out which aggregates the command names.</summary>
     /// <param name="binding">Its handler, for this command.</param>
@@ -28,7 +28,7 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
         var targets = ThreadBuffers.Targets();
         try
         {
-            binding.Collect(command, targets);
+            binding.Collect(command, targets, KeyNaming.Exact);
             if (targets.Count == 0)
                 throw new DaybookException(ErrorCode.InvalidArgument, $"The command '{typeof(TCommand).Name}' names no aggregate.");
             _first = targets[0];
@@ -39,6 +39,7 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
             targets.Clear();
         }
         Fingerprint = fingerprint ?? binding.FingerprintOf(command);
+        HasTwoSpellings = binding.HasTwoSpellings;
     }
 
     public override ulong Fingerprint { get; }
@@ -48,6 +49,15 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
     public override Target First => _first;
 
     public override object? Result => _binding.Returned;
+
+    public override Target[] TargetsUnder(KeyNaming naming)
+    {
+        var targets = new List<Target>();
+        _binding.Collect(_command, targets, naming);
+        return [.. targets];
+    }
+
+    public override void Respell(Target[] targets) => (_first, All) = (targets[0], targets.Length > 1 ? targets : null);
 
     public override Decision Decide(ReadOnlySpan<StreamState> states, CommandContext context)
     {

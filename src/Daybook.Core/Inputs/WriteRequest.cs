@@ -39,6 +39,15 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>What its handler returned beside the events, as an <see cref="EventData"/>; null for nothing.</summary>
     public virtual object? Result => null;
 
+    /// <summary>Whether it names aggregates by keys that the two namings may spell differently.</summary>
+    public bool HasTwoSpellings { get; protected init; }
+
+    /// <summary>The aggregates that it names, under a naming.</summary>
+    public virtual Target[] TargetsUnder(KeyNaming naming) => [First];
+
+    /// <summary>Replaces the aggregates that it names by other spellings of them. A partition must not have taken it yet.</summary>
+    public virtual void Respell(Target[] targets) => throw new InvalidOperationException($"'{Name}' names its stream by no key.");
+
     /// <summary>Has more aggregates locked for it, when it is decided again.</summary>
     public void Extend(IEnumerable<Target> tags) =>
         All = [.. All ?? [First], .. tags.Select(tag => tag with { Required = false, IsTag = true })];

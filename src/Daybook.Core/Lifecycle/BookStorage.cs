@@ -2,6 +2,7 @@ using System.Globalization;
 using Daybook.Coordination;
 using Daybook.Core.Auditing;
 using Daybook.Core.Journals;
+using Daybook.Core.Modeling;
 using Daybook.Core.State;
 using Daybook.Ledgers;
 
@@ -23,6 +24,9 @@ internal sealed record BookStorage(
     /// <summary>What it has of the book that it was made of with another number of partitions; null for most.</summary>
     public FormerPositions? Former { get; init; }
 
+    /// <summary>How it spells keys in the names of streams.</summary>
+    public BookNaming Naming { get; init; } = BookNaming.Exact;
+
     /// <summary>Knows where the copies of its ledgers are; null in a store that has one of each.</summary>
     public IReplicatedLedgers? Replicas { get; init; }
 
@@ -33,7 +37,7 @@ internal sealed record BookStorage(
     public static async ValueTask<BookStorage> OpenAsync(
         Func<CancellationToken, ValueTask<ILedgerStore>> ledgers, Func<CancellationToken, ValueTask<ICoordinator>> coordinator,
         Func<ILedgerStore, ICoordinator, ILedgerStore>? tiers,
-        Action<ILedgerStore> check, int partitions, Random random, CancellationToken cancellationToken)
+        Action<ILedgerStore> check, int partitions, KeyNaming? choice, Random random, CancellationToken cancellationToken)
     {
         var parts = new OwnedParts();
         try
@@ -48,7 +52,8 @@ internal sealed record BookStorage(
             await CheckPartitionsAsync(records, partitions, cancellationToken).ConfigureAwait(false);
             var book = await BookIdentity.EstablishAsync(records, random, cancellationToken).ConfigureAwait(false);
             var former = await FormerPositions.ReadAsync(records, cancellationToken).ConfigureAwait(false);
-            return new BookStorage(store, records, book, unnamed) { Former = former, Replicas = replicas, Parts = parts };
+            var naming = await NamingRecord.EstablishAsync(store, records, choice, cancellationToken).ConfigureAwait(false);
+            return new BookStorage(store, records, book, unnamed) { Former = former, Naming = naming, Replicas = replicas, Parts = parts };
         }
         catch
         {

@@ -47,15 +47,24 @@ internal sealed class AggregateModel
     /// <summary>Whether it folds events with personal data. Its states are then never stored, and forgotten when somebody is.</summary>
     public bool HoldsPersonalData { get; set; }
 
+    /// <summary>The default naming of the book that uses it; exact until that book is open.</summary>
+    public KeyNaming Naming { get; private set; }
+
     /// <summary>Distinguishes snapshots of this shape of the state from those of others.</summary>
     public long Fingerprint => field != 0 ? field : field = StateFingerprint.Of(StateType);
+
+    /// <summary>The fingerprint that 0.1.0-preview wrote into snapshots of this shape.</summary>
+    public long PreviewFingerprint => field != 0 ? field : field = StateFingerprint.OfPreview(StateType);
 
     /// <summary>The types that the state's methods take: event types, and bases of event types.</summary>
     public IEnumerable<Type> Parameters => _creates.Parameters.Concat(_applies.Parameters).Distinct();
 
     /// <summary>Makes it part of a model.</summary>
     public void Complete(StateForm form, EventCodec codec, EventTags? tags, UniqueProperties? unique) =>
-        (Form, Codec, Tags, Unique) = (form, codec, tags, unique);
+        (Form, Codec, Tags, Unique, Naming) = (form, codec, tags, unique, KeyNaming.Exact);
+
+    /// <summary>Makes it follow the rules of a book that 0.1.0-preview created.</summary>
+    public void FollowPreview() => (Naming, Form) = (KeyNaming.Preview, Form.KeepingComparers());
 
     /// <summary>Whether an aggregate of another model makes the same states of the same events.</summary>
     public bool FoldsLike(AggregateModel other) =>

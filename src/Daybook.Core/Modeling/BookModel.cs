@@ -20,7 +20,12 @@ internal sealed class BookModel(
     private readonly FrozenDictionary<string, AggregateModel> _byCategory =
         aggregates.Values.Concat(values).ToFrozenDictionary(model => model.Category, StringComparer.Ordinal);
 
+    private readonly bool _hasSlashInCategory = aggregates.Values.Any(model => model.Category.Contains('/', StringComparison.Ordinal));
+
     private int _commandsUnderWay;
+
+    /// <summary>What looks wrong in it, but does not keep the book from opening.</summary>
+    public ModelWarnings Warnings { get; init; } = new();
 
     public IEnumerable<CommandBinding> Commands => _commands.Values;
 
@@ -52,12 +57,18 @@ internal sealed class BookModel(
 
     public void CommandEnds() => Interlocked.Decrement(ref _commandsUnderWay);
 
-    /// <summary>The aggregate whose category a stream has; null for other streams.</summary>
+    /// <summary>The aggregate whose category a stream has, the longest if several match; null for other streams.</summary>
     public AggregateModel? AggregateOf(StreamId stream)
     {
-        var slash = stream.Value.IndexOf('/', StringComparison.Ordinal);
+        var name = stream.Value.AsSpan();
         var byCategory = _byCategory.GetAlternateLookup<ReadOnlySpan<char>>();
-        return slash >= 0 && byCategory.TryGetValue(stream.Value.AsSpan(0, slash), out var model) ? model : null;
+        for (var slash = _hasSlashInCategory ? name.LastIndexOf('/') : name.IndexOf('/'); slash >= 0; slash = name.LastIndexOf('/'))
+        {
+            name = name[..slash];
+            if (byCategory.TryGetValue(name, out var model))
+                return model;
+        }
+        return null;
     }
 
     /// <summary>The aggregate of a stream that another process of the book names.</summary>
@@ -91,7 +102,9 @@ internal sealed class BookModel(
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>.</exception>
     public CommandBinding Command(Type type) => _commands.GetValueOrDefault(type) ?? throw new DaybookException(
-        ErrorCode.UnknownType, $"No handler is registered for commands of type '{type}'; add it with AddHandlersFrom<T> or AddHandlers.");
+        ErrorCode.UnknownType, Warnings.WhyLeftOut(type) is { } why
+            ? $"No handler is registered for commands of type '{type}'. {why}"
+            : $"No handler is registered for commands of type '{type}'; add it with AddHandlersFrom<T> or AddHandlers.");
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>.</exception>
     public AggregateModel Aggregate(Type state) =>

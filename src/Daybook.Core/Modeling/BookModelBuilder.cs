@@ -60,6 +60,12 @@ internal sealed class BookModelBuilder
     /// <summary>Decides every command a second time and compares.</summary>
     public bool ChecksPurity { get; set; }
 
+    /// <summary>Whether the book writes snapshots as streams grow. If not, its states need not survive being stored.</summary>
+    public bool WritesSnapshots { get; set; } = true;
+
+    /// <summary>What looks wrong, but does not keep the book from opening.</summary>
+    public ModelWarnings Warnings { get; } = new();
+
     /// <summary>Whether handlers may schedule commands.</summary>
     public bool HasTimers { get; set; }
 
@@ -105,9 +111,8 @@ internal sealed class BookModelBuilder
     public void AddAggregate(AggregateModel model)
     {
         if (model.Category.Contains('/', StringComparison.Ordinal))
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The category '{model.Category}' of '{model.StateType}' holds a '/', which ends the category in a stream's name; choose " +
-                "another with [Aggregate].");
+            Warnings.Add($"The category '{model.Category}' of '{model.StateType}' holds a '/'. Retention and reads by category see only " +
+                "the part before it, and an aggregate with that part as its category could name the same streams.");
         _ = model.StreamOf("key");
         if (_aggregates.Values.FirstOrDefault(x => x.Category == model.Category) is { } twin)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -184,8 +189,8 @@ internal sealed class BookModelBuilder
             .ToArray();
         foreach (var type in values.Length == 0 ? [] : s_ofValues)
             AddEvent(type);
-        new ModelCheck(_aggregates.Values, _upcastTypes, _events.Values).Run(_unchanging);
-        var forms = new StoredForms(Serializer, Types.IsIdentity);
+        new ModelCheck(_aggregates.Values, _upcastTypes, _events.Values, Warnings).Run(_unchanging);
+        var forms = new StoredForms(Serializer, Types.IsIdentity, WritesSnapshots, Warnings.Add);
         var results = _commands.Values.Select(command => command.Result).OfType<ResultForm>().ToArray();
         if (TypeReflection.IsSupported)
             forms.Check(Types.Without(_events.Values), Types.Without(_aggregates.Keys),
@@ -201,7 +206,8 @@ internal sealed class BookModelBuilder
         _preparations.Bind(_commands);
         foreach (var command in _commands.Values)
             command.ChecksPurity = ChecksPurity;
-        return new(_commands, _aggregates, values, codec, ChecksFolds) { Behaviors = [.. _behaviors] };
+        Warnings.AddLeftOut(_commands.ContainsKey);
+        return new(_commands, _aggregates, values, codec, ChecksFolds) { Behaviors = [.. _behaviors], Warnings = Warnings };
     }
 
     private EventCodec CodecOf(StoredForms forms)

@@ -64,6 +64,9 @@ internal sealed class CommandBinding<TCommand>(
     /// <summary>Whether its commands need neither a preparation before they are decided, nor a result read afterwards.</summary>
     public bool IsPlain => _prepared is null && Result is null;
 
+    /// <summary>Whether its commands hold keys that the two namings may spell differently.</summary>
+    public bool HasTwoSpellings { get; } = slots.Any(slot => slot is { HasTwoSpellings: true });
+
     /// <summary>What the handler returned for the command of this binding, as an <see cref="EventData"/>; null for nothing.</summary>
     public object? Returned { get; private set; }
 
@@ -104,11 +107,14 @@ internal sealed class CommandBinding<TCommand>(
 
     /// <summary>Adds the aggregates the command names, in the handler's order.</summary>
     /// <exception cref="DaybookException">A key is null, empty or too long (<see cref="ErrorCode.InvalidArgument"/>).</exception>
-    public void Collect(TCommand command, List<Target> targets)
+    public void Collect(TCommand command, List<Target> targets, KeyNaming naming)
     {
         foreach (var slot in _slots)
-            slot?.Collect(command, targets);
+            slot?.Collect(command, targets, naming);
     }
+
+    /// <summary>The same under the default naming of the book that uses the model.</summary>
+    public void Collect(TCommand command, List<Target> targets) => Collect(command, targets, Aggregates[0].Naming);
 
     /// <summary>Calls the handler. Its exceptions come out as <see cref="ErrorCode.HandlerFailed"/> (invariant J7).</summary>
     /// <param name="command">The command.</param>

@@ -5,7 +5,9 @@ namespace Daybook.Core.Modeling;
 /// <summary>The model that a book uses now. What a command or a read begins with, it keeps to its end.</summary>
 internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
 {
+    private readonly Lock _gate = new();
     private volatile BookModel _now = first;
+    private volatile BookNaming? _naming;
 
     /// <summary>What the program itself has registered. Other processes of the book have the same.</summary>
     public BookModel First { get; } = first;
@@ -16,7 +18,26 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     public BookModel Now
     {
         get => _now;
-        set => _now = value;
+        set
+        {
+            lock (_gate)
+                _now = Following(value, _naming);
+        }
+    }
+
+    /// <summary>How the book spells keys; null until this process knows.</summary>
+    public BookNaming? Naming
+    {
+        get => _naming;
+        set
+        {
+            lock (_gate)
+            {
+                Following(First, value);
+                Following(_now, value);
+                _naming = value;
+            }
+        }
     }
 
     /// <summary>Whether it is replaced while the book runs. Then a command that failed on the earlier one is sent again.</summary>
@@ -41,6 +62,13 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
                 model.CommandEnds();
             }
         }
+    }
+
+    private static BookModel Following(BookModel model, BookNaming? naming)
+    {
+        foreach (var aggregate in naming?.Chosen == KeyNaming.Preview ? model.Aggregates : [])
+            aggregate.FollowPreview();
+        return model;
     }
 
     private BookModel CommandBegins()

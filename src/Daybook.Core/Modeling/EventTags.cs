@@ -23,7 +23,7 @@ internal sealed class EventTags(IReadOnlyDictionary<Type, TagReader[]> byType, E
 
     /// <summary>Adds the aggregates that an event belongs to.</summary>
     /// <exception cref="DaybookException">A tag names none (<see cref="ErrorCode.HandlerFailed"/>).</exception>
-    public void Collect(object @event, List<Target> targets)
+    public void Collect(object @event, List<Target> targets, KeyNaming naming = KeyNaming.Exact)
     {
         var type = @event is EventData raw ? codec.TypeOf(raw) : @event.GetType();
         if (type is null || !_byType.TryGetValue(type, out var readers))
@@ -32,7 +32,7 @@ internal sealed class EventTags(IReadOnlyDictionary<Type, TagReader[]> byType, E
         {
             var value = @event is EventData bytes ? codec.Open(bytes) : @event;
             foreach (var reader in readers)
-                reader.Collect(value, targets);
+                reader.Collect(value, targets, naming);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
         {

@@ -14,6 +14,8 @@ internal static class FoldCheck
     /// <exception cref="DaybookException"><see cref="ErrorCode.HandlerFailed"/>; the message names the member that differs.</exception>
     public static void Run(AggregateModel model, object? before, object emitted)
     {
+        if (!model.Form.IsStored || !model.Form.IsStorable(before))
+            return; // the state is never read back, so storing it loses nothing
         var stored = model.Codec.Encode(emitted);
         object? one = model.Form.Open(before), other = Restored(model, before);
         model.TryFoldOpen(ref one, model.Codec.Upcast(emitted));

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Reflection;
+using Daybook.Core.Serialization.RoundTrips;
 using Daybook.Core.Trimming;
 
 namespace Daybook.Core.Modeling;
@@ -58,7 +59,7 @@ internal static class FoldCompiler
         {
             if (WhyUnusable(method, state) is not { } why)
                 yield return method;
-            else if (IsMeantToFold(method))
+            else if (IsMeantToFold(method) && !IsHelper(method, state))
                 throw new DaybookException(ErrorCode.InvalidArgument, $"The method '{Signature(method)}' of '{state}' {why}.");
         }
     }
@@ -92,6 +93,18 @@ internal static class FoldCompiler
         var isPublicApply = method is { Name: "Apply", IsPublic: true, IsStatic: false, IsGenericMethodDefinition: false };
         return type.IsGenericMethodParameter || EventTypes.IsEvent(type) || EventTypes.DerivedFrom(type).Any()
             || (isPublicApply && method.GetParameters().Length == 1);
+    }
+
+    /// <summary>Whether the state folds the method's event with another method, or calls the method itself.</summary>
+    private static bool IsHelper(MethodInfo method, Type state)
+    {
+        if (method is { Name: "Apply", IsPublic: true, IsStatic: false } && method.GetParameters().Length == 1)
+            return false;
+        var (all, @event) = (Inherited(state).ToArray(), method.GetParameters()[0].ParameterType);
+        return all.Any(other => other.Name is "Create" or "Apply" && WhyUnusable(other, state) is null
+                && other.GetParameters()[0].ParameterType == @event)
+            || all.Concat(state.GetNestedTypes(All).SelectMany(Inherited)).Concat<MethodBase>(state.GetConstructors(All))
+                .Where(caller => caller != method).SelectMany(CodeReferences.Of).Any(method.HasSameMetadataDefinitionAs);
     }
 
     private static string Signature(MethodInfo method) =>

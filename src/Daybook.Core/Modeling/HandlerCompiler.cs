@@ -8,7 +8,7 @@ namespace Daybook.Core.Modeling;
 /// <summary>Makes a <see cref="CommandBinding"/> of a handler, or reports what is wrong with it.</summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
-internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates)
+internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Action<string> warn)
 {
     private static readonly MethodInfo s_bind = typeof(HandlerCompiler).GetMethod(nameof(Bind),
         BindingFlags.NonPublic | BindingFlags.Instance)!;
@@ -61,13 +61,13 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates)
                     $"'{typeof(TCommand).Name}.{properties[0].Name}' must be an IEnumerable<{key.Name}>, for parameter '{parameter.Name}'");
             models.Add(aggregates(state));
             return SlotCompiler<TCommand>.Many(
-                property, key, state, models[^1], nullability.GenericTypeArguments[1].ReadState != NullabilityState.Nullable);
+                property, key, state, models[^1], nullability.GenericTypeArguments[1].ReadState != NullabilityState.Nullable, warn);
         }
         if (parameter.ParameterType is not { IsClass: true, IsArray: false } || parameter.ParameterType == typeof(string))
             throw HandlerCode.Wrong(method,
                 $"parameter '{parameter.Name}' is neither a state record, a dictionary of them, a CommandContext, nor marked [Prepared]");
         models.Add(aggregates(parameter.ParameterType));
-        return SlotCompiler<TCommand>.Joined(properties, models[^1], nullability.ReadState != NullabilityState.Nullable);
+        return SlotCompiler<TCommand>.Joined(properties, models[^1], nullability.ReadState != NullabilityState.Nullable, warn);
     }
 
     private static PropertyInfo KeyProperty<TCommand>(MethodBase method, ParameterInfo parameter, string name)

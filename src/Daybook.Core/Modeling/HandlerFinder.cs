@@ -5,8 +5,8 @@ using Daybook.Core.Trimming;
 namespace Daybook.Core.Modeling;
 
 /// <summary>
-/// Finds handlers: public static methods named <c>Handle</c> that return a <see cref="Decision"/> or a <see cref="Decision{TResult}"/>. A
-/// method that was written as one and cannot be used is refused, since leaving it out would show only when its command is sent.
+/// Finds handlers: public static methods named <c>Handle</c> that return a <see cref="Decision"/> or a <see cref="Decision{TResult}"/>.
+/// Other methods of that name may be helpers, and are left out. Where there is nothing but those, they are refused.
 /// </summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
@@ -19,27 +19,28 @@ internal static class HandlerFinder
     private const BindingFlags All =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
 
-    /// <summary>The handlers of all types of an assembly, private ones left out. Other methods named <c>Handle</c> may be there.</summary>
-    public static IEnumerable<MethodInfo> In(Assembly assembly) =>
-        assembly.GetTypes().Where(EventTypes.IsVisible)
-            .SelectMany(type => type.GetMethods(All).Where(method => method.Name is "Handle" or "HandleAsync" && Decides(method)))
-            .Select(Usable);
+    /// <summary>The handlers of all types of an assembly, private ones left out.</summary>
+    /// <exception cref="DaybookException">A handler cannot be used, or no method that looks like one can.</exception>
+    public static FoundHandlers In(Assembly assembly) => Sort(
+        [.. assembly.GetTypes().Where(EventTypes.IsVisible)
+            .SelectMany(type => type.GetMethods(All).Where(method => method.Name is "Handle" or "HandleAsync" && Decides(method)))],
+        type => type is { IsVisible: true, IsClass: true });
 
     /// <summary>The handlers of one class, inherited ones included.</summary>
-    /// <exception cref="DaybookException">There is none, or a method named <c>Handle</c> is none.</exception>
-    public static IReadOnlyList<MethodInfo> In(Type type)
+    /// <inheritdoc cref="In(Assembly)"/>
+    public static FoundHandlers In(Type type)
     {
         ArgumentNullException.ThrowIfNull(type);
         var methods = Inherited(type).SelectMany(t => t.GetMethods(All)).Where(method => !method.Name.Contains('.')).ToArray();
-        var handlers = methods.Where(method => method.Name == "Handle" || (method.Name == "HandleAsync" && Decides(method))).Select(Usable)
-            .ToArray();
-        if (handlers.Length > 0)
-            return handlers;
-        var others = methods.Where(Decides).Select(method => $"'{method.Name}'").ToArray();
-        var found = others.Length == 0 ? "" : $" It has {string.Join(", ", others)}; rename what is a handler to Handle.";
-        throw new DaybookException(ErrorCode.InvalidArgument,
-            $"'{type}' has no handler: no public static Decision Handle(command, state, …).{found}");
+        var named = methods.Where(method => method.Name == "Handle" || (method.Name == "HandleAsync" && Decides(method))).ToArray();
+        if (named.Length == 0 && methods.Where(Decides).Select(method => $"'{method.Name}'").ToArray() is not [] and var others)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{NoneIn(type)} It has {string.Join(", ", others)}; rename what is a handler to Handle.");
+        return Sort(named, declaring => declaring == type);
     }
+
+    /// <summary>The sentence for a class without handlers.</summary>
+    public static string NoneIn(Type type) => $"'{type}' has no handler: no public static Decision Handle(command, state, …).";
 
     /// <summary>The result that a <see cref="Decision{TResult}"/> has beside its events; null for another type.</summary>
     public static Type? ResultOf(Type decision) =>
@@ -54,11 +55,21 @@ internal static class HandlerFinder
             yield return t;
     }
 
-    private static MethodInfo Usable(MethodInfo method) =>
-        WhyUnusable(method) is { } why
-            ? throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The handler {method.DeclaringType}.{method.Name} cannot be used: {why}.")
-            : method;
+    /// <param name="methods">The methods that look like handlers.</param>
+    /// <param name="isPrimary">Whether a type is one whose public static <c>Handle</c> methods are certainly meant as handlers.</param>
+    private static FoundHandlers Sort(MethodInfo[] methods, Func<Type, bool> isPrimary)
+    {
+        var certain = Array.FindAll(methods, method => method is { Name: "Handle", IsPublic: true, IsStatic: true }
+            && IsDecision(method.ReturnType) && isPrimary(method.DeclaringType!));
+        if (certain.Length == 0)
+            certain = Array.FindAll(methods, method => WhyUnusable(method) is null) is not [] and var usable ? usable : methods;
+        if (certain.Select(Refusal).FirstOrDefault(refusal => refusal is not null) is { } refused)
+            throw new DaybookException(ErrorCode.InvalidArgument, refused);
+        return new(certain, [.. methods.Except(certain).Select(method => (method, Refusal(method)))]);
+    }
+
+    private static string? Refusal(MethodInfo method) =>
+        WhyUnusable(method) is { } why ? $"The handler {method.DeclaringType}.{method.Name} cannot be used: {why}." : null;
 
     private static string? WhyUnusable(MethodInfo method)
     {
@@ -92,3 +103,8 @@ internal static class HandlerFinder
     private static bool Decides(MethodInfo method) => IsDecision(method.ReturnType)
         || (method.ReturnType is { IsGenericType: true } type && type.GetGenericArguments() is [var only] && IsDecision(only));
 }
+
+/// <summary>The methods of a class or an assembly that look like handlers.</summary>
+/// <param name="Certain">Those that are meant as handlers.</param>
+/// <param name="Possible">Those that may be helpers, each with the reason why it cannot be a handler, or with null.</param>
+internal sealed record FoundHandlers(MethodInfo[] Certain, (MethodInfo Method, string? Refusal)[] Possible);

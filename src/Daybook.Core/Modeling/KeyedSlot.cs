@@ -9,11 +9,11 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     /// <summary>The name of the property, or those of several.</summary>
     public string Property => property;
 
-    public sealed override void Collect(TCommand command, List<Target> targets)
+    public sealed override void Collect(TCommand command, List<Target> targets, KeyNaming naming)
     {
         try
         {
-            Add(command, targets);
+            Add(command, targets, naming);
         }
         catch (Exception e)
         {
@@ -52,7 +52,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     /// <summary>The aggregate that it names by several properties, and by how many; null where one does.</summary>
     public virtual (AggregateModel Aggregate, int Properties)? JoinedKey => null;
 
-    protected abstract void Add(TCommand command, List<Target> targets);
+    protected abstract void Add(TCommand command, List<Target> targets, KeyNaming naming);
 
     /// <summary>The text of the one key that the property holds; null for none.</summary>
     protected virtual string? TextOf(TCommand command) => throw new InvalidOperationException($"'{property}' holds several keys.");
@@ -66,12 +66,14 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         : KeyedSlot<TCommand>(property)
     {
         private readonly Func<TCommand, TKey?> _key = key;
-        private readonly Func<TKey, string> _text = KeyText.For<TKey>();
+        private readonly KeyFormat<TKey> _format = KeyText.For<TKey>();
 
-        protected override void Add(TCommand command, List<Target> targets)
+        public override bool HasTwoSpellings => _format.HasTwoSpellings;
+
+        protected override void Add(TCommand command, List<Target> targets, KeyNaming naming)
         {
             if (_key(command) is { } key)
-                targets.Add(new Target(model.StreamOf(_text(key)), model, required));
+                targets.Add(new Target(model.StreamOf(_format.TextOf(key, naming)), model, required) { Naming = naming });
             else if (required)
                 throw Null();
         }
@@ -79,7 +81,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next) =>
             _key(command) is null ? null : model.Form.Open(states[next++].State);
 
-        protected override string? TextOf(TCommand command) => _key(command) is { } key ? _text(key) : null;
+        protected override string? TextOf(TCommand command) => _key(command) is { } key ? _format.TextOf(key, KeyNaming.Exact) : null;
     }
 
     private sealed class JoinedSlot(KeyedSlot<TCommand>[] parts, AggregateModel model, bool required)
@@ -89,7 +91,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
 
         public override (AggregateModel Aggregate, int Properties)? JoinedKey => (model, _parts.Length);
 
-        protected override void Add(TCommand command, List<Target> targets)
+        protected override void Add(TCommand command, List<Target> targets, KeyNaming naming)
         {
             if (TextOf(command) is { } key)
                 targets.Add(new Target(model.StreamOf(key), model, required));
@@ -119,10 +121,12 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         where TKey : notnull
         where TState : class
     {
-        private readonly Func<TKey, string> _text = KeyText.For<TKey>();
+        private readonly KeyFormat<TKey> _format = KeyText.For<TKey>();
         private Func<TCommand, IEnumerable<TKey>> _keys = DistinctKeys(keys, isOptional);
 
         public override bool IsOfCommand => true;
+
+        public override bool HasTwoSpellings => _format.HasTwoSpellings;
 
         /// <summary>A list of keys is read once, since its owner may change it before the handler runs.</summary>
         public override ParameterSlot<TCommand> For(TCommand command, CommandOptions options)
@@ -140,10 +144,13 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
             }
         }
 
-        protected override void Add(TCommand command, List<Target> targets)
+        protected override void Add(TCommand command, List<Target> targets, KeyNaming naming)
         {
             foreach (var key in _keys(command))
-                targets.Add(new Target(model.StreamOf(key is null ? throw Null() : _text(key)), model, required));
+            {
+                var text = key is null ? throw Null() : _format.TextOf(key, naming);
+                targets.Add(new Target(model.StreamOf(text), model, required) { Naming = naming });
+            }
         }
 
         public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next)

@@ -5,12 +5,13 @@ namespace Daybook.Core.Modeling;
 /// <param name="aggregates">All states.</param>
 /// <param name="upcasts">What old event types are read as.</param>
 /// <param name="events">The registered event types.</param>
+/// <param name="warnings">Receives the findings that lose no data.</param>
 internal sealed class ModelCheck(IReadOnlyCollection<AggregateModel> aggregates, IReadOnlyDictionary<Type, Type> upcasts,
-    IEnumerable<Type> events)
+    IEnumerable<Type> events, ModelWarnings warnings)
 {
     private readonly HashSet<Type> _read = [.. events.Concat(upcasts.Values).Where(type => upcasts.GetValueOrDefault(type, type) == type)];
 
-    /// <exception cref="DaybookException">A method can never be called, or no state takes an event.</exception>
+    /// <exception cref="DaybookException">A method can never be called, so that the state would miss its events.</exception>
     public void Run(IReadOnlySet<Type> unchanging)
     {
         CheckCircles();
@@ -23,7 +24,7 @@ internal sealed class ModelCheck(IReadOnlyCollection<AggregateModel> aggregates,
             StringComparer.Ordinal))
         {
             if (!aggregates.Any(aggregate => aggregate.Knows(type)))
-                throw new DaybookException(ErrorCode.InvalidArgument,
+                warnings.Add(
                     $"No state takes events of type '{type}'. Add a Create or Apply method to the state they belong to; if they change " +
                     $"no state, mark the type with [EventType(\"…\", ChangesState = false)].");
         }
@@ -46,9 +47,13 @@ internal sealed class ModelCheck(IReadOnlyCollection<AggregateModel> aggregates,
     {
         if (parameter == typeof(object) || _read.Any(type => aggregate.Calls(parameter, type)))
             return;
-        throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The methods of '{aggregate.StateType}' that take '{parameter}' can never be called: {Why(parameter)}");
+        var finding = $"The methods of '{aggregate.StateType}' that take '{parameter}' can never be called: {Why(parameter)}";
+        if (upcasts.ContainsKey(parameter) ? !aggregate.Knows(ReadAs(parameter)) : !EventTypes.IsNamed(parameter))
+            throw new DaybookException(ErrorCode.InvalidArgument, finding);
+        warnings.Add(finding);
     }
+
+    private Type ReadAs(Type type) => upcasts.TryGetValue(type, out var next) && next != type ? ReadAs(next) : type;
 
     private string Why(Type parameter)
     {

@@ -7,9 +7,12 @@ internal abstract class ParameterSlot<TCommand>
     /// command.</summary>
     public virtual bool IsOfCommand => false;
 
+    /// <summary>Whether it holds keys that the two namings may spell differently.</summary>
+    public virtual bool HasTwoSpellings => false;
+
     /// <summary>Adds the aggregates that the command names for this parameter.</summary>
     /// <exception cref="DaybookException">A key names no aggregate; the message names the property.</exception>
-    public abstract void Collect(TCommand command, List<Target> targets);
+    public abstract void Collect(TCommand command, List<Target> targets, KeyNaming naming);
 
     /// <summary>This slot for one command, which keeps what may change before the handler runs.</summary>
     /// <exception cref="DaybookException">Something cannot be read; the message names it.</exception>

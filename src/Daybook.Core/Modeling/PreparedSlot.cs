@@ -22,7 +22,7 @@ internal abstract class PreparedSlot<TCommand> : ParameterSlot<TCommand>
     public abstract ValueTask<string> PrepareAsync(
         object preparation, TCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken);
 
-    public override void Collect(TCommand command, List<Target> targets)
+    public override void Collect(TCommand command, List<Target> targets, KeyNaming naming)
     {
     }
 

@@ -17,18 +17,20 @@ internal static class SlotCompiler<TOwner>
     /// <summary>The slot for one aggregate.</summary>
     /// <exception cref="DaybookException">The type of a property has no text that distinguishes its values; the message names
     /// it.</exception>
-    public static KeyedSlot<TOwner> Single(PropertyInfo property, AggregateModel model, bool required) =>
-        Call(s_one.MakeGenericMethod(property.PropertyType), property, model, required);
+    /// <remarks>With <paramref name="warn"/>, a type whose text is only in doubt is accepted.</remarks>
+    public static KeyedSlot<TOwner> Single(PropertyInfo property, AggregateModel model, bool required, Action<string>? warn = null) =>
+        Call(s_one.MakeGenericMethod(property.PropertyType), property, model, required, warn);
 
     /// <summary>The slot for one aggregate whose key is made of one property or several.</summary>
     /// <inheritdoc cref="Single"/>
-    public static KeyedSlot<TOwner> Joined(PropertyInfo[] properties, AggregateModel model, bool required) =>
-        KeyedSlot<TOwner>.Joined([.. properties.Select(property => Single(property, model, required))], model, required);
+    public static KeyedSlot<TOwner> Joined(PropertyInfo[] properties, AggregateModel model, bool required, Action<string>? warn = null) =>
+        KeyedSlot<TOwner>.Joined([.. properties.Select(property => Single(property, model, required, warn))], model, required);
 
     /// <summary>The slot for a dictionary of aggregates.</summary>
     /// <inheritdoc cref="Single"/>
-    public static KeyedSlot<TOwner> Many(PropertyInfo property, Type key, Type state, AggregateModel model, bool required) =>
-        Call(s_many.MakeGenericMethod(key, state), property, model, required);
+    public static KeyedSlot<TOwner> Many(
+        PropertyInfo property, Type key, Type state, AggregateModel model, bool required, Action<string>? warn = null) =>
+        Call(s_many.MakeGenericMethod(key, state), property, model, required, warn);
 
     private static KeyedSlot<TOwner> One<TKey>(PropertyInfo property, AggregateModel model, bool required) =>
         KeyedSlot<TOwner>.Single(property.Name, Getter<TKey?>(property), model, required);
@@ -48,10 +50,16 @@ internal static class SlotCompiler<TOwner>
             .Compile();
     }
 
-    private static KeyedSlot<TOwner> Call(MethodInfo method, PropertyInfo property, AggregateModel model, bool required)
+    private static KeyedSlot<TOwner> Call(MethodInfo method, PropertyInfo property, AggregateModel model, bool required,
+        Action<string>? warn)
     {
         try
         {
+            var key = method.GetGenericArguments()[0];
+            if (warn is null)
+                KeyInspector.Check(key);
+            else if (KeyInspector.Declared(key).Doubt is { } doubt)
+                warn($"Make sure that equal keys of type '{key}' have one text and different keys have different texts: {doubt}.");
             return (KeyedSlot<TOwner>)method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [property, model, required], null)!;
         }
         catch (DaybookException e)

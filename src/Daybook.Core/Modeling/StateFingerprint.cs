@@ -23,6 +23,34 @@ internal static class StateFingerprint
     {
         var text = new StringBuilder("2:");
         Describe(state, text, []);
+        return HashOf(text);
+    }
+
+    /// <summary>
+    /// The fingerprint as 0.1.0-preview computed it. It does not see attributes, or the members of types in collections, so a snapshot
+    /// with it may still be of another shape.
+    /// </summary>
+    public static long OfPreview(Type state)
+    {
+        var text = new StringBuilder();
+        DescribeAsPreview(state, text, []);
+        return HashOf(text);
+    }
+
+    private static void DescribeAsPreview(Type type, StringBuilder text, HashSet<Type> seen)
+    {
+        text.Append(type.FullName).Append('{');
+        if (seen.Add(type) && type.Namespace?.StartsWith("System", StringComparison.Ordinal) != true)
+        {
+            var properties = type.GetProperties(BindingFlags.Public | BindingFlags.Instance);
+            foreach (var property in properties.OrderBy(p => p.Name, StringComparer.Ordinal))
+                DescribeAsPreview(property.PropertyType, text.Append(property.Name).Append(':'), seen);
+        }
+        text.Append('}');
+    }
+
+    private static long HashOf(StringBuilder text)
+    {
         var bytes = Encoding.UTF8.GetBytes(text.ToString());
         return ((long)Crc32C.Compute(bytes) << 32) | Crc32C.Append(0x9E3779B9, bytes);
     }

@@ -11,7 +11,7 @@ internal abstract class TagReader(AggregateModel aggregate, int properties)
 
     /// <summary>Adds the aggregates that an event belongs to.</summary>
     /// <exception cref="DaybookException">The value of the tag names none.</exception>
-    public abstract void Collect(object @event, List<Target> targets);
+    public abstract void Collect(object @event, List<Target> targets, KeyNaming naming);
 }
 
 /// <inheritdoc/>
@@ -21,5 +21,5 @@ internal abstract class TagReader(AggregateModel aggregate, int properties)
 internal sealed class TagReader<TEvent>(AggregateModel aggregate, int properties, KeyedSlot<TEvent> slot) : TagReader(aggregate, properties)
     where TEvent : notnull
 {
-    public override void Collect(object @event, List<Target> targets) => slot.Collect((TEvent)@event, targets);
+    public override void Collect(object @event, List<Target> targets, KeyNaming naming) => slot.Collect((TEvent)@event, targets, naming);
 }

@@ -7,11 +7,13 @@ internal sealed class TargetIndex
     public const int Few = 8;
 
     private readonly Dictionary<string, List<int>> _byKey = [];
+    private readonly bool _hasPreviewNames;
 
     public TargetIndex(ReadOnlySpan<Target> targets)
     {
         for (var i = 0; i < targets.Length; i++)
         {
+            _hasPreviewNames |= targets[i].Naming == KeyNaming.Preview;
             var key = targets[i].Stream.Value[(targets[i].Model.Category.Length + 1)..];
             if (_byKey.TryGetValue(key, out var same))
                 same.Add(i);
@@ -21,8 +23,15 @@ internal sealed class TargetIndex
     }
 
     /// <summary>The targets that a key may name, in their order.</summary>
-    public IReadOnlyList<int> Candidates(object key) =>
-        key is StreamId stream ? CandidatesOf(stream) : _byKey.GetValueOrDefault(KeyText.Of(key)) ?? [];
+    public IReadOnlyList<int> Candidates(object key)
+    {
+        if (key is StreamId stream)
+            return CandidatesOf(stream);
+        var exact = _byKey.GetValueOrDefault(KeyText.Of(key)) ?? [];
+        return _hasPreviewNames && _byKey.GetValueOrDefault(KeyText.Of(key, KeyNaming.Preview)) is { } preview
+            ? [.. exact.Union(preview).Order()]
+            : exact;
+    }
 
     private List<int> CandidatesOf(StreamId stream)
     {

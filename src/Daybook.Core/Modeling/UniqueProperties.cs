@@ -41,7 +41,7 @@ internal sealed class UniqueProperties<TState>(IReadOnlyList<UniqueProperty<TSta
         {
             try
             {
-                property.Slot.Collect((TState)state!, values);
+                property.Slot.Collect((TState)state!, values, KeyNaming.Exact);
             }
             catch (DaybookException e)
             {

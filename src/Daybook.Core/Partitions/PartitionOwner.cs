@@ -4,6 +4,7 @@ using Daybook.Coordination;
 using Daybook.Core.Deciding;
 using Daybook.Core.Inputs;
 using Daybook.Core.Journals;
+using Daybook.Core.Modeling;
 using Daybook.Core.RecoveryPoints;
 using Daybook.Core.State;
 using Daybook.Core.Subjects;
@@ -57,7 +58,10 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
             _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers);
         _watch = new HandlerWatch();
-        _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch));
+        _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch)
+        {
+            Naming = services.Models.Naming ?? BookNaming.Exact,
+        });
         _recoveryPoints = new RecoveryPointWriter(journal, services.Limits.RecoveryPointEvery, Post, warn, Stop, services.Scheduler);
         _appends = new AppendsInFlight(services.Time, () => Post(_settled));
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));

@@ -100,6 +100,7 @@ internal sealed class PartitionServer(
         QuestionKind.Resumption => ResumptionQuestion.Read(ref decoder),
         QuestionKind.LockWaits => LockWaitsQuestion.Read(ref decoder),
         QuestionKind.InDoubt => InDoubtQuestion.Read(ref decoder),
+        QuestionKind.Naming => NamingQuestion.Read(ref decoder),
         _ => throw Damaged($"its kind is {(byte)kind}"),
     };
 

@@ -71,6 +71,9 @@ internal sealed class RemotePartitions(
     public async ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken) =>
         await AskAsync(new AgreementQuestion(partition, considers), cancellationToken).ConfigureAwait(false);
 
+    public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        AskAsync(new NamingQuestion(partition), cancellationToken);
+
     public ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken) =>
         AskAsync(new RangeQuestion(partition), cancellationToken);
 

@@ -72,6 +72,9 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
         return AskAsync(partition, client => client.TruncateAsync(partition, before, cancellationToken));
     }
 
+    public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        here.NamingAsync(partition, cancellationToken);
+
     public ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken) =>
         AskAsync(partition, client => client.RangeAsync(partition, cancellationToken));
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Daybook.Core.Trimming;
 
 namespace Daybook.Core.Serialization;
 
@@ -14,11 +15,27 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     /// <summary>States that nobody stores.</summary>
     public static StateForm AsObjects { get; } = new(typeof(object), null, true);
 
+    /// <summary>What JSON would lose of these states, which are therefore never stored; null when they can be stored.</summary>
+    public string? WhyUnstored { get; init; }
+
+    /// <summary>Whether states of the type have a stored form.</summary>
+    public bool IsStored => WhyUnstored is null;
+
+    private ComparerSearch? Comparers { get; init; }
+
+    /// <summary>
+    /// This form for a book that 0.1.0-preview created. That release folded objects, so a state whose collections have comparers that its
+    /// stored form lacks stays an object and is not stored.
+    /// </summary>
+    public StateForm KeepingComparers() => isIdentity || Comparers is not null || !TypeReflection.IsSupported
+        ? this
+        : new(type, serializer, isIdentity) { WhyUnstored = WhyUnstored, Comparers = new() };
+
     /// <summary>Puts a state into the form in which it is kept.</summary>
     /// <exception cref="DaybookException">It is of a derived type that its stored form loses.</exception>
     public object? Keep(object? state)
     {
-        if (state is null || serializer is null)
+        if (state is null || serializer is null || !IsStored)
             return state;
         if (isIdentity && state.GetType() == type)
             return state;
@@ -67,12 +84,18 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     }
 
     /// <summary>Whether a stored form can be read, and what is read is stored as the same again.</summary>
-    public bool IsFaithful(ReadOnlyMemory<byte> bytes)
+    /// <param name="bytes">The stored form.</param>
+    /// <param name="hasSameProperties">True when the type is known to have had the same properties when the bytes were written.</param>
+    public bool IsFaithful(ReadOnlyMemory<byte> bytes, bool hasSameProperties = false)
     {
         try
         {
             ReadOnlySpan<byte> once = Serialized(Read(bytes.Span)), twice = Serialized(Read(bytes.Span));
-            return !once.SequenceEqual(twice) || StoredForm.Difference(bytes.Span, once) is null; // a serializer may salt what it writes
+            if (once.SequenceEqual(bytes.Span))
+                return true;
+            var contract = (serializer as JsonEventSerializer)?.Options.GetTypeInfo(type);
+            return !(StoredContent.AreEqual(once, twice, contract, hasSameProperties) ?? once.SequenceEqual(twice)) // it may be salted
+                || (StoredContent.AreEqual(bytes.Span, once, contract, hasSameProperties) ?? hasSameProperties);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -90,6 +113,8 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
 
     private StoredState Store(object state)
     {
+        if (!IsStored)
+            throw new DaybookException(ErrorCode.HandlerFailed, $"A state of type '{type}' cannot be stored. {WhyUnstored}");
         var bytes = new ArrayBufferWriter<byte>();
         Serialize(state, bytes);
         var read = Read(bytes.WrittenSpan);
@@ -97,6 +122,10 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"A state of type '{state.GetType()}' is read back as '{read.GetType()}'; mark '{type}' with [JsonDerivedType] for each " +
                 "type derived from it.");
+        if (TypeReflection.IsSupported && Comparers?.Lost(state, read) is { } comparer)
+            throw new DaybookException(ErrorCode.HandlerFailed,
+                $"A state of type '{type}' cannot be stored: a collection in it would lose its comparer '{comparer}'. Set the comparer " +
+                "in the constructor of the state, or normalize the values before adding them.");
         return new StoredState(bytes.WrittenSpan.ToArray(), read);
     }
 

@@ -42,7 +42,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
 
     /// <summary>
     /// The state after <paramref name="version"/> events, in the form in which states are kept; from the snapshot if it helps. A snapshot
-    /// that was written of another shape of the state, or cannot be read, is passed over while the events are there.
+    /// of another shape of the state, one of 0.1.0-preview, and one that cannot be read are passed over while the events are there.
     /// </summary>
     /// <exception cref="DaybookException">An event cannot be read or folded; the message names it.</exception>
     public async ValueTask<object?> FoldAsync(
@@ -50,7 +50,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
     {
         var snapshot = await SnapshotAsync(view, version, cancellationToken).ConfigureAwait(false);
         if (snapshot is { } trusted && trusted.Fingerprint == model.Fingerprint && !model.HoldsPersonalData
-            && Read(stream, model, trusted, watch) is { } state)
+            && model.Form.IsStored && Read(stream, model, trusted, watch) is { } state)
             return await FoldAsync(stream, view, model, state, view.SnapshotVersion, version, watch,
                 cancellationToken).ConfigureAwait(false);
         try
@@ -132,13 +132,13 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         }
     }
 
-    /// <summary>A snapshot of another shape of the state, if this shape loses nothing of it.</summary>
+    /// <summary>A snapshot that is not trusted, if the present shape of the state loses nothing of it.</summary>
     private static object? ReadFaithful(string stream, AggregateModel model, StoredSnapshot snapshot, FoldWatch? watch)
     {
         watch?.Enter(stream);
         try
         {
-            if (!model.Form.IsFaithful(snapshot.State))
+            if (!model.Form.IsStored || !model.Form.IsFaithful(snapshot.State, snapshot.Fingerprint == model.PreviewFingerprint))
                 return null;
         }
         finally
@@ -151,8 +151,10 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
     private static DaybookException Unreadable(string stream, StreamView view, AggregateModel model, DaybookException truncated) =>
         new(ErrorCode.Truncated,
         $"The state of stream '{stream}' cannot be made: its first events were truncated, and its snapshot at " +
-        $"version {view.SnapshotVersion} was written of another shape of '{model.StateType}' than the program has now. Give the type " +
-        "back the members it had, or read the book with the program that wrote it.",
+        $"version {view.SnapshotVersion} " + (model.Form.WhyUnstored is { } why
+            ? $"does not bring back all of '{model.StateType}'. {why}"
+            : $"was written of another shape of '{model.StateType}' than the program has now. Give the type back the members it had, or " +
+                "read the book with the program that wrote it."),
         truncated);
 
     private static object? Fold(AggregateModel model, object? state, RecordedEvent recorded, FoldWatch? watch)

@@ -62,11 +62,15 @@ public sealed class KeyTextTests
 
     public static TheoryData<Type> Unusable =>
     [
-        typeof(object), typeof(IComparable), typeof(Enum), typeof(Two), typeof((string, string)), typeof(Uri), typeof(byte[]),
-        typeof(List<int>), typeof(Hidden),
-        typeof(Computed), typeof(Lossy), typeof(Node), typeof(Nothing), typeof(KeyValuePair<int, int>), typeof(FormattableString),
-        typeof(Type),
-        typeof(IgnoringCase), typeof(IgnoringCase?), typeof(OneOf<string>), typeof(Cut), typeof(Inside),
+        typeof(Two), typeof((string, string)), typeof(byte[]), typeof(List<int>), typeof(Node), typeof(Nothing),
+        typeof(KeyValuePair<int, int>),
+    ];
+
+    public static TheoryData<Type> Doubtful =>
+    [
+        typeof(object), typeof(IComparable), typeof(Enum), typeof(Uri), typeof(Hidden), typeof(Computed), typeof(Lossy),
+        typeof(FormattableString), typeof(Type), typeof(IgnoringCase), typeof(IgnoringCase?), typeof(OneOf<string>), typeof(Cut),
+        typeof(Inside),
     ];
 
     [Theory]
@@ -92,7 +96,7 @@ public sealed class KeyTextTests
 
     [Theory]
     [MemberData(nameof(Unusable))]
-    public void Type_without_one_exact_text_is_refused_by_name(Type type)
+    public void Type_without_a_text_is_refused_by_name(Type type)
     {
         var make = typeof(KeyText).GetMethod(nameof(KeyText.For))!.MakeGenericMethod(type);
         var refused = Assert.Throws<DaybookException>(
@@ -101,20 +105,19 @@ public sealed class KeyTextTests
         Assert.Contains("cannot be the key of an aggregate", refused.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Refusal_of_a_key_with_an_Equals_or_getter_of_its_own_states_what_to_do()
+    [Theory]
+    [MemberData(nameof(Doubtful))]
+    public void Type_whose_text_is_not_proved_is_in_doubt_and_refused_where_a_proof_is_needed(Type type)
     {
-        var equals = Assert.Throws<DaybookException>(() => KeyText.Of(new IgnoringCase("a"))).Message;
-        Assert.Contains("has an Equals of its own", equals, StringComparison.Ordinal);
-        var getter = Assert.Throws<DaybookException>(() => KeyText.Of(new Cut("abcd"))).Message;
-        Assert.Contains("'Value' computes", getter, StringComparison.Ordinal);
-        Assert.All([equals, getter], message => Assert.Contains("Implement IFormattable and IParsable", message, StringComparison.Ordinal));
+        var doubt = KeyInspector.Declared(type).Doubt;
+        Assert.NotNull(doubt);
+        var refused = Assert.Throws<DaybookException>(() => KeyInspector.Check(type)).Message;
+        Assert.All([doubt, "implement IFormattable and IParsable"], part => Assert.Contains(part, refused, StringComparison.Ordinal));
     }
 
     [Fact]
-    public void Key_of_a_derived_type_is_refused_where_the_command_declares_the_base() =>
-        Assert.Contains(nameof(Derived), Assert.Throws<DaybookException>(() => KeyText.For<Inner>()(new Derived("x"))).Message,
-            StringComparison.Ordinal);
+    public void Key_of_a_derived_type_has_its_own_text_where_the_command_declares_the_base() =>
+        Assert.Equal("x", KeyText.For<Inner>().TextOf(new Derived("x"), KeyNaming.Exact));
 
     [Fact]
     public void Formattable_key_whose_text_does_not_give_it_back_is_refused() =>

@@ -52,14 +52,13 @@ public sealed class NamedAggregateTests
     }
 
     [Fact]
-    public async Task Key_type_without_one_text_is_refused_when_the_book_is_built()
+    public async Task Key_type_without_a_text_is_refused_when_the_book_is_built()
     {
-        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync(typeof(BookHandler<Uri>)));
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync(typeof(BookHandler<List<int>>)));
         Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
         Assert.Contains("Reserve", refused.Message, StringComparison.Ordinal);
-        Assert.Contains("System.Uri", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("List`1", refused.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync(typeof(BookHandler<(string, string)>)));
-        await Assert.ThrowsAsync<DaybookException>(async () => await OpenAsync(typeof(BookHandler<object>)));
     }
 
     [Fact]
@@ -76,12 +75,8 @@ public sealed class NamedAggregateTests
     }
 
     [Fact]
-    public async Task Category_with_a_slash_is_refused_since_its_streams_could_be_those_of_another()
-    {
-        var refused = await Assert.ThrowsAsync<DaybookException>(
-            async () => await new DaybookBuilder().UseMemory().AddAggregate<Nested>().OpenAsync());
-        Assert.Contains("'slot/of'", refused.Message, StringComparison.Ordinal);
-    }
+    public void Category_with_a_slash_is_warned_of_since_its_streams_could_be_those_of_another() => Assert.Contains(
+        "'slot/of'", Assert.Single(new DaybookBuilder().AddAggregate<Nested>().BuildModel().Warnings.Texts), StringComparison.Ordinal);
 
     [Fact]
     public async Task Events_for_many_aggregates_are_found_by_key_and_by_stream()

@@ -60,26 +60,25 @@ public sealed class DispatchTests
     }
 
     [Fact]
-    public async Task Event_that_the_state_does_not_take_fails_its_command_unless_it_is_marked()
+    public async Task Event_that_the_state_does_not_take_is_recorded_and_changes_nothing()
     {
         await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(AccountHandlers)).AddAggregate<Stranger>()
             .AddEvent<Noted>().OpenAsync();
         await book.Send(new Do("a", new Opened()));
-        var failed = await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new Do("a", new Strange())));
-        Assert.Contains("no Apply method", failed.Message, StringComparison.Ordinal);
-        Assert.Contains("which was emitted for stream 'account/a'. Add the method", failed.Message, StringComparison.Ordinal);
+        Assert.IsType<Outcome.Accepted>(await book.Send(new Do("a", new Strange())));
         Assert.IsType<Outcome.Accepted>(await book.Send(new Do("a", new Noted("only recorded"))));
-        Assert.Equal((new Account(0, 0), new StreamVersion(2)),
+        Assert.Equal((new Account(0, 0), new StreamVersion(3)),
             ((await book.ReadAsync<Account>("a")).State, (await book.ReadAsync<Account>("a")).Version));
     }
 
     [Fact]
-    public async Task Registered_event_that_no_state_takes_is_refused_when_the_book_is_built()
+    public void Registered_event_that_no_state_takes_is_warned_of_unless_it_is_marked()
     {
-        var builder = new DaybookBuilder().UseMemory().AddHandlers(typeof(AccountHandlers)).AddUpcast<Strange, Lost>(_ => new Lost());
-        var refused = await Refused.OpeningAsync(builder);
-        Assert.Contains(nameof(Lost), refused.Message, StringComparison.Ordinal);
-        Assert.Contains("ChangesState = false", refused.Message, StringComparison.Ordinal);
+        var model = new DaybookBuilder().AddHandlers(typeof(AccountHandlers)).AddEvent<Noted>().AddUpcast<Strange, Lost>(_ => new Lost())
+            .BuildModel();
+        var warning = Assert.Single(model.Warnings.Texts);
+        Assert.Contains(nameof(Lost), warning, StringComparison.Ordinal);
+        Assert.Contains("ChangesState = false", warning, StringComparison.Ordinal);
     }
 
     public abstract record AccountEvent(int By);

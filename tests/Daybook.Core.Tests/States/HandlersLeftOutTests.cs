@@ -16,16 +16,30 @@ public sealed class HandlersLeftOutTests
     [InlineData(typeof(WithParams), "Handle", "params")]
     [InlineData(typeof(Void), "Handle", "Void")]
     [InlineData(typeof(WithResultLater), "Handle", "IPrepare")]
-    [InlineData(typeof(OneGoodOneAsync), "HandleAsync", "asynchronous")]
     [InlineData(typeof(AsyncNameAlone), "HandleAsync", "call it Handle")]
-    [InlineData(typeof(OneGoodOneBad), "Handle", "asynchronous")]
     [InlineData(typeof(OtherName), "Decide", "rename")]
-    [InlineData(typeof(Empty), "no handler", "Handle(command")]
     [InlineData(typeof(NoState), "Handle", "neither a state record")]
     [InlineData(typeof(TwoMeanings), "Handle", "'Key' or 'KEY'")]
     [InlineData(typeof(WriteOnly), "Handle", "no property 'state'")]
     public Task Handler_that_cannot_be_used_is_refused(Type handlers, string method, string why) =>
         Refused.WithAsync(handlers, handlers.Name.Split('`')[0], method, why);
+
+    [Theory]
+    [InlineData(typeof(OneGoodOneAsync))]
+    [InlineData(typeof(OneGoodOneBad))]
+    public async Task Unusable_method_next_to_a_handler_is_named_in_a_warning_and_when_its_command_is_sent(Type handlers)
+    {
+        var builder = new DaybookBuilder().UseMemory().AddHandlers(handlers);
+        var warning = Assert.Single(builder.BuildModel().Warnings.Texts);
+        Assert.Contains("asynchronous", warning, StringComparison.Ordinal);
+        await using var book = await builder.OpenAsync();
+        var failed = await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new Command("a")));
+        Assert.Contains(warning, failed.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Class_without_a_handler_is_warned_of() => Assert.Contains(
+        "no handler", Assert.Single(new DaybookBuilder().AddHandlers(typeof(Empty)).BuildModel().Warnings.Texts), StringComparison.Ordinal);
 
     [Fact]
     public async Task Internal_class_and_inherited_handlers_are_used()

@@ -23,6 +23,7 @@ internal enum QuestionKind : byte
     Resumption = 15,
     LockWaits = 16,
     InDoubt = 17,
+    Naming = 18,
 }
 
 /// <summary>What one process asks of the owner of a partition in another. Each kind has its bytes and those of its answer in one

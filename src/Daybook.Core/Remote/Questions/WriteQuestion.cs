@@ -21,11 +21,13 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
             : ExpectedVersion.Any;
         var header = CommandHeader.Read(ref decoder);
         var name = decoder.ReadText();
-        return new WriteQuestion(partition, name.Length == 0
+        var request = name.Length == 0
             ? ReadAppend(ref decoder, model, header, expected)
             : model.Names.Find(name).Accept(new CommandBody(decoder.ReadBlock().ToArray(), model.Codec.Serializer))
-                .Request(header.CommandId, header.Options with { ExpectedVersion = expected }, header.Fingerprint),
-                model);
+                .Request(header.CommandId, header.Options with { ExpectedVersion = expected }, header.Fingerprint);
+        if (!decoder.AtEnd)
+            request.Respell(ReadSpellings(ref decoder, request.All ?? [request.First]));
+        return new WriteQuestion(partition, request, model);
     }
 
     public override void Write(RecordEncoder encoder)
@@ -34,6 +36,8 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
         encoder.WriteVarint(request.Expected.Named is { } version ? version.Value + 1 : 0);
         (request.Header(0) with { Result = null }).Write(encoder);
         request.Write(encoder, model.Codec);
+        if (request.HasTwoSpellings)
+            WriteSpellings(encoder, request.All is { } all ? all[..request.Named] : [request.First]);
     }
 
     public override ValueTask<Outcome> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) => owner.SendAsync(request);
@@ -44,6 +48,24 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
     public override Outcome InDoubt(InDoubtException why) => new Outcome.InDoubt(request.Id, why.Message);
 
     protected override void WriteAnswer(RecordEncoder encoder, Outcome answer) => SentOutcome.Write(encoder, answer);
+
+    /// <summary>The sender's streams follow the command if one has a preview name, which may depend on the sender's time zone.</summary>
+    private static void WriteSpellings(RecordEncoder encoder, Target[] targets)
+    {
+        foreach (var target in Array.Exists(targets, static target => target.Naming == KeyNaming.Preview) ? targets : [])
+        {
+            encoder.WriteByte((byte)target.Naming);
+            encoder.WriteText(target.Stream.Value);
+        }
+    }
+
+    private static Target[] ReadSpellings(ref RecordDecoder decoder, Target[] exact)
+    {
+        var targets = new Target[exact.Length];
+        for (var i = 0; i < targets.Length; i++)
+            targets[i] = exact[i] with { Naming = (KeyNaming)decoder.ReadByte(), Stream = decoder.ReadStream() };
+        return targets;
+    }
 
     private static AppendRequest ReadAppend(ref RecordDecoder decoder, BookModel model, in CommandHeader header, ExpectedVersion expected)
     {

@@ -45,8 +45,8 @@ internal static class CollectionVisit
             return;
         var converter = options.GetTypeInfo(key).Converter.GetType();
         if (converter.Assembly == typeof(JsonSerializer).Assembly && !KnownTypes.CanBeKey(key))
-            visit.Lose($"'{where}' is a dictionary with keys of type '{key}', which JSON cannot store as names; use a list of records, " +
-                "or text as key.");
+            visit.CannotWrite($"'{where}' is a dictionary with keys of type '{key}', which JSON cannot store as names; use a list of " +
+                "records, or text as key.");
     }
 
     private static void CheckReads(RoundTripVisit visit, JsonTypeInfo info, string where)

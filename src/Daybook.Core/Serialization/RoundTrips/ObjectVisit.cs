@@ -57,7 +57,7 @@ internal sealed class ObjectVisit(RoundTripVisit visit, JsonTypeInfo info, strin
             if (!IsPlain(field, member))
                 visit.MayChange();
         }
-        else if (StoredMembers.IsLeftOutOnPurpose(field))
+        else if (StoredMembers.IsLeftOutOnPurpose(field) || (_members.Of(field) is null && DerivedProperty.Owns(field, info.Type)))
         {
             visit.MayChange();
         }

@@ -11,6 +11,9 @@ namespace Daybook.Core.Serialization.RoundTrips;
 /// empty when there is none.</param>
 internal sealed record RoundTrip(bool IsIdentity, IReadOnlyList<string> Losses)
 {
+    /// <summary>True when a value can be written and then fails to come back. False when every loss is a failure to write.</summary>
+    public bool LosesOnReading { get; init; }
+
     /// <param name="type">The type whose values are stored.</param>
     /// <param name="options">How they are stored.</param>
     /// <param name="isExact">False when a value may be of a type that derives from <paramref name="type"/>.</param>
@@ -21,6 +24,6 @@ internal sealed record RoundTrip(bool IsIdentity, IReadOnlyList<string> Losses)
     {
         var visit = new RoundTripVisit(options, keepsSignOfZero);
         visit.Value(type, type.ToString(), isExact);
-        return new RoundTrip(visit.IsIdentity, visit.Losses);
+        return new RoundTrip(visit.IsIdentity, visit.Losses) { LosesOnReading = visit.LosesOnReading };
     }
 }

@@ -19,11 +19,21 @@ internal sealed class RoundTripVisit(JsonSerializerOptions options, bool keepsSi
 
     public List<string> Losses { get; } = [];
 
+    /// <inheritdoc cref="RoundTrip.LosesOnReading"/>
+    public bool LosesOnReading { get; private set; }
+
     /// <summary>Notes that a round trip may change a value, so that what is stored counts.</summary>
     public void MayChange() => IsIdentity = false;
 
     /// <summary>Notes something that JSON loses.</summary>
     public void Lose(string sentence)
+    {
+        LosesOnReading = true;
+        CannotWrite(sentence);
+    }
+
+    /// <summary>Notes something that JSON refuses to write.</summary>
+    public void CannotWrite(string sentence)
     {
         IsIdentity = false;
         if (!Losses.Contains(sentence))
@@ -68,7 +78,7 @@ internal sealed class RoundTripVisit(JsonSerializerOptions options, bool keepsSi
     {
         if (type.IsPointer || type.IsByRefLike || type.ContainsGenericParameters)
         {
-            Lose($"'{where}' is of type '{type}', which JSON cannot store.");
+            CannotWrite($"'{where}' is of type '{type}', which JSON cannot store.");
             return null;
         }
         try
@@ -77,7 +87,7 @@ internal sealed class RoundTripVisit(JsonSerializerOptions options, bool keepsSi
         }
         catch (Exception e) when (e is NotSupportedException or InvalidOperationException or ArgumentException)
         {
-            Lose($"'{where}' is of type '{type}', which JSON cannot store: {ExceptionText.Of(e)}");
+            CannotWrite($"'{where}' is of type '{type}', which JSON cannot store: {ExceptionText.Of(e)}");
             return null;
         }
     }
@@ -123,7 +133,7 @@ internal sealed class RoundTripVisit(JsonSerializerOptions options, bool keepsSi
         if (converter.Assembly != typeof(JsonSerializer).Assembly)
             MayChange(); // what a converter of the application does is known to the application alone
         else if (converter.Name.StartsWith("UnsupportedTypeConverter", StringComparison.Ordinal))
-            Lose($"'{where}' is of type '{info.Type}', which JSON cannot store.");
+            CannotWrite($"'{where}' is of type '{info.Type}', which JSON cannot store.");
         else if (!KnownTypes.IsIdentity(info.Type) || (!keepsSignOfZero && KnownTypes.HasSignedZero(info.Type)))
             MayChange();
     }

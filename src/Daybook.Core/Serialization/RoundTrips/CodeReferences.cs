@@ -1,0 +1,42 @@
+using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Reflection.Emit;
+using Daybook.Core.Trimming;
+
+namespace Daybook.Core.Serialization.RoundTrips;
+
+/// <summary>Lists the methods and fields that the code of a method refers to.</summary>
+[RequiresUnreferencedCode(TypeReflection.Needed)]
+[RequiresDynamicCode(TypeReflection.Needed)]
+internal static class CodeReferences
+{
+    private const int TwoByteCode = 0xFE;
+
+    private static readonly Dictionary<short, OperandType> s_operands = typeof(OpCodes).GetFields().Select(field => field.GetValue(null))
+        .OfType<OpCode>().ToDictionary(code => code.Value, code => code.OperandType);
+
+    /// <summary>The members in the order of their use; none for a method without code.</summary>
+    public static IEnumerable<MemberInfo> Of(MethodBase method)
+    {
+        var code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
+        for (var at = 0; at < code.Length;)
+        {
+            var operand = s_operands[code[at] == TwoByteCode ? (short)((code[at++] << 8) | code[at++]) : code[at++]];
+            if (operand is OperandType.InlineMethod or OperandType.InlineField)
+                yield return method.Module.ResolveMember(Int32At(code, at), method.DeclaringType?.GetGenericArguments(),
+                    method.IsGenericMethod ? method.GetGenericArguments() : null)!;
+            at += operand switch
+            {
+                OperandType.InlineNone => 0,
+                OperandType.ShortInlineBrTarget or OperandType.ShortInlineI or OperandType.ShortInlineVar => 1,
+                OperandType.InlineVar => 2,
+                OperandType.InlineI8 or OperandType.InlineR => 8,
+                OperandType.InlineSwitch => 4 + (4 * Int32At(code, at)),
+                _ => 4,
+            };
+        }
+    }
+
+    private static int Int32At(byte[] code, int at) => BinaryPrimitives.ReadInt32LittleEndian(code.AsSpan(at));
+}

@@ -1,0 +1,67 @@
+using Daybook.Core.Modeling;
+using Daybook.Core.Tests.Engine;
+using Daybook.Ledgers;
+using Daybook.Memory;
+
+namespace Daybook.Core.Tests.Upgrading;
+
+/// <summary>A book in memory, written as a release wrote it: with its naming and ledger metadata, and no naming record.</summary>
+/// <param name="model">Registers handlers and options.</param>
+internal sealed class ReleasedBook(Func<DaybookBuilder, DaybookBuilder> model)
+{
+    public MemoryLedgerStore Ledgers { get; } = new();
+
+    public MemoryCoordinator Records { get; } = new();
+
+    public DaybookBuilder Builder()
+    {
+        var builder = new DaybookBuilder().UseLedgers(_ => new(Ledgers)).UseCoordinator(_ => new(Records))
+            .AddHandlers(typeof(CellHandlers<string>)).Configure(o => o.CommandWindow = 1000);
+        builder.Seams = _ => new() { Limits = limits => limits with { LedgerBytes = 20_000, RecoveryPointEvery = 100 } };
+        return model(builder);
+    }
+
+    public ValueTask<Book> OpenAsync() => Builder().OpenAsync();
+
+    public Task WriteAsPreviewAsync(Func<Book, Task> write) =>
+        WriteAsync(Builder().UseLedgers(_ => new(new WithoutMetadata(Ledgers))), BookNaming.Preview, write);
+
+    public Task WriteAsFirstReleaseAsync(Func<Book, Task> write) => WriteAsync(Builder(), BookNaming.Exact, write);
+
+    /// <summary>Deletes all records that a book with one partition has now.</summary>
+    public static async Task TruncateAsync(Book book)
+    {
+        var head = book.Partitions[0].Head!.Value;
+        do
+            await Task.WhenAll(Enumerable.Range(0, 300).Select(_ => book.Send(new Add<string>("filler", 1)).AsTask()));
+        while (await book.TruncateAsync(new PartitionId(0), book.Partitions[0].Head!.Value) < head);
+    }
+
+    private async Task WriteAsync(DaybookBuilder builder, BookNaming naming, Func<Book, Task> write)
+    {
+        var record = await Records.CreateAsync(NamingRecord.Key, NamingRecord.ToBytes(naming));
+        await using (var book = await builder.OpenAsync())
+            await write(book);
+        await Records.DeleteAsync(NamingRecord.Key, record.Version);
+    }
+
+    private sealed class WithoutMetadata(ILedgerStore inner) : ILedgerStore
+    {
+        public int MaxEntryBytes => inner.MaxEntryBytes;
+
+        public bool OrdersAcrossLedgers => inner.OrdersAcrossLedgers;
+
+        public ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+            inner.CreateAsync(default(ReadOnlyMemory<byte>), cancellationToken);
+
+        public ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+            inner.OpenAsync(ledger, cancellationToken);
+
+        public ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+            inner.RecoverAsync(ledger, cancellationToken);
+
+        public ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken) => inner.DeleteAsync(ledger, cancellationToken);
+
+        public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken) => inner.ListAsync(cancellationToken);
+    }
+}
