@@ -25,6 +25,9 @@ public abstract class BrokerTests
     /// <summary>A body that the broker does not take.</summary>
     protected abstract byte[] TooLarge { get; }
 
+    /// <summary>Short only where a test takes the broker away: its outlet has to notice that, and retries after any timeout.</summary>
+    protected static TimeSpan TimeoutAt(string place) => place is "down" or "killed" ? TimeSpan.FromSeconds(2) : Wait.Limit;
+
     [SkippableFact(typeof(MissingToolException))]
     public async Task Events_arrive_in_the_order_of_their_partition_and_tell_where_they_come_from()
     {

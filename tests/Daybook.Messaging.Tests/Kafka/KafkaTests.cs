@@ -56,5 +56,5 @@ public sealed class KafkaTests(MockKafka kafka) : BrokerTests, IClassFixture<Moc
 
     private KafkaBroker Broker(string topic) => new KafkaBroker(
         new ProducerConfig { BootstrapServers = kafka.Servers, QueueBufferingMaxMessages = 20 },
-        topic) { Timeout = TimeSpan.FromSeconds(3) };
+        topic) { Timeout = TimeoutAt(topic) };
 }

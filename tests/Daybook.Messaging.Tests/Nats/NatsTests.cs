@@ -61,7 +61,7 @@ public sealed class NatsTests(SharedNats shared) : BrokerTests, IClassFixture<Sh
     protected override byte[] TooLarge => new byte[2 * 1024 * 1024];
 
     protected override async Task<IBroker> BrokerAsync(string place) =>
-        new NatsBroker(new NatsOpts { Url = (await shared.StartedAsync()).Url, RequestTimeout = TimeSpan.FromSeconds(2) }, $"test.{place}");
+        new NatsBroker(new NatsOpts { Url = (await shared.StartedAsync()).Url, RequestTimeout = TimeoutAt(place) }, $"test.{place}");
 
     protected override async Task<IReadOnlyList<Received>> ReadAsync(string place, int partition)
     {

@@ -12,7 +12,7 @@ public sealed class PulsarTests(FakePulsar pulsar) : BrokerTests, IClassFixture<
 
     protected override Task<IBroker> BrokerAsync(string place) =>
         Task.FromResult<IBroker>(
-            new PulsarBroker(pulsar.Url, $"persistent://public/default/{place}") { Timeout = TimeSpan.FromSeconds(3) });
+            new PulsarBroker(pulsar.Url, $"persistent://public/default/{place}") { Timeout = TimeoutAt(place) });
 
     protected override async Task<IReadOnlyList<Received>> ReadAsync(string place, int partition)
     {

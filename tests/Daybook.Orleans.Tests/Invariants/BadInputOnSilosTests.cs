@@ -1,4 +1,5 @@
 using Daybook.Orleans.Silo;
+using Daybook.Orleans.Tests.Silos;
 
 namespace Daybook.Orleans.Tests.Invariants;
 
@@ -13,7 +14,7 @@ public sealed class BadInputOnSilosTests : TwoSilos
         Assert.Equal(ErrorCode.HandlerFailed, await RefusalOfAsync(new Break(First[0], Hangs: false)));
         Assert.Equal(ErrorCode.HandlerFailed, await RefusalOfAsync(new Break(First[0], Hangs: true)));
         s_end.Set();
-        Assert.IsType<Outcome.Accepted>(await PayAsync(First[0], Second[0], "1"));
+        Assert.IsType<Outcome.Accepted>(await Book.SettleAsync(new Pay(First[0], Second[0], 1), CommandId.From("pay", "1")));
     }
 
     [Fact]
@@ -22,7 +23,7 @@ public sealed class BadInputOnSilosTests : TwoSilos
         Assert.Equal(ErrorCode.InvalidArgument, await RefusalOfAsync(new Pay(First[0], First[0], 1)));
         Assert.Equal(ErrorCode.InvalidArgument, await RefusalOfAsync(new Fill("", 1)));
         Assert.Equal(ErrorCode.UnknownType, await RefusalOfAsync("a text"));
-        Assert.Equal(1, (await Book.ReadAsync<Purse>(First[0])).Version.Value);
+        Assert.Equal(1, (await Patience.TryAsync(() => Book.ReadAsync<Purse>(First[0]))).Version.Value);
     }
 
     protected override void Configure(DaybookBuilder book)

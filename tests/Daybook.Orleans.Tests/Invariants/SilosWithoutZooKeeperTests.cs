@@ -4,6 +4,7 @@ using Daybook.Orleans.Tests.Partitions;
 using Daybook.Orleans.Tests.Silos;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
+using Daybook.Servers.ZooKeeper;
 using Daybook.ZooKeeper;
 using Microsoft.Extensions.Hosting;
 
@@ -16,7 +17,9 @@ public sealed class SilosWithoutZooKeeperTests(MembershipServer server) : IAsync
 {
     private readonly MemoryCluster _cluster = new(book => book.Configure(options => options.RequestTimeout = TimeSpan.FromSeconds(1)));
     private readonly string _root = $"/{Guid.NewGuid():N}";
+    private readonly SkippingTime _cutOffTime = new();
     private FaultProxy? _network;
+    private SessionExpiry? _cutOffSessions;
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -33,6 +36,7 @@ public sealed class SilosWithoutZooKeeperTests(MembershipServer server) : IAsync
         var (network, book) = await StartAsync();
         var (cut, other) = (await FillAsync(book, silo: 1), await FillAsync(book, silo: 0));
         network.HoldAll();
+        _cutOffTime.Skip(Wait.Limit * 9 / 10);
         await Wait.UntilAsync(async () => await TryCoinsInAsync(book, cut) is null, "the silo refused to read");
         Assert.Equal(1, await CoinsInAsync(book, other));
         network.ReleaseAll();
@@ -48,6 +52,7 @@ public sealed class SilosWithoutZooKeeperTests(MembershipServer server) : IAsync
         var (purse, id) = (await FillAsync(book, silo: 1), CommandId.From("fill", "after"));
         network.HoldAll();
         await _cluster.RemoveAsync(_cluster.Silos[1]);
+        await _cutOffSessions!.ExpireAllAsync();
         var next = _cluster.Silos[0];
         Assert.IsType<Outcome.Accepted>(await book.SettleAsync(new Fill(purse, 1), id));
         await Wait.UntilAsync(() => MemoryCluster.OwnedBy(next) == 8, "the other silo has all partitions");
@@ -65,9 +70,9 @@ public sealed class SilosWithoutZooKeeperTests(MembershipServer server) : IAsync
     {
         var zooKeeper = await server.StartedAsync();
         _network = FaultProxy.Start(zooKeeper.Port);
-        foreach (var address in new[] { zooKeeper.ConnectString, _network.Address })
-            await _cluster.AddAsync(
-                book => book.UseZooKeeper(new ZooKeeperOptions(address) { SessionTimeout = TimeSpan.FromSeconds(4) }, _root));
+        _cutOffSessions = new SessionExpiry(zooKeeper, _network);
+        await _cluster.AddAsync(book => book.UseZooKeeper(TableClient.Options(zooKeeper.ConnectString), _root));
+        await _cluster.AddAsync(book => book.UseZooKeeper(TableClient.Options(_network.Address, _cutOffTime), _root));
         await Wait.UntilAsync(() => _cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) == 4), "each silo has its share");
         return (_network, MemoryCluster.BookOf(await _cluster.ConnectAsync()));
     }

@@ -31,7 +31,7 @@ public sealed class GatewayListTests(MembershipServer server)
     [SkippableFact(typeof(MissingToolException))]
     public async Task Table_of_one_user_is_closed_to_others()
     {
-        var (open, cluster) = (new ZooKeeperOptions((await server.StartedAsync()).ConnectString), MembershipServer.NewCluster());
+        var (open, cluster) = (TableClient.Options((await server.StartedAsync()).ConnectString), MembershipServer.NewCluster());
         await using var root = await ZooKeeperClient.ConnectAsync(open);
         await root.CreateAsync($"/{cluster}");
         var below = open with { ConnectString = $"{open.ConnectString}/{cluster}" };

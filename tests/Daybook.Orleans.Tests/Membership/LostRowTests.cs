@@ -16,7 +16,7 @@ public sealed class LostRowTests(MembershipServer server)
     public async Task O4_row_whose_answer_is_lost_is_written_once(ProxyDirection direction, int bytes)
     {
         await using var network = FaultProxy.Start((await server.StartedAsync()).Port);
-        await using var client = await TableClient.OpenAsync(new ZooKeeperOptions(network.Address), MembershipServer.NewCluster());
+        await using var client = await TableClient.OpenAsync(network.Address, MembershipServer.NewCluster());
         var connections = network.Accepted;
         var version = 0;
         for (var after = 1; after <= bytes; after += Step)

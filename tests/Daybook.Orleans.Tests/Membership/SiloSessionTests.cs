@@ -16,14 +16,15 @@ public sealed class SiloSessionTests(MembershipServer server)
     {
         await using var network = FaultProxy.Start((await server.StartedAsync()).Port);
         var builder = Host.CreateApplicationBuilder();
-        builder.UseOrleans(silo =>
-            silo.UseDaybookClustering(new ZooKeeperOptions(network.Address) { SessionTimeout = TimeSpan.FromSeconds(1) }));
+        var time = new SkippingTime();
+        builder.UseOrleans(silo => silo.UseDaybookClustering(TableClient.Options(network.Address, time)));
         using var host = builder.Build();
         var session = await host.Services.GetRequiredService<SessionKeeper>().GetAsync();
         var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var _ = session.Ended.Register(told.SetResult);
         await network.RefuseConnectionsAsync();
         network.CutAll();
-        await told.Task;
+        await time.SkipUntilAsync(told.Task);
+        Assert.Equal(ZooKeeperState.Expired, session.State);
     }
 }

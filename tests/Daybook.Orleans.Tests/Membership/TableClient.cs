@@ -1,5 +1,6 @@
 using System.Net;
 using Daybook.Orleans.Membership;
+using Daybook.Servers.ZooKeeper;
 using Daybook.ZooKeeper;
 
 namespace Daybook.Orleans.Tests.Membership;
@@ -20,7 +21,13 @@ internal sealed class TableClient : IAsyncDisposable
     public IMembershipTable Table { get; }
 
     public static Task<TableClient> OpenAsync(string connectString, string cluster) =>
-        OpenAsync(new ZooKeeperOptions(connectString), cluster);
+        OpenAsync(Options(connectString), cluster);
+
+    /// <summary>Options whose timeouts expire only by a hang, or when the test moves the clock.</summary>
+    public static ZooKeeperOptions Options(string connectString, TimeProvider? time = null) => new(connectString)
+    {
+        SessionTimeout = Wait.Limit, ConnectTimeout = Wait.Limit, Scheduler = new QuickReconnects(), Time = time ?? TimeProvider.System,
+    };
 
     public static async Task<TableClient> OpenAsync(ZooKeeperOptions options, string cluster, TimeProvider? time = null)
     {

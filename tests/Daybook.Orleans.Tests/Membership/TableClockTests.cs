@@ -1,6 +1,5 @@
 using Daybook.Orleans.Membership;
 using Daybook.Servers.Debian;
-using Daybook.ZooKeeper;
 
 namespace Daybook.Orleans.Tests.Membership;
 
@@ -27,7 +26,7 @@ public sealed class TableClockTests(MembershipServer server)
         AssertNow((await reader.ReadAsync()).TryGet(written.SiloAddress)!.Item1);
 
         async Task<TableClient> OpenAsync(TimeProvider time) =>
-            await TableClient.OpenAsync(new ZooKeeperOptions((await server.StartedAsync()).ConnectString), cluster, time);
+            await TableClient.OpenAsync(TableClient.Options((await server.StartedAsync()).ConnectString), cluster, time);
 
         void AssertNow(MembershipEntry read) => Assert.All(
             [read.StartTime, read.IAmAliveTime, .. read.SuspectTimes!.Select(vote => vote.Item2)],

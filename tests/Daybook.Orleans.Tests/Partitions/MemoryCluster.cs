@@ -135,6 +135,7 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
 
     private DaybookBuilder Configure(DaybookBuilder book)
     {
+        book.Configure(options => options.HandlerTimeout = Wait.Limit);
         configure?.Invoke(book);
         return book.AddHandlers(typeof(PurseHandlers));
     }

@@ -39,8 +39,7 @@ public sealed class PluginsOnSilosTests
         await Task.WhenAll(clients);
         for (var i = 0; i < 20; i++)
             await BookOf(second).AddAsync($"item-{i}", 0);
-        await Wait.UntilAsync(() => HaveForgotten(first, second), "the first version has left the memory of both",
-            TimeSpan.FromSeconds(30));
+        await Wait.UntilAsync(() => HaveForgotten(first, second), "the first version has left the memory of both");
         Assert.Equal("1.0", (await PluginsOf(second).RollBackAsync("stock")).Version);
         Assert.Equal("1.0", Assert.Single(PluginsOf(first).List).Version);
         await PluginsOf(second).RemoveAsync("stock");

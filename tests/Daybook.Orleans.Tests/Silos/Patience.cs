@@ -23,10 +23,14 @@ internal static class Patience
             {
                 return await ask();
             }
-            catch (DaybookException e) when (e.IsTransient)
+            catch (DaybookException e) when (e.IsTransient || IsStall(e))
             {
                 await Task.Delay(s_pause);
             }
         }
     }
+
+    /// <summary>A handler that the machine stalled for too long was given up, and wrote nothing.</summary>
+    private static bool IsStall(DaybookException e) =>
+        e.Code == ErrorCode.HandlerFailed && e.Message.Contains("(option HandlerTimeout)", StringComparison.Ordinal);
 }
