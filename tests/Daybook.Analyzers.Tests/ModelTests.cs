@@ -42,7 +42,8 @@ public sealed class ModelTests
             public sealed record Ask(string From, string To);
             public static class Handlers
             {
-                public static Decision Handle(Send c, Balance from, Balance? to, CommandContext context) => Decision.Nothing;
+                public static Decision Handle(Send c, [KeyedBy(property: "From")] Balance payer, Balance? to, CommandContext context) =>
+                    Decision.Nothing;
                 public static Decision<Rate> Handle(Ask c, [KeyedBy("From", "To")] Rate? rate) => Decision.Reject("unknown");
             }
             """, "Ask"));

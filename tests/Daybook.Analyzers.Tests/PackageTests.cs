@@ -1,3 +1,5 @@
+using System.IO.Compression;
+using System.Xml.Linq;
 using Daybook.Servers.Packages;
 using Daybook.Servers.Processes;
 
@@ -6,19 +8,22 @@ namespace Daybook.Analyzers.Tests;
 [Integration]
 public sealed class PackageTests
 {
+    private static readonly string s_version = typeof(Book).Assembly.GetName().Version!.ToString(3);
+
     [Fact]
     public async Task Application_that_refers_to_Daybook_has_the_analyzers_and_the_generator_and_its_lock_file_is_compared()
     {
         using var folder = await PackageFolder.WithAsync("Daybook", "Daybook.Abstractions", "Daybook.Core", "Daybook.Embedded",
             "Daybook.Hosting");
+        AssertExactDependencies(folder["feed"]);
         Directory.CreateDirectory(folder["Acme"]);
-        await File.WriteAllTextAsync(folder["Acme/Acme.csproj"], """
+        await File.WriteAllTextAsync(folder["Acme/Acme.csproj"], $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <TargetFramework>net10.0</TargetFramework>
               </PropertyGroup>
               <ItemGroup>
-                <PackageReference Include="Daybook" Version="0.2.0" />
+                <PackageReference Include="Daybook" Version="{s_version}" />
               </ItemGroup>
             </Project>
             """);
@@ -41,5 +46,26 @@ public sealed class PackageTests
         Assert.Contains("error DAYBOOK008", built.Output, StringComparison.Ordinal);
         Assert.Contains("error DAYBOOK011", built.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("error CS0311", built.Output, StringComparison.Ordinal); // the generator has made it a model
+    }
+
+    /// <summary>Packages use each other's internal members, so a user must not be able to mix their versions.</summary>
+    private static void AssertExactDependencies(string feed)
+    {
+        var dependencies = Directory.GetFiles(feed, "*.nupkg").SelectMany(DependenciesOf)
+            .ToLookup(dependency => dependency.Id.StartsWith("Daybook", StringComparison.Ordinal), dependency => dependency.Version);
+
+        Assert.Equal([$"[{s_version}]"], dependencies[true].Distinct());
+        Assert.DoesNotContain(dependencies[false], version => version.StartsWith('['));
+    }
+
+    private static List<(string Id, string Version)> DependenciesOf(string package)
+    {
+        using var zip = ZipFile.OpenRead(package);
+        using var nuspec = zip.Entries.Single(entry => entry.Name.EndsWith(".nuspec", StringComparison.Ordinal)).Open();
+        return
+        [
+            .. XDocument.Load(nuspec).Descendants().Where(element => element.Name.LocalName == "dependency")
+                .Select(element => (element.Attribute("id")!.Value, element.Attribute("version")!.Value)),
+        ];
     }
 }

@@ -41,11 +41,17 @@ internal sealed class PluginFolder : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    public static byte[] Compile(string name, string code, params MetadataReference[] more)
+    public static byte[] Compile(string name, string code, params MetadataReference[] more) => Emit(name, code, [.. s_references, .. more]);
+
+    /// <summary>Compiles the plugin <c>other</c> against another <c>Daybook.Abstractions</c> than the host's.</summary>
+    public static byte[] CompileAgainst(MetadataReference contracts, string code) =>
+        Emit("other", code, [contracts, MetadataReference.CreateFromFile(typeof(object).Assembly.Location)]);
+
+    private static byte[] Emit(string name, string code, MetadataReference[] references)
     {
         const string Usings = "global using System; global using Daybook; global using Daybook.Plugins;";
         var compilation = CSharpCompilation.Create(
-            name, [CSharpSyntaxTree.ParseText(Usings), CSharpSyntaxTree.ParseText(code)], [.. s_references, .. more],
+            name, [CSharpSyntaxTree.ParseText(Usings), CSharpSyntaxTree.ParseText(code)], references,
             new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable));
         using var bytes = new MemoryStream();
         var result = compilation.Emit(bytes);

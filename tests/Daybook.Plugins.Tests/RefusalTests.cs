@@ -40,6 +40,21 @@ public sealed class RefusalTests : IDisposable
     public Task Other_version_of_the_framework() =>
         IsRefusedAsync("works with Daybook 7.0 or later", () => _folder.Write("other", "1", Code, daybook: "[7.0,8.0)"));
 
+    [Theory]
+    [InlineData("latest")]
+    [InlineData("[0.1,0.1)")]
+    public Task Version_of_the_framework_that_cannot_be_read(string version) =>
+        IsRefusedAsync("must name the oldest version", () => _folder.Write("other", "1", Code, daybook: version));
+
+    [Fact]
+    public Task Plugin_compiled_against_a_newer_framework_than_its_manifest_says() => IsRefusedAsync(
+        "compiled against Daybook 7.1.0", () =>
+        {
+            var newer = MetadataReference.CreateFromImage(PluginFolder.Compile("Daybook.Abstractions",
+                "[assembly: System.Reflection.AssemblyVersion(\"7.1.0.0\")] namespace Daybook.Plugins; public interface ILater;"));
+            _folder.Write("other", PluginFolder.Manifest("other"), PluginFolder.CompileAgainst(newer, "public class Entry : ILater;"));
+        });
+
     [Fact]
     public Task File_that_is_no_assembly() =>
         IsRefusedAsync("no .NET assembly", () => _folder.Write("other", PluginFolder.Manifest("other"), [1, 2, 3]));

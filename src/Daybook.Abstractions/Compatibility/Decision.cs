@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
 namespace Daybook;
@@ -19,4 +20,17 @@ public partial class Decision
         ArgumentNullException.ThrowIfNull(@event);
         return Plus(new Emission(key, @event));
     }
+
+    // The overloads above also fit the indexed form of LINQ's Select, which would make events.Select(Decision.Emit) ambiguous.
+    // These two are a better match for an index and return nothing, so the compiler drops that form.
+
+    /// <summary>Guides overload resolution, and is not meant to be called.</summary>
+    /// <exception cref="ArgumentException">Always: a number is not an event.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never), OverloadResolutionPriority(-1)]
+    public static void Emit(object key, int @event) => Nothing.And(key, @event);
+
+    /// <inheritdoc cref="Emit(object, int)"/>
+    [EditorBrowsable(EditorBrowsableState.Never), OverloadResolutionPriority(-1)]
+    [SuppressMessage("Performance", "CA1822", Justification = "It has to be in the method group of the instance overloads.")]
+    public void And(object key, int @event) => throw new ArgumentException("A number is not an event.", nameof(@event));
 }

@@ -76,7 +76,7 @@ internal sealed class DataFolder : IDisposable
 
     /// <summary>The path that a folder of this machine has even when the current directory changes; others keep theirs.</summary>
     public static string Absolute(IFileSystem files, string path) =>
-        files is Daybook.Files.PhysicalFileSystem or PhysicalFileSystem ? System.IO.Path.GetFullPath(path) : path;
+        files is Daybook.Files.PhysicalFileSystem ? System.IO.Path.GetFullPath(path) : path;
 
     public void Dispose() => _lock.Dispose();
 
