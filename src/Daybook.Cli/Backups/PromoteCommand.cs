@@ -20,7 +20,8 @@ internal static class PromoteCommand
             if (BookAddress.Parse(words.GetRequiredValue(to)) is not BookAddress.OnCluster place)
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     "A book moves to bookies. Name their ZooKeeper servers by --to zookeeper://HOST:PORT.");
-            await using var closed = await LookedAtBook.InFolderAsync(words.GetRequiredValue(data)).ConfigureAwait(false);
+            var folder = new BookAddress.InFolder(Path.GetFullPath(words.GetRequiredValue(data)));
+            await using var closed = await LookedAtBook.OpenWritableAsync(folder, token).ConfigureAwait(false);
             var book = await closed.AboveAsync(words.GetValue(under), token).ConfigureAwait(false);
             await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Ledgers, null, token), async meter =>
             {

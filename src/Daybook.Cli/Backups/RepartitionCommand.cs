@@ -17,7 +17,7 @@ internal static class RepartitionCommand
 {
     public static Command Create(Func<string, string?> variable)
     {
-        var from = new BookPlace();
+        var from = new BookPlace { IsWritable = true };
         var to = new Option<string>("--to") { HelpName = "PLACE", Required = true,
             Description = $"Where the new book goes: {BookAddress.Forms}." };
         var partitions = new Option<int>("--partitions") { HelpName = "NUMBER", Required = true,

@@ -22,17 +22,23 @@ internal sealed class BookFolder : IAsyncDisposable
             await new DaybookBuilder().UseEmbedded(folder).Configure(o => o.Partitions = count).OpenAsync().ConfigureAwait(false));
     }
 
-    /// <summary>The error for a folder that lacks the ledgers of a book, its coordination records, or both.</summary>
-    public static DaybookException NoBookIn(string folder) =>
-        Directory.Exists(Path.Combine(folder, "ledgers")) || Directory.Exists(Path.Combine(folder, "coordination"))
-            ? new(ErrorCode.Corrupted, $"Folder '{folder}' holds only a part of a book. 'daybook doctor' shows what is missing.")
-            : new(ErrorCode.InvalidArgument,
-                $"Folder '{folder}' holds no book; name the folder that was passed to UseEmbedded, or a node as http://HOST:PORT.");
+    /// <exception cref="DaybookException">The folder lacks the ledgers of a book, its coordination records, or both.</exception>
+    public static void ExpectBookIn(string folder)
+    {
+        if (!File.Exists(Path.Combine(folder, "ledgers", "FORMAT")) || !File.Exists(Path.Combine(folder, "coordination", "FORMAT")))
+            throw NoBookIn(folder);
+    }
 
     /// <inheritdoc cref="Book.StoredEventsAsync"/>
     public IAsyncEnumerable<RecordedEvent> ReadAsync() => Book.StoredEventsAsync();
 
     public ValueTask DisposeAsync() => Book.DisposeAsync();
+
+    private static DaybookException NoBookIn(string folder) =>
+        Directory.Exists(Path.Combine(folder, "ledgers")) || Directory.Exists(Path.Combine(folder, "coordination"))
+            ? new(ErrorCode.Corrupted, $"Folder '{folder}' holds only a part of a book. 'daybook doctor' shows what is missing.")
+            : new(ErrorCode.InvalidArgument,
+                $"Folder '{folder}' holds no book; name the folder that was passed to UseEmbedded, or a node as http://HOST:PORT.");
 
     private static async Task<int?> PartitionsAsync(string records)
     {

@@ -19,6 +19,9 @@ internal sealed class BookPlace(string? orElse = null)
         init => _book.Required = !value;
     }
 
+    /// <summary>Whether the command changes the book. Default false: a book in a folder is opened read-only.</summary>
+    public bool IsWritable { get; init; }
+
     public void AddTo(Command command)
     {
         command.Options.Add(_book);
@@ -42,7 +45,9 @@ internal sealed class BookPlace(string? orElse = null)
     /// <exception cref="DaybookException">There is no book, or it cannot be read.</exception>
     public async Task<LookedAtBook> OpenAsync(ParseResult words, CancellationToken cancellationToken, bool readsAll = true)
     {
-        var book = await LookedAtBook.OpenAsync(Find(words)!, cancellationToken).ConfigureAwait(false);
+        var book = IsWritable
+            ? await LookedAtBook.OpenWritableAsync(Find(words)!, cancellationToken).ConfigureAwait(false)
+            : await LookedAtBook.OpenAsync(Find(words)!, cancellationToken).ConfigureAwait(false);
         try
         {
             return readsAll || Under(words) is not null

@@ -3,8 +3,7 @@ using Daybook.Coordination;
 using Daybook.Core.Feeds;
 using Daybook.Core.Journals;
 using Daybook.Core.State;
-using Daybook.Embedded.Coordination;
-using Daybook.Embedded.Store;
+using Daybook.Embedded;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 using Daybook.Tiering;
@@ -26,20 +25,26 @@ internal sealed record LookedAtBook(ILedgerStore Ledgers, ILedgerStore Own, ICoo
     {
     }
 
+    /// <summary>Opens a book to read it. Nothing can be written to one in a folder.</summary>
     /// <exception cref="DaybookException">There is no book, or it is open elsewhere or damaged.</exception>
-    public static async Task<LookedAtBook> OpenAsync(BookAddress.Stored address, CancellationToken cancellationToken) =>
-        address is BookAddress.InFolder place ? await InFolderAsync(place.Folder).ConfigureAwait(false)
-            : new LookedAtBook(await ChosenStores.OpenAsync(address.Choose(), cancellationToken).ConfigureAwait(false));
-
-    /// <exception cref="DaybookException">There is no book, or it is open elsewhere or damaged.</exception>
-    public static async Task<LookedAtBook> InFolderAsync(string folder)
+    public static async Task<LookedAtBook> OpenAsync(BookAddress.Stored address, CancellationToken cancellationToken)
     {
-        var data = Path.GetFullPath(folder);
-        if (!File.Exists(Path.Combine(data, "ledgers", "FORMAT")) || !File.Exists(Path.Combine(data, "coordination", "FORMAT")))
-            throw BookFolder.NoBookIn(data);
+        if (address is not BookAddress.InFolder { Folder: var folder })
+            return await OpenWritableAsync(address, cancellationToken).ConfigureAwait(false);
+        BookFolder.ExpectBookIn(folder);
         return new LookedAtBook(await ChosenStores.OpenAsync(
-            async () => await EmbeddedLedgerStore.OpenAsync(Path.Combine(data, "ledgers")).ConfigureAwait(false),
-            async () => await LocalCoordinator.OpenAsync(Path.Combine(data, "coordination")).ConfigureAwait(false)).ConfigureAwait(false));
+            () => new(ReadOnlyFolder.OpenLedgers(Path.Combine(folder, "ledgers"))),
+            async () => await ReadOnlyFolder.OpenCoordinatorAsync(Path.Combine(folder, "coordination")).ConfigureAwait(false))
+            .ConfigureAwait(false));
+    }
+
+    /// <summary>Opens a book for a command that changes it. One in a folder is recovered and raised to the current format.</summary>
+    /// <exception cref="DaybookException">There is no book, or it is open elsewhere or damaged.</exception>
+    public static async Task<LookedAtBook> OpenWritableAsync(BookAddress.Stored address, CancellationToken cancellationToken)
+    {
+        if (address is BookAddress.InFolder { Folder: var folder })
+            BookFolder.ExpectBookIn(folder);
+        return new LookedAtBook(await ChosenStores.OpenAsync(address.Choose(), cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>The same with the tiers that it has.</summary>

@@ -4,8 +4,10 @@ using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
 using Daybook.Core.Journals;
+using Daybook.Embedded.Store;
 using Daybook.Files;
 using Daybook.Ledgers;
+using Daybook.Scheduling;
 
 namespace Daybook.Cli.Diagnosis;
 
@@ -28,16 +30,30 @@ internal static class BenchCommand
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
-            var found = new List<Measure>();
-            if (place.Find(words) is BookAddress.InFolder { Folder: var folder })
-            {
-                var median = SyncProbe.Median(Path.Combine(folder, "bench.probe"), Alone);
-                found.Add(new Measure("write to the disk", median.TotalMilliseconds, "ms"));
-            }
-            found.AddRange(await MeasureAsync(book.Own, token).ConfigureAwait(false));
+            var found = place.Find(words) is BookAddress.InFolder { Folder: var folder }
+                ? await MeasureFolderAsync(folder, token).ConfigureAwait(false)
+                : await MeasureAsync(book.Own, token).ConfigureAwait(false);
             await report.WriteAsync(words, found).ConfigureAwait(false);
         });
         return command;
+    }
+
+    /// <summary>Measures a scratch store on the same disk, so that the book's own files do not change.</summary>
+    private static async Task<Measure[]> MeasureFolderAsync(string folder, CancellationToken cancellationToken)
+    {
+        var scratch = Directory.CreateDirectory(Path.Combine(folder, $"bench-{Scheduler.ThreadPool.NewId():N}"));
+        try
+        {
+            var write = SyncProbe.Median(Path.Combine(scratch.FullName, "probe"), Alone);
+            await using var ledgers = await EmbeddedLedgerStore.OpenAsync(scratch.FullName, cancellationToken: cancellationToken)
+                .ConfigureAwait(false);
+            var appends = await MeasureAsync(ledgers, cancellationToken).ConfigureAwait(false);
+            return [new Measure("write to the disk", write.TotalMilliseconds, "ms"), .. appends];
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
     }
 
     private static async Task<Measure[]> MeasureAsync(ILedgerStore ledgers, CancellationToken cancellationToken)

@@ -4,8 +4,8 @@ using Daybook.Cli.Projections;
 using Daybook.Cli.Reports;
 using Daybook.Coordination;
 using Daybook.Core.Auditing;
+using Daybook.Embedded;
 using Daybook.Embedded.Coordination;
-using Daybook.Embedded.Store;
 using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Tiering;
@@ -79,11 +79,12 @@ internal static class FolderCommands
         if (!File.Exists(Path.Combine(data, "ledgers", "FORMAT")))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"Folder '{data}' holds no ledgers; name the folder that was passed to UseEmbedded.");
-        await using var ledgers = await EmbeddedLedgerStore.OpenAsync(Path.Combine(data, "ledgers")).ConfigureAwait(false);
+        using var ledgers = ReadOnlyFolder.OpenLedgers(Path.Combine(data, "ledgers"));
         var records = Path.Combine(data, "coordination");
         if (!apply && !File.Exists(Path.Combine(records, "FORMAT")))
             return await ExamineAsync(ledgers, new MemoryCoordinator(), apply, output).ConfigureAwait(false);
-        await using var coordinator = await LocalCoordinator.OpenAsync(records).ConfigureAwait(false);
+        await using var coordinator = await (apply ? LocalCoordinator.OpenAsync(records) : ReadOnlyFolder.OpenCoordinatorAsync(records))
+            .ConfigureAwait(false);
         if (under is null)
         {
             await LookedAtBook.ExpectKeptAsync(ledgers, coordinator, CancellationToken.None).ConfigureAwait(false);

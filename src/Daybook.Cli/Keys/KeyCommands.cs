@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Daybook.Embedded;
 using Daybook.Embedded.Subjects;
 using Daybook.Postgres.Subjects;
 using Daybook.Subjects;
@@ -24,7 +25,8 @@ internal static class KeyCommands
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"File '{Path.GetFullPath(source)}' does not exist. The keys of an embedded book are in 'subject-keys.db' in its " +
                     "folder, once it has some.");
-            var count = await Open(source, place).CopyToAsync(Open(words.GetRequiredValue(to), place), token).ConfigureAwait(false);
+            var keys = IsDatabase(source) ? Open(source, place) : ReadOnlyFolder.OpenKeys(source);
+            var count = await keys.CopyToAsync(Open(words.GetRequiredValue(to), place), token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(
                 string.Create(CultureInfo.InvariantCulture,
                     $"The keys of {count:N0} data subjects were copied, with a note of each that was erased.")).ConfigureAwait(false);

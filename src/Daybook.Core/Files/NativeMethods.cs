@@ -9,6 +9,7 @@ internal static partial class NativeMethods
 {
     private const int ReadOnly = 0; // O_RDONLY
     private const int ReadWrite = 2; // O_RDWR
+    private const int SharedWithoutWaiting = 1 | 4; // LOCK_SH | LOCK_NB
     private const int ExclusiveWithoutWaiting = 2 | 4; // LOCK_EX | LOCK_NB
     private const int Release = 8; // LOCK_UN
 
@@ -28,7 +29,8 @@ internal static partial class NativeMethods
     /// <summary>Children of this process do not inherit what is opened: a lock would live on in them.</summary>
     private static int CloseOnExecute => OperatingSystem.IsLinux() ? 0x80000 : OperatingSystem.IsMacOS() ? 0x1000000 : 0; // O_CLOEXEC
 
-    internal static int OpenDirectory(string path) => Open(path, ReadOnly | CloseOnExecute);
+    /// <summary>Opens a file or folder that exists, without the locks that .NET takes of its own accord.</summary>
+    internal static int OpenReadOnly(string path) => Open(path, ReadOnly | CloseOnExecute);
 
     /// <summary>Opens a file that exists, without the locks that .NET takes of its own accord.</summary>
     internal static int OpenUnlocked(string path) => Open(path, ReadWrite | CloseOnExecute);
@@ -37,6 +39,8 @@ internal static partial class NativeMethods
     internal static int LockExclusively(int descriptor) => Lock(descriptor, ExclusiveWithoutWaiting);
 
     internal static int LockExclusively(SafeFileHandle file) => Lock(file, ExclusiveWithoutWaiting);
+
+    internal static int LockShared(int descriptor) => Lock(descriptor, SharedWithoutWaiting);
 
     /// <summary>Lets go of the lock of an open file or folder, also for a process that was started a moment ago and still has a copy of the
     /// descriptor.</summary>

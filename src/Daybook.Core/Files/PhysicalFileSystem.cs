@@ -56,7 +56,7 @@ public sealed class PhysicalFileSystem : IFileSystem
     {
         if (OperatingSystem.IsWindows())
             return;
-        var descriptor = NativeMethods.OpenDirectory(path);
+        var descriptor = NativeMethods.OpenReadOnly(path);
         if (descriptor < 0)
             throw Failure(path);
         try

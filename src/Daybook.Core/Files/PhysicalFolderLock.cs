@@ -93,7 +93,7 @@ internal sealed class PhysicalFolderLock : IFolderLock
     {
         if (OperatingSystem.IsWindows())
             return (-1, false);
-        var folder = NativeMethods.OpenDirectory(Path.GetDirectoryName(path)!);
+        var folder = NativeMethods.OpenReadOnly(Path.GetDirectoryName(path)!);
         if (folder < 0)
             return (-1, false);
         if (NativeMethods.LockExclusively(folder) == 0)
@@ -102,16 +102,16 @@ internal sealed class PhysicalFolderLock : IFolderLock
         if (!IsHeldByAnother(error))
             return (folder, false);
         _ = NativeMethods.Close(folder);
-        throw InUse(path);
+        throw Held(path);
     }
 
     private static SafeFileHandle LockFile(string path)
     {
-        var file = TryOpen(path) ?? throw InUse(path);
+        var file = TryOpen(path) ?? throw Held(path);
         if (OperatingSystem.IsWindows() || NativeMethods.LockExclusively(file) == 0 || !IsHeldByAnother(Marshal.GetLastPInvokeError()))
             return file;
         file.Dispose();
-        throw InUse(path);
+        throw Held(path);
     }
 
     /// <summary>Null when another process holds the file, which only Windows notices here.</summary>
@@ -150,10 +150,18 @@ internal sealed class PhysicalFolderLock : IFolderLock
     }
 
     /// <summary>EWOULDBLOCK: 11, on macOS 35.</summary>
-    private static bool IsHeldByAnother(int error) => error is 11 or 35;
+    internal static bool IsHeldByAnother(int error) => error is 11 or 35;
+
+    /// <summary>Readers do not write themselves into LOCK, so the process that it names is not the one that holds the folder.</summary>
+    private static DaybookException Held(string path)
+    {
+        using var asReader = SharedFolderLock.TryTake(path);
+        return asReader is null ? InUse(path) : new DaybookException(ErrorCode.AlreadyInUse,
+            $"Folder '{Path.GetDirectoryName(path)}' is being read by another program, such as the daybook tool. Wait for it to finish.");
+    }
 
     /// <summary>Process ids alone do not distinguish processes: each container has its own.</summary>
-    private static DaybookException InUse(string path)
+    internal static DaybookException InUse(string path)
     {
         var owner = Encoding.ASCII.GetString(Read(path, OwnerBytes));
         var folder = Path.GetDirectoryName(path);

@@ -71,8 +71,13 @@ internal sealed class DataFolder : IDisposable
             throw new IOException($"Folder '{Path}' was moved, deleted or taken over by another process; this one must stop using it.");
     }
 
-    /// <summary>Deletes what was half written under a temporary name. Call when all that is of use has been found.</summary>
-    public void Tidy() => SmallFiles.DeleteTemporary(Files, Path);
+    /// <summary>Deletes what was half written under a temporary name. Call when all that is of use has been found. A reader leaves it
+    /// to the next writer.</summary>
+    public void Tidy()
+    {
+        if (Files is not ReadOnlyFileSystem)
+            SmallFiles.DeleteTemporary(Files, Path);
+    }
 
     /// <summary>The path that a folder of this machine has even when the current directory changes; others keep theirs.</summary>
     public static string Absolute(IFileSystem files, string path) =>

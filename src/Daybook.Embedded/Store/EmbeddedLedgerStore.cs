@@ -19,7 +19,7 @@ namespace Daybook.Embedded.Store;
 public sealed partial class EmbeddedLedgerStore : ILedgerStore, IAsyncDisposable
 {
     /// <summary>1: as first released. 2: ledgers carry metadata, a clean end leaves the file CLEAN.</summary>
-    private const int FormatVersion = 2;
+    internal const int FormatVersion = 2;
 
     private readonly DataFolder _folder;
     private readonly SegmentTable _segments;

@@ -19,8 +19,28 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
     public RecoveredStore Run()
     {
         var numbers = _files.List();
+        return folder.Id is null ? Establish(numbers) : Check(numbers, last => Begin(last, numbers));
+    }
+
+    /// <summary>Makes the same checks and finds the same ledgers as <see cref="Run"/>, but changes nothing.</summary>
+    /// <returns>The ledgers, and the segments to release when they are no longer read.</returns>
+    public (IReadOnlyDictionary<LedgerId, LedgerState> Ledgers, IReadOnlyList<Segment> Segments) Read()
+    {
         if (folder.Id is null)
-            return Establish(numbers);
+            throw StoreErrors.Missing(folder.Path, "the file FORMAT");
+        return (_ledgers, Check(_files.List(), last =>
+        {
+            if (last.IsSealed)
+                last.File.Dispose();
+            else
+                _segments.Add(Index(last).Segment);
+            return _segments.Snapshot();
+        }));
+    }
+
+    /// <summary>Checks all segments and then calls <paramref name="proceed"/>. No file stays open if either fails.</summary>
+    private T Check<T>(List<long> numbers, Func<LastSegment, T> proceed)
+    {
         var end = CleanEnd.Read(folder);
         var last = OpenLast(numbers);
         try
@@ -30,7 +50,7 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
                 AddSealed(SealedSegment.Open(_files, number));
             CheckComplete(last);
             CheckEnd(last, end);
-            return Begin(last, numbers);
+            return proceed(last);
         }
         catch
         {
@@ -158,6 +178,12 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
     private ActiveSegment Continue(LastSegment last)
     {
         last.DropTail(options.SegmentBytes);
+        return Index(last);
+    }
+
+    /// <summary>Makes the entries of a segment without a footer readable.</summary>
+    private ActiveSegment Index(LastSegment last)
+    {
         var segment = new Segment(_files.IdentityOf(last.Number), _files.PathOf(last.Number), last.File);
         var active = new ActiveSegment(segment, options.SegmentBytes) { Position = last.End, DurableTo = last.End };
         foreach (var (ledger, entry, position) in last.Entries)

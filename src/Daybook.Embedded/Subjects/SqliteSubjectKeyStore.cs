@@ -15,6 +15,7 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
 {
     private const int Format = 1;
     private const int Listed = 1000;
+    private const int NeedsRollback = 776; // SQLITE_READONLY_ROLLBACK
     private const string Columns = "SELECT subject, key, forgotten_at FROM subject_keys";
 
     private readonly string _path = Path.GetFullPath(path);
@@ -22,6 +23,9 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
 
     /// <inheritdoc/>
     public bool IsShared => false;
+
+    /// <summary>Whether the file is opened without write access.</summary>
+    internal bool IsReadOnly { get; init; }
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<SubjectKey>> FindAsync(IReadOnlyCollection<string> subjects,
@@ -98,8 +102,35 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
     }
 
     /// <summary>Reads. The file may be there before the first key is, and has no format then.</summary>
-    private IReadOnlyList<SubjectKey> Look(Func<SqliteConnection, IReadOnlyList<SubjectKey>> read) =>
-        File.Exists(_path) ? Run("BEGIN", (connection, format) => format == 0 ? [] : read(connection)) : [];
+    private IReadOnlyList<SubjectKey> Look(Func<SqliteConnection, IReadOnlyList<SubjectKey>> read)
+    {
+        try
+        {
+            return File.Exists(_path) ? Run("BEGIN", (connection, format) => format == 0 ? [] : read(connection)) : [];
+        }
+        catch (DaybookException e) when (IsReadOnly && e.InnerException is SqliteException { SqliteExtendedErrorCode: NeedsRollback })
+        {
+            return LookAtCopy(read);
+        }
+    }
+
+    /// <summary>After a crash during a write, SQLite must roll the file back before it reads it. A private copy is rolled back
+    /// instead.</summary>
+    private IReadOnlyList<SubjectKey> LookAtCopy(Func<SqliteConnection, IReadOnlyList<SubjectKey>> read)
+    {
+        var folder = Directory.CreateTempSubdirectory("daybook-keys-");
+        try
+        {
+            var copy = Path.Combine(folder.FullName, "keys.db");
+            File.Copy($"{_path}-journal", $"{copy}-journal");
+            File.Copy(_path, copy);
+            return new SqliteSubjectKeyStore(copy).Look(read);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
 
     private T Write<T>(Func<SqliteConnection, T> write)
     {
@@ -122,8 +153,9 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
     {
         try
         {
+            var mode = IsReadOnly ? SqliteOpenMode.ReadOnly : SqliteOpenMode.ReadWriteCreate;
             using var connection = new SqliteConnection(
-                new SqliteConnectionStringBuilder { DataSource = _path, Pooling = false }.ConnectionString);
+                new SqliteConnectionStringBuilder { DataSource = _path, Mode = mode, Pooling = false }.ConnectionString);
             connection.Open();
             Execute(connection, "PRAGMA journal_mode = DELETE; PRAGMA synchronous = EXTRA; PRAGMA secure_delete = ON");
             Execute(connection, begin);

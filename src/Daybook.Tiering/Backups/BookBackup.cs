@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using Daybook.Coordination;
 using Daybook.Core.Clients;
@@ -27,9 +25,10 @@ internal sealed class BookBackup(
     /// Nothing that an earlier backup needs was changed.</exception>
     public async ValueTask<Backup> RunAsync(IUnderStore under, CancellationToken cancellationToken)
     {
-        var book = Guid.Parse(await ReadAsync(BookIdentity.Key, cancellationToken).ConfigureAwait(false));
-        var partitions = int.Parse(await ReadAsync(BookStorage.PartitionsKey, cancellationToken).ConfigureAwait(false),
-            CultureInfo.InvariantCulture);
+        var book = await BackedUpBook.IdAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
+        var partitions = await BookStorage.ReadPartitionsAsync(coordinator, cancellationToken).ConfigureAwait(false)
+            ?? throw new DaybookException(ErrorCode.InvalidArgument,
+                "There is no book to back up: no process has opened one here yet. Check the folder or the address.");
         var place = new BackupObjects(under);
         var name = await place.BeginAsync(time.GetUtcNow(), scheduler.NewId(), cancellationToken).ConfigureAwait(false);
         var before = await place.FindNewestAsync(book, cancellationToken).ConfigureAwait(false);
@@ -41,12 +40,6 @@ internal sealed class BookBackup(
         manifest = await place.ReadAsync(name, cancellationToken).ConfigureAwait(false);
         return new Backup(name, manifest.Taken, manifest.Position) { CopiedBytes = copies.Bytes };
     }
-
-    private async ValueTask<string> ReadAsync(string key, CancellationToken cancellationToken) =>
-        await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record
-            ? Encoding.ASCII.GetString(record.Value.Span)
-            : throw new DaybookException(ErrorCode.InvalidArgument,
-                $"There is no book to back up: the coordination record '{key}' does not exist.");
 
     /// <summary>A ledger that is truncated meanwhile, or a recovery point that gives way to a newer one, makes it begin anew;
     /// what was copied stays copied.</summary>
