@@ -52,7 +52,13 @@ internal static class BankProgram
     internal static RootCommand Commands(BankOptions options, TextWriter output, bool isTerminal)
     {
         var exit = new Option<bool>("--exit") { Description = "Stop after the import instead of serving." };
-        var csv = new Option<bool>("--csv") { Description = "Print CSV instead of a table." };
+        var csv = new Option<bool>("--csv") { Description = "With 'balances': print CSV instead of a table." };
+        var balances = new Command("balances", "Print account, currency and balance from the read model.") { csv };
+        csv.Validators.Add(words =>
+        {
+            if (!words.Implicit && words.GetResult(balances) is null)
+                words.AddError("Option '--csv' belongs to 'balances'.");
+        });
         var files = new Argument<FileInfo[]>("file")
         {
             Description = "What 'hledger print -O csv' wrote, or 'bean-query -f csv FILE \"select id, date, flag, payee, narration, " +
@@ -63,10 +69,13 @@ internal static class BankProgram
             "A bank on event-sourced accounts. Without a command: open the book, import the shipped journal on the first run, serve.")
         {
             exit,
+            csv,
+            Running(new Command("serve", "The same as without a command.") { exit }, words =>
+                StartAsync(options.Read(words), null, words.GetValue(exit), output, isTerminal)),
             Running(new Command("import", "Import files, then serve.") { files.AcceptExistingOnly(), exit },
                 async words => await StartAsync(
                 options.Read(words), await ReadAsync(words.GetRequiredValue(files)), words.GetValue(exit), output, isTerminal)),
-            Running(new Command("balances", "Print account, currency and balance from the read model.") { csv }, words =>
+            Running(balances, words =>
                 WithBookAsync(options.Read(words), services => BalancesAsync(services, words.GetValue(csv), output))),
             Running(new Command("audit", "Re-fold every stream, and compare with the read model and with zero-sum."), words =>
                 WithBookAsync(options.Read(words), services => AuditAsync(services, output))),
@@ -74,7 +83,10 @@ internal static class BankProgram
                 ClusterCommand.RunAsync(output, isTerminal)),
             Running(options.NeedingBookies(new Command("silo", "Run one more silo of such a cluster in this process.")), words =>
                 SiloCommand.RunAsync(options.Read(words).BookKeeper!, options.Read(words).Postgres, output)),
+            ProjectionsCommand.Create(options, BankHost.ConnectionString, BankHost.Schema),
         };
+        program.Add(Running(new Command("help", "Show this help."), words =>
+            program.Parse("--help").InvokeAsync(words.InvocationConfiguration)));
         options.AddTo(program);
         program.SetAction((words, _) => StartAsync(options.Read(words), null, words.GetValue(exit), output, isTerminal));
         return program;

@@ -5,15 +5,11 @@ using Daybook;
 namespace Bank.Accounts;
 
 /// <summary>The name of an account, such as <c>alice</c> or <c>Assets:US:ETrade</c>.</summary>
-/// <param name="Value">1 to 150 characters without control or invisible characters or outer spaces; compared ordinally. Between slashes it
-/// is neither <c>.</c> nor <c>..</c>, which HTTP clients remove from paths.</param>
+/// <param name="Value">Compared ordinally. It is validated where it enters the bank, not here, so every stored name can be read.</param>
 [JsonConverter(typeof(AccountIdConverter))]
 public readonly record struct AccountId(string Value)
 {
     private const string Category = "account";
-
-    /// <summary>The name.</summary>
-    public string Value { get; } = Addressable(TextValue.Validated(Value, "an account name", 150));
 
     /// <summary>The stream of its events.</summary>
     internal StreamId Stream => StreamId.For(Category, Value);
@@ -25,10 +21,6 @@ public readonly record struct AccountId(string Value)
 
     /// <inheritdoc/>
     public override string ToString() => Value;
-
-    private static string Addressable(string name) => name.Split('/').FirstOrDefault(part => part is "." or "..") is { } dots
-        ? throw new FormatException($"an account name must not contain '{dots}' by itself or between slashes; it was '{name}'")
-        : name;
 
     private sealed class AccountIdConverter : TextValueConverter<AccountId>
     {

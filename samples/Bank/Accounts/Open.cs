@@ -11,7 +11,7 @@ public sealed record Open(AccountId Account, IReadOnlyList<Currency> Currencies)
 /// <summary>Decides <see cref="Open"/>.</summary>
 public static class OpenHandler
 {
-    /// <summary>Refused as <c>already-open</c>, <c>no-currency</c> or <c>duplicate-currency</c>.</summary>
+    /// <summary>Refused as <c>already-open</c>, <c>no-currency</c>, <c>duplicate-currency</c> or <c>invalid-name</c>.</summary>
     public static Decision Handle(Open command, Account? account)
     {
         if (account is not null)
@@ -20,6 +20,8 @@ public static class OpenHandler
             return Decision.Reject("no-currency", "An account needs at least one currency.");
         if (command.Currencies.Distinct().Count() != command.Currencies.Count)
             return Decision.Reject("duplicate-currency", "A currency is named twice.");
-        return Decision.Emit(new Opened(command.Account, command.Currencies));
+        return Rules.IsValidNewName(command.Account)
+            ?? Rules.AreValidNewCurrencies(command.Currencies)
+            ?? Decision.Emit(new Opened(command.Account, command.Currencies));
     }
 }

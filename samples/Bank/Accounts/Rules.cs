@@ -1,4 +1,5 @@
 using Bank.Amounts;
+using Bank.Input;
 using Daybook;
 
 namespace Bank.Accounts;
@@ -9,6 +10,15 @@ internal static class Rules
     public static Decision? AmountIsPositive(decimal amount) => amount > 0
         ? null
         : Decision.Reject("invalid-amount", $"The amount must be greater than zero; it was {ExactDecimal.Text(amount)}.");
+
+    /// <summary>For commands that did not come through the Bank's API or import, which report the same with the field at fault.</summary>
+    public static Decision? IsValidNewName(AccountId account) =>
+        InvalidName(TextRules.OfAccount(account.Value) ?? TextRules.OfNewAccount(account.Value));
+
+    /// <inheritdoc cref="IsValidNewName"/>
+    public static Decision? AreValidNewCurrencies(IEnumerable<Currency> currencies) => InvalidName(currencies
+        .Select(currency => TextRules.OfCurrency(currency.Code) ?? TextRules.OfNewCurrency(currency.Code))
+        .FirstOrDefault(problem => problem is not null));
 
     public static Decision? Holds(Account account, Currency currency) => account.Balances.ContainsKey(currency)
         ? null
@@ -26,4 +36,6 @@ internal static class Rules
     public static Decision? HasRoomFor(Account account, params IEnumerable<Money> amounts) => account.HasRoomFor(amounts)
         ? null
         : Decision.Reject("amount-overflow", $"The new balance of account '{account.Id}' would not fit in an exact decimal.");
+
+    private static Rejection? InvalidName(string? problem) => problem is null ? null : Decision.Reject("invalid-name", $"{problem}.");
 }

@@ -4,13 +4,10 @@ namespace Bank.Amounts;
 
 /// <summary>The unit of an amount: a currency code, a symbol, or any commodity of a journal, such as <c>EUR</c>, <c>$</c> or
 /// <c>VMMXX</c>.</summary>
-/// <param name="Code">1 to 32 characters without control characters or outer spaces; compared ordinally.</param>
+/// <param name="Code">Compared ordinally. It is validated where it enters the bank, not here, so every stored code can be read.</param>
 [JsonConverter(typeof(CurrencyConverter))]
 public readonly record struct Currency(string Code) : IComparable<Currency>
 {
-    /// <summary>The code as written in journals.</summary>
-    public string Code { get; } = TextValue.Validated(Code, "a currency", 32);
-
     /// <inheritdoc/>
     public int CompareTo(Currency other) => string.CompareOrdinal(Code, other.Code);
 

@@ -25,7 +25,7 @@ public sealed record Post(JournalEntryId Entry, DateOnly Date, string Descriptio
 /// <summary>Decides <see cref="Post"/>.</summary>
 public static class PostHandler
 {
-    /// <summary>Refused as <c>no-legs</c>, <c>unbalanced</c> or <c>amount-overflow</c>.</summary>
+    /// <summary>Refused as <c>no-legs</c>, <c>unbalanced</c>, <c>invalid-name</c> or <c>amount-overflow</c>.</summary>
     public static Decision Handle(Post command, Entry? entry, IReadOnlyDictionary<AccountId, Account?> accounts)
     {
         if (entry is not null)
@@ -43,6 +43,9 @@ public static class PostHandler
         {
             var amounts = postings.Select(posting => posting.Money).ToArray();
             var account = accounts[postings.Key];
+            var added = amounts.Select(money => money.Currency).Where(currency => account?.Balances.ContainsKey(currency) != true);
+            if (((account is null ? Rules.IsValidNewName(postings.Key) : null) ?? Rules.AreValidNewCurrencies(added)) is { } invalid)
+                return invalid;
             if (account is null)
             {
                 var opened = new Opened(postings.Key, [.. amounts.Select(a => a.Currency).Distinct()]);

@@ -1,5 +1,6 @@
 using Bank.Accounts;
 using Bank.Amounts;
+using Bank.Input;
 using Bank.ReadModels;
 using Daybook;
 using Daybook.AspNetCore;
@@ -41,15 +42,7 @@ internal static class AccountEndpoints
             new AccountView(state.Id, read.Version.Value, [.. state.Balances.OrderBy(x => x.Key).Select(x => new Money(x.Value, x.Key))]));
     }
 
-    private static AccountId IdOf(string account, string field)
-    {
-        try
-        {
-            return new AccountId(account);
-        }
-        catch (FormatException e)
-        {
-            throw new HttpProblemException(StatusCodes.Status400BadRequest, "Bad account name", $"{e.Message}.", field);
-        }
-    }
+    private static AccountId IdOf(string account, string field) => TextRules.OfAccount(account) is { } problem
+        ? throw new HttpProblemException(StatusCodes.Status400BadRequest, "Bad account name", $"{problem}.", field)
+        : new AccountId(account);
 }

@@ -1,43 +1,85 @@
+using Bank.Accounts;
 using Bank.Amounts;
 using Bank.Entries;
+using Bank.Input;
+using Daybook;
 using Daybook.AspNetCore;
 
 namespace Bank.Http;
 
-/// <summary>Refuses well-formed bodies with values that must never be stored. Each refusal names the field.</summary>
+/// <summary>The command that a body asks for.</summary>
+/// <param name="Command">The command.</param>
+/// <param name="First">The stream of the aggregate that it names first, whose partition remembers its outcome.</param>
+/// <param name="Violations">The rules for new data that it breaks.</param>
+/// <param name="Created">The path of what it creates; null for nothing.</param>
+internal sealed record CheckedCommand(object Command, StreamId First, IReadOnlyList<Violation> Violations, string? Created = null);
+
+/// <summary>Checks the values of bodies. A malformed one throws <see cref="HttpProblemException"/>, which names the field.</summary>
 internal static class BodyCheck
 {
-    /// <summary>Returns the body of a payment when its amount is valid in its currency.</summary>
-    /// <exception cref="HttpProblemException">It is not.</exception>
-    public static T Payment<T>(T body, decimal amount, Currency currency)
+    public static CheckedCommand Open(Open body)
     {
-        Refuse("$.amount", AmountLimits.ProblemOfPayment(new Money(amount, currency)));
-        return body;
+        Violation[] violations =
+        [
+            .. Account("$.account", body.Account),
+            .. body.Currencies.SelectMany((currency, i) => Currency($"$.currencies[{i}]", currency, body.Account)),
+        ];
+        return new(body, body.Account.Stream, violations, PathOf(body.Account));
     }
 
-    /// <summary>Returns the postings of an entry when it can be stored unchanged.</summary>
-    /// <exception cref="HttpProblemException">It cannot.</exception>
-    public static IReadOnlyList<Posting> Postings(PostBody body)
+    public static CheckedCommand Payment(object body, AccountId account, Money money)
     {
-        Refuse("$.description", TextValue.Problem(body.Description, "the description"));
+        Violation[] violations = [.. Account("$.account", account), .. Amount(money, account)];
+        return new(body, account.Stream, violations);
+    }
+
+    public static CheckedCommand Transfer(Transfer body)
+    {
+        Violation[] violations =
+            [.. Account("$.from", body.From), .. Account("$.to", body.To), .. Amount(new Money(body.Amount, body.Currency), body.From)];
+        return new(body, body.From.Stream, violations);
+    }
+
+    public static CheckedCommand Entry(PostBody body, CommandId id)
+    {
         var (name, postings) = body switch
         {
             { Legs: not null, Postings: not null } => throw Malformed("$", "'postings' and 'legs' are the same; give one of them"),
             { Postings: { } given } => ("postings", given),
-            { Legs: { } given } => (Posting.JsonName, given),
+            { Legs: { } given } => (Entries.Posting.JsonName, given),
             _ => throw Malformed("$", "'postings' is missing"),
         };
-        for (var i = 0; i < postings.Count; i++)
-            Refuse($"$.{name}[{i}].amount", AmountLimits.ProblemOfPosting(postings[i].Money));
-        return postings;
+        var post = new Post(new JournalEntryId(id.Value), body.Date, body.Description, postings);
+        Violation[] violations =
+        [
+            .. Violation.Of("$.description", TextRules.OfText(body.Description, "the description")),
+            .. postings.SelectMany((posting, i) => Posting($"$.{name}[{i}]", posting)),
+        ];
+        return new(post, post.Entry.Stream, violations, $"/entries/{post.Entry}");
     }
 
-    private static void Refuse(string field, string? problem)
-    {
-        if (problem is not null)
-            throw Malformed(field, problem);
-    }
-
-    private static HttpProblemException Malformed(string field, string problem) =>
+    public static HttpProblemException Malformed(string field, string problem) =>
         new(StatusCodes.Status400BadRequest, "Malformed body", $"{(field == "$" ? "" : field + ": ")}{problem}.", field);
+
+    private static IEnumerable<Violation> Posting(string field, Posting posting) =>
+    [
+        .. Account($"{field}.account", posting.Account),
+        .. Currency($"{field}.currency", posting.Currency, posting.Account),
+        .. Violation.Of($"{field}.amount", AmountLimits.ProblemOfPosting(posting.Money)),
+    ];
+
+    private static IEnumerable<Violation> Amount(Money money, AccountId account) =>
+        [.. Currency("$.currency", money.Currency, account), .. Violation.Of("$.amount", AmountLimits.ProblemOfPayment(money))];
+
+    private static IEnumerable<Violation> Account(string field, AccountId account) =>
+        TextRules.OfAccount(account.Value) is { } problem ? throw Malformed(field, problem) : Violation.OfAccount(field, account);
+
+    private static IEnumerable<Violation> Currency(string field, Currency currency, AccountId account) =>
+        TextRules.OfCurrency(currency.Code) is { } problem
+            ? throw Malformed(field, problem)
+            : Violation.OfCurrency(field, currency, account);
+
+    /// <summary>Slashes in the name stay, since <c>%2F</c> is not read as one.</summary>
+    private static string PathOf(AccountId account) =>
+        "/accounts/" + string.Join('/', account.Value.Split('/').Select(Uri.EscapeDataString));
 }

@@ -1,5 +1,9 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Bank.Accounts;
+using Bank.Amounts;
 using Bank.Entries;
+using Daybook;
 using Daybook.AspNetCore;
 
 namespace Bank.Http;
@@ -15,26 +19,47 @@ public sealed record PostBody(
 /// <summary>The endpoints that change something. Each needs an <c>Idempotency-Key</c>.</summary>
 internal static class CommandEndpoints
 {
+    /// <summary>A field that is misspelled, missing or repeated is an error.</summary>
+    private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web)
+    {
+        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+        RespectRequiredConstructorParameters = true,
+        RespectNullableAnnotations = true,
+        AllowDuplicateProperties = false,
+        Converters = { new AmountConverter() },
+    };
+
     public static void MapCommands(this IEndpointRouteBuilder app)
     {
-        var commands = app.MapGroup("").AddEndpointFilter(CountAsync);
-        commands.MapCommand<Open, Open>("/accounts", (body, _) => body, open => AccountAt(open.Account));
-        commands.MapCommand<Deposit, Deposit>("/deposits", (body, _) => BodyCheck.Payment(body, body.Amount, body.Currency));
-        commands.MapCommand<Withdraw, Withdraw>("/withdrawals", (body, _) => BodyCheck.Payment(body, body.Amount, body.Currency));
-        commands.MapCommand<Transfer, Transfer>("/transfers", (body, _) => BodyCheck.Payment(body, body.Amount, body.Currency));
-        commands.MapCommand<PostBody, Post>("/entries",
-            (body, id) => new Post(new JournalEntryId(id.Value), body.Date, body.Description, BodyCheck.Postings(body)),
-            post => $"/entries/{post.Entry}");
+        app.MapCommand<Open>("/accounts", (body, _) => BodyCheck.Open(body));
+        app.MapCommand<Deposit>("/deposits", (body, _) => BodyCheck.Payment(body, body.Account, new Money(body.Amount, body.Currency)));
+        app.MapCommand<Withdraw>("/withdrawals", (body, _) => BodyCheck.Payment(body, body.Account, new Money(body.Amount, body.Currency)));
+        app.MapCommand<Transfer>("/transfers", (body, _) => BodyCheck.Transfer(body));
+        app.MapCommand<PostBody>("/entries", BodyCheck.Entry);
     }
 
-    private static async ValueTask<object?> CountAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
+    private static void MapCommand<TBody>(this IEndpointRouteBuilder app, string pattern, Func<TBody, CommandId, CheckedCommand> check)
+        where TBody : notnull =>
+        app.MapPost(pattern, async (HttpRequest request, IDaybook book, Throughput throughput, CancellationToken cancellationToken) =>
+        {
+            var (id, options) = (CommandHeaders.IdOf(request), CommandHeaders.OptionsOf(request));
+            var command = check(await JsonBody.ReadAsync<TBody>(request, s_json), id);
+            await AdmitAsync(command, id, book, cancellationToken);
+            var outcome = await book.SendAsync(command.Command, id, options, cancellationToken);
+            throughput.Count();
+            return new OutcomeResult(outcome, command.Created);
+        });
+
+    /// <summary>A retry passes whatever the rules are now: the book answers it with the recorded outcome.</summary>
+    /// <exception cref="HttpProblemException">A new command breaks a rule.</exception>
+    private static async ValueTask AdmitAsync(CheckedCommand command, CommandId id, IDaybook book, CancellationToken cancellationToken)
     {
-        var answer = await next(context);
-        context.HttpContext.RequestServices.GetRequiredService<Throughput>().Count();
-        return answer;
+        if (command.Violations.Count == 0 || await book.OutcomeOfAsync(id, command.First, cancellationToken) is not null)
+            return;
+        foreach (var violation in command.Violations)
+        {
+            if (!await violation.IsWaivedAsync(book, cancellationToken))
+                throw BodyCheck.Malformed(violation.Field, violation.Problem);
+        }
     }
-
-    /// <summary>The path of an account; slashes in its name stay, since <c>%2F</c> is not read as one.</summary>
-    private static string AccountAt(AccountId account) =>
-        "/accounts/" + string.Join('/', account.Value.Split('/').Select(Uri.EscapeDataString));
 }

@@ -1,6 +1,3 @@
-using Bank.Accounts;
-using Bank.Amounts;
-
 namespace Bank.Import;
 
 /// <summary>The output of <see cref="Export"/>, which pads its cells.</summary>
@@ -24,17 +21,18 @@ public sealed class BeancountDialect : JournalDialect
     /// <inheritdoc/>
     public override JournalRow? Parse(CsvRow row)
     {
-        var description = string.Join(" | ", DescriptionFields.Select(field => Description(row, field)).Where(text => text.Length > 0));
+        var description = string.Join(" | ", DescriptionFields.Select(field => row[field]).Where(text => text.Length > 0));
         Required(row, "number");
         var transaction = Required(row, "id");
         var date = Date(row, "date");
-        var account = Name(row, "account", row["account"], text => new AccountId(text));
-        var currency = Name(row, "currency", row["currency"], text => new Currency(text));
+        var account = AccountOf(row, row["account"]);
+        var currency = CurrencyOf(row, "currency");
         var exact = PythonDecimal.Unwrap(row["number"]);
         var money = Amount(row, "number", currency, exact);
         if (exact is null)
             _cut.Add(row.Place, money);
-        return new JournalRow(row.Place, transaction, date, description, account, money);
+        return Checked(new JournalRow(row.Place, transaction, date, description, account, money), row, "number", "currency",
+            DescriptionFields);
     }
 
     /// <inheritdoc/>

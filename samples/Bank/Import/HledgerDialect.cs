@@ -1,4 +1,3 @@
-using Bank.Accounts;
 using Bank.Amounts;
 
 namespace Bank.Import;
@@ -18,11 +17,12 @@ public sealed class HledgerDialect : JournalDialect
     {
         var transaction = Required(row, "txnidx");
         var date = Date(row, "date");
-        var account = Name(row, "account", RealAccount(row), text => new AccountId(text));
+        var account = AccountOf(row, RealAccount(row));
         if (MovesNothing(row))
             return null;
-        var currency = row["commodity"].Length == 0 ? NoCurrency : Name(row, "commodity", row["commodity"], text => new Currency(text));
-        return new JournalRow(row.Place, transaction, date, Description(row, "description"), account, Amount(row, "amount", currency));
+        var currency = row["commodity"].Length == 0 ? NoCurrency : CurrencyOf(row, "commodity");
+        var parsed = new JournalRow(row.Place, transaction, date, row["description"], account, Amount(row, "amount", currency));
+        return Checked(parsed, row, "amount", "commodity", "description");
     }
 
     /// <summary>hledger writes the decimal mark of the commodity, which may be a comma, and never groups digits: 1,250 is 1.25.</summary>

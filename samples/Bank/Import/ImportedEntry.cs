@@ -1,8 +1,13 @@
 using Bank.Entries;
+using Bank.Input;
 
 namespace Bank.Import;
 
 /// <summary>A transaction of a file, ready to be posted.</summary>
 /// <param name="Place">Its first row.</param>
 /// <param name="Post">The command; its entry id doubles as command id.</param>
-public sealed record ImportedEntry(CsvPlace Place, Post Post);
+public sealed record ImportedEntry(CsvPlace Place, Post Post)
+{
+    /// <summary>The rules for new data that its rows break.</summary>
+    public IReadOnlyList<(CsvPlace Row, Violation Violation)> Violations { get; init; } = [];
+}

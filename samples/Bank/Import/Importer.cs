@@ -31,6 +31,7 @@ public sealed class Importer(IDaybook book, Delivery delivery)
     /// <param name="files">The files.</param>
     /// <param name="progress">Called after each entry, from many threads.</param>
     /// <param name="cancellationToken">Stops before the next entry; entries in flight are finished.</param>
+    /// <exception cref="JournalFormatException">A new entry breaks a rule; nothing was posted.</exception>
     /// <exception cref="ImportException">An entry was refused by the book.</exception>
     public async Task<ImportResult> ImportAsync(
         IReadOnlyList<JournalFile> files, Action<ImportProgress>? progress = null, CancellationToken cancellationToken = default)
@@ -38,6 +39,8 @@ public sealed class Importer(IDaybook book, Delivery delivery)
         var entries = files.SelectMany(file => file.Entries).ToArray();
         var positions = new ConcurrentDictionary<PartitionId, Position>();
         var each = entries.DistinctBy(entry => entry.Post.Entry).ToArray();
+        foreach (var entry in each.Where(entry => entry.Violations.Count > 0))
+            await AdmitAsync(entry, cancellationToken);
         int posted = 0, present = entries.Length - each.Length;
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = MaxInFlight, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(each, parallel, async (entry, token) =>
@@ -56,12 +59,26 @@ public sealed class Importer(IDaybook book, Delivery delivery)
         return new ImportResult(new ImportProgress(entries.Length, posted, present), [.. positions.Values]);
     }
 
+    /// <summary>An entry that is in the book passes whatever the rules are now, so a file can always be imported again.</summary>
+    private async ValueTask AdmitAsync(ImportedEntry entry, CancellationToken cancellationToken)
+    {
+        if (await IsPresentAsync(entry, cancellationToken))
+            return;
+        foreach (var (row, violation) in entry.Violations)
+        {
+            if (!await violation.IsWaivedAsync(book, cancellationToken))
+                throw new JournalFormatException(row, violation.Field, violation.Problem);
+        }
+    }
+
+    private async ValueTask<bool> IsPresentAsync(ImportedEntry entry, CancellationToken cancellationToken) =>
+        (await book.ReadAsync<Entry>(entry.Post.Entry.Value, cancellationToken: cancellationToken)).State is not null;
+
     private async ValueTask<Position?> PostAsync(ImportedEntry entry, CancellationToken cancellationToken)
     {
-        var id = entry.Post.Entry.Value;
-        if ((await book.ReadAsync<Entry>(id, cancellationToken: cancellationToken)).State is not null)
+        if (await IsPresentAsync(entry, cancellationToken))
             return null;
-        return await SendAsync(entry, new CommandId(id), cancellationToken) switch
+        return await SendAsync(entry, new CommandId(entry.Post.Entry.Value), cancellationToken) switch
         {
             Outcome.Accepted accepted => accepted.Position,
             Outcome.Rejected rejected => throw new ImportException($"{entry.Place}: {rejected.Detail ?? rejected.Reason}"),

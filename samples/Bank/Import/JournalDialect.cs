@@ -1,6 +1,7 @@
 using System.Globalization;
 using Bank.Accounts;
 using Bank.Amounts;
+using Bank.Input;
 
 namespace Bank.Import;
 
@@ -11,7 +12,11 @@ namespace Bank.Import;
 /// <param name="Description">What it was for.</param>
 /// <param name="Account">The account.</param>
 /// <param name="Money">The amount added to the account.</param>
-public sealed record JournalRow(CsvPlace Place, string Transaction, DateOnly Date, string Description, AccountId Account, Money Money);
+public sealed record JournalRow(CsvPlace Place, string Transaction, DateOnly Date, string Description, AccountId Account, Money Money)
+{
+    /// <summary>The rules for new data that it breaks.</summary>
+    public IReadOnlyList<Violation> Violations { get; init; } = [];
+}
 
 /// <summary>One program's CSV format of journals, recognised by the names of the columns. One object reads one file.</summary>
 public abstract class JournalDialect
@@ -50,10 +55,6 @@ public abstract class JournalDialect
         return [];
     }
 
-    /// <summary>A description: any text that can be stored unchanged.</summary>
-    protected static string Description(CsvRow row, string field) =>
-        TextValue.Problem(row[field], "the text") is { } problem ? throw row.Problem(field, problem) : row[field];
-
     /// <summary>A cell that must not be empty.</summary>
     protected static string Required(CsvRow row, string field) =>
         row[field] is { Length: > 0 } text ? text : throw row.Problem(field, "it is empty");
@@ -72,25 +73,36 @@ public abstract class JournalDialect
     protected Money Amount(CsvRow row, string field, Currency currency, string? exact = null)
     {
         var number = exact ?? _marks?.WithPoint(row, field, currency.Code) ?? WithPoint(row, field);
-        if (!ExactDecimal.TryParse(number, out var value, out var problem))
-            throw row.Problem(field, problem);
-        var money = new Money(value, currency);
-        return AmountLimits.ProblemOfPosting(money) is { } limit ? throw row.Problem(field, limit) : money;
+        return ExactDecimal.TryParse(number, out var value, out var problem)
+            ? new Money(value, currency)
+            : throw row.Problem(field, problem);
     }
 
     /// <summary>A number as the program writes it, with a point as decimal mark.</summary>
     protected virtual string WithPoint(CsvRow row, string field) => row[field];
 
-    /// <summary>A name that is checked by its type.</summary>
-    protected static T Name<T>(CsvRow row, string field, string text, Func<string, T> create)
+    /// <summary>The account that a row names.</summary>
+    protected static AccountId AccountOf(CsvRow row, string name) =>
+        TextRules.OfAccount(name) is { } problem ? throw row.Problem("account", problem) : new AccountId(name);
+
+    /// <summary>A cell that holds a currency.</summary>
+    protected static Currency CurrencyOf(CsvRow row, string field) =>
+        TextRules.OfCurrency(row[field]) is { } problem ? throw row.Problem(field, problem) : new Currency(row[field]);
+
+    /// <summary>Notes the rules for new data that a row breaks. Only the import can tell whether its entry is new.</summary>
+    /// <param name="parsed">The row as it was read.</param>
+    /// <param name="row">Its cells.</param>
+    /// <param name="amount">The column of the number.</param>
+    /// <param name="currency">The column of its unit.</param>
+    /// <param name="texts">The columns of the description.</param>
+    protected static JournalRow Checked(JournalRow parsed, CsvRow row, string amount, string currency, params string[] texts) => parsed with
     {
-        try
-        {
-            return create(text);
-        }
-        catch (FormatException e)
-        {
-            throw row.Problem(field, e.Message);
-        }
-    }
+        Violations =
+        [
+            .. texts.SelectMany(field => Violation.Of(field, TextRules.OfText(row[field], "the text"))),
+            .. Violation.OfAccount("account", parsed.Account),
+            .. Violation.OfCurrency(currency, parsed.Money.Currency, parsed.Account),
+            .. Violation.Of(amount, AmountLimits.ProblemOfPosting(parsed.Money)),
+        ],
+    };
 }

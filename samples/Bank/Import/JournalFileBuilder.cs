@@ -43,6 +43,6 @@ internal sealed class JournalFileBuilder(string path)
     {
         var postings = draft.BalancedPostings();
         var id = identity.Next(draft.Date, draft.Description, draft.Postings);
-        return new ImportedEntry(draft.Place, new Post(id, draft.Date, draft.Description, postings));
+        return new ImportedEntry(draft.Place, new Post(id, draft.Date, draft.Description, postings)) { Violations = draft.Violations };
     }
 }

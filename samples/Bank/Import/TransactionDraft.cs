@@ -1,6 +1,7 @@
 using Bank.Accounts;
 using Bank.Amounts;
 using Bank.Entries;
+using Bank.Input;
 
 namespace Bank.Import;
 
@@ -10,6 +11,7 @@ internal sealed class TransactionDraft(JournalRow first)
     private static readonly AccountId Conversions = new("Equity:Conversions");
 
     private readonly List<Posting> _postings = [];
+    private readonly List<(CsvPlace, Violation)> _violations = [];
 
     public CsvPlace Place => first.Place;
 
@@ -20,6 +22,8 @@ internal sealed class TransactionDraft(JournalRow first)
     /// <summary>The postings as in the file.</summary>
     public IReadOnlyList<Posting> Postings => _postings;
 
+    public IReadOnlyList<(CsvPlace Row, Violation Violation)> Violations => _violations;
+
     /// <exception cref="JournalFormatException">The row contradicts the ones before it.</exception>
     public void Add(JournalRow row)
     {
@@ -29,6 +33,7 @@ internal sealed class TransactionDraft(JournalRow first)
             throw new JournalFormatException(row.Place, null,
                 $"transaction {row.Transaction} has another description in row {Place.Row}");
         _postings.Add(new Posting(row.Account, row.Money.Amount, row.Money.Currency));
+        _violations.AddRange(row.Violations.Select(violation => (row.Place, violation)));
     }
 
     /// <summary>The postings with one on <c>Equity:Conversions</c> for each currency in which an entry of several does not sum to

@@ -22,6 +22,20 @@ public sealed class BankOptionsTests
     public void A_connection_string_keeps_its_equals_signs(string line) => Assert.Equal("Host=db;Database=bank", Read(line).Postgres);
 
     [Theory]
+    [InlineData("serve --exit", "serve")]
+    [InlineData("--exit serve", "serve")]
+    [InlineData("--csv balances", "balances")]
+    [InlineData("help", "help")]
+    [InlineData("projections rebuild balances --version 2 --no-wait --postgres=Host=db", "projections")]
+    public void Command_lines_of_earlier_releases_are_understood(string line, string command)
+    {
+        var words = Parse(line, new BankOptions());
+        Assert.Empty(words.Errors);
+        Assert.Equal(command, words.CommandResult.Command.Name);
+    }
+
+    [Theory]
+    [InlineData("--csv", "'--csv' belongs to 'balances'")]
     [InlineData("--frobnicate", "'--frobnicate'")]
     [InlineData("fetch", "'fetch'")]
     [InlineData("import", "Required argument missing for command: 'import'")]

@@ -25,6 +25,13 @@ public sealed class AccountTests
     public void An_account_without_currencies_is_refused() =>
         Refused("no-currency", OpenHandler.Handle(new Open(Alice, []), null));
 
+    [Theory]
+    [InlineData("a\tb", "EUR")]
+    [InlineData("a\u00ADb", "EUR")]
+    [InlineData("alice", "E\u200BUR")]
+    public void An_invalid_name_or_currency_is_refused(string name, string currency) =>
+        Refused("invalid-name", OpenHandler.Handle(new Open(new AccountId(name), [new Currency(currency)]), null));
+
     [Fact]
     public void A_currency_named_twice_is_refused() =>
         Refused("duplicate-currency", OpenHandler.Handle(new Open(Alice, [Eur, Eur]), null));

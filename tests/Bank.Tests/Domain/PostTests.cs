@@ -42,6 +42,18 @@ public sealed class PostTests
     }
 
     [Fact]
+    public void An_invalid_name_is_refused_only_where_it_is_new()
+    {
+        var (odd, unit) = (new AccountId("a\u00ADb"), new Currency("E\u200BUR"));
+        var post = PostOf(new Posting(odd, 1, unit), new Posting(odd, -1, unit));
+        Dictionary<AccountId, Account?> With(Account? account) => new() { [odd] = account };
+
+        Assert.Equal("invalid-name", PostHandler.Handle(post, null, With(null)).Reason);
+        Assert.Equal("invalid-name", PostHandler.Handle(post, null, With(Holding(odd))).Reason);
+        Assert.Null(PostHandler.Handle(post, null, With(Holding(odd, new Money(0, unit)))).Reason);
+    }
+
+    [Fact]
     public void An_entry_without_postings_is_refused() =>
         Assert.Equal("no-legs", PostHandler.Handle(PostOf(), null, Accounts()).Reason);
 

@@ -67,6 +67,8 @@ public sealed class HostileInputTests : IAsyncLifetime
         "$.legs[0].amount")]
     [InlineData("""{"date":"2024-02-29","description":"x","legs":[{"account":"a","amount":0.0000000000001,"currency":"EUR"}]}""",
         "$.legs[0].amount")]
+    [InlineData("""{"date":"2024-02-29","description":"x","legs":[{"account":"a","amount":"0"}]}""", "$.legs[0].currency")]
+    [InlineData("""{"date":"2024-02-29","description":"x","legs":[{"amount":"0","currency":"EUR"}]}""", "$.legs[0].account")]
     public async Task A_malformed_entry_is_refused_by_field(string json, string field)
     {
         var answer = await _bank.PostAsync("/entries", json);

@@ -1,4 +1,5 @@
 using Bank.Import;
+using Daybook;
 
 namespace Bank.Tests.Import;
 
@@ -46,8 +47,10 @@ public sealed class BadInputTests
     [InlineData("x A 1000000000000000 EUR", "field 'number': an amount is at most 999999999999999.999999999999; it was 1000000000000000.")]
     [InlineData("x A Decimal('NaN') FUND", "field 'number': 'NaN' is not a number.")]
     [InlineData("x A Decimal('1E+90') FUND", "field 'number': '1E+90' has an exponent; write out its digits.")]
-    public async Task An_amount_beyond_the_limits_is_named(string row, string problem) =>
-        Assert.Equal($"f.csv, row 2, {problem}", await ErrorAsync(() => Journal.BeancountAsync(row)));
+    [InlineData("x A\u00ADB 1 EUR", "field 'account': an account name holds the invisible character U+00AD.")]
+    [InlineData("x A 1 E\u200BUR", "field 'currency': a currency holds the invisible character U+200B.")]
+    public async Task A_value_that_a_new_entry_must_not_have_is_named(string row, string problem) =>
+        Assert.Equal($"f.csv, row 2, {problem}", await ErrorAsync(() => ImportAsync(Journal.BeancountText(row, "x B 0 USD"))));
 
     [Theory]
     [InlineData("a\0b", "U+0000 at position 2")]
@@ -59,7 +62,7 @@ public sealed class BadInputTests
     {
         var row = $"x,2024-02-29,*,,{text},A,1,USD\nx,2024-02-29,*,,{text},B,-1,USD\n";
         Assert.Equal($"f.csv, row 2, field 'narration': the text holds the control character {problem}.",
-            await ErrorAsync(() => Journal.ReadAsync(Journal.BeancountHeader + row)));
+            await ErrorAsync(() => ImportAsync(Journal.BeancountHeader + row)));
         Assert.Contains("row 2, field 'account': an account name holds a control character",
             await ErrorAsync(() => Journal.ReadAsync($"{Journal.BeancountHeader}x,2024-02-29,*,,n,A{text}B,1,USD\n")),
             StringComparison.Ordinal);
@@ -100,6 +103,22 @@ public sealed class BadInputTests
     [InlineData("a,b\n1,2\n", "f.csv, row 1: the header 'a,b' is unknown; expected the columns of ")]
     public async Task A_file_that_is_no_journal_is_refused(string text, string message) =>
         Assert.StartsWith(message, await ErrorAsync(() => Journal.ReadAsync(text)), StringComparison.Ordinal);
+
+    /// <summary>Imports a valid entry and then a file into an empty book, and expects that a failure posts neither.</summary>
+    private static async Task ImportAsync(string text)
+    {
+        JournalFile[] files = [await Journal.BeancountAsync("v V 1 USD", "v W -1 USD"), await Journal.ReadAsync(text)];
+        await using var book = await new DaybookBuilder().UseMemory().AddBankHandlers().OpenAsync();
+        try
+        {
+            await new Importer(book, new Delivery(book, TimeProvider.System)).ImportAsync(files);
+        }
+        catch (JournalFormatException)
+        {
+            Assert.Empty(await book.Streams.ReadAllAsync().ToListAsync());
+            throw;
+        }
+    }
 
     private static async Task<string> ErrorAsync(Func<Task> read) => (await Assert.ThrowsAsync<JournalFormatException>(read)).Message;
 }

@@ -40,6 +40,26 @@ public sealed class PostgresReadModelTests : IDisposable
         await host.StopAsync();
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Projections_command_shows_and_rebuilds_the_read_models_of_a_running_bank()
+    {
+        await using var server = await PostgresServer.StartAsync();
+        using var host = Bank(server.ConnectionString);
+        await host.StartAsync();
+        await host.Services.GetRequiredService<ReadModelClock>().CatchUpAsync();
+        await Wait.UntilAsync(async () => (await ProjectionsAsync("status")).Output.Contains("balances", StringComparison.Ordinal),
+            "the status shows the balances");
+
+        var rebuild = await ProjectionsAsync("rebuild", "balances", "--version", "1", "--no-wait");
+
+        Assert.Equal((0, ""), (rebuild.ExitCode, rebuild.Error));
+        Assert.Equal(2, (await ProjectionsAsync("rebuild", "nothing")).ExitCode);
+        await host.StopAsync();
+
+        Task<BankRun> ProjectionsAsync(params string[] words) =>
+            InProcess.RunAsync(["projections", .. words, $"--postgres={server.ConnectionString}"]);
+    }
+
     [Fact]
     public async Task The_same_query_to_a_bank_on_SQLite_names_the_sink_of_the_documents()
     {

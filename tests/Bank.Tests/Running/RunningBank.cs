@@ -12,9 +12,9 @@ internal sealed class RunningBank : IAsyncDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly WebApplication _app;
 
-    private RunningBank(Action<IServiceCollection>? replace)
+    private RunningBank(Action<IServiceCollection>? replace, string? data)
     {
-        var arguments = new BankArguments { DataFolder = _folder.Path, Urls = "http://127.0.0.1:0" };
+        var arguments = new BankArguments { DataFolder = data ?? _folder.Path, Urls = "http://127.0.0.1:0" };
         _app = BankServer.Build(arguments, new StartupImportPlan([], TextWriter.Null, IsTerminal: false), replace);
     }
 
@@ -24,9 +24,9 @@ internal sealed class RunningBank : IAsyncDisposable
 
     public IServiceProvider Services => _app.Services;
 
-    public static async Task<RunningBank> StartAsync(Action<IServiceCollection>? replace = null)
+    public static async Task<RunningBank> StartAsync(Action<IServiceCollection>? replace = null, string? data = null)
     {
-        var bank = new RunningBank(replace);
+        var bank = new RunningBank(replace, data);
         await bank._app.StartAsync();
         bank.Address = new Uri(bank._app.Urls.Single());
         bank.Client = new ApiClient(bank.Address);
