@@ -44,6 +44,7 @@ public sealed class SizeTests
     {
         Repository.ExpectNone(
             from file in Repository.Code
+            where Repository.Lines(file).Length > MaxMethodLines
             from member in LongMembers(file, Repository.Read(file), MaxMethodLines)
             select member,
             "Most methods have 10 to 30 lines. Extract the steps of these into named methods.");

@@ -13,7 +13,8 @@ public sealed class WriterScheduleTests
     public void L2_L4_L12_L13_L14_hold_under_random_schedules()
     {
         var (acknowledged, changes, recoveries, closes, failures) = (0L, 0, 0, 0, 0);
-        for (var seed = 0; seed < 3000; seed++)
+        var seeds = Tier.Size(600, soak: 3000);
+        for (var seed = 0; seed < seeds; seed++)
         {
             var world = new WriterWorld(seed);
             world.Run(Steps);
@@ -24,7 +25,8 @@ public sealed class WriterScheduleTests
             closes += world.IsClosed ? 1 : 0;
             failures += world.Failure is not null ? 1 : 0;
         }
-        Assert.True(acknowledged > 30_000 && changes > 1000 && recoveries > 500 && closes > 300 && failures > 300,
+        Assert.True(
+            acknowledged > seeds * 10 && changes > seeds / 3 && recoveries > seeds / 6 && closes > seeds / 10 && failures > seeds / 10,
             $"the schedules exercise too little: {acknowledged} acknowledged, {changes} changes, {recoveries} recoveries, {closes} " +
             $"closes, {failures} failures");
     }

@@ -26,7 +26,7 @@ public sealed class SimulatedBookTests
     [Theory, InlineData(false), InlineData(true)]
     public void The_same_seed_gives_the_same_book(bool ordered)
     {
-        for (var seed = 1; seed <= 20; seed++)
+        for (var seed = 1; seed <= Tier.Size(3, soak: 20); seed++)
         {
             var (first, second) = (new BookRun(seed, ordered), new BookRun(seed, ordered));
             first.Run();

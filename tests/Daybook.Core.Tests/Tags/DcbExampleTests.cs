@@ -16,10 +16,12 @@ public sealed class DcbExampleTests
 
     private static Scenario SignUps => Scenario.For(typeof(SignUpHandlers));
 
+    private static int Seeds => Tier.Size(15, soak: 100);
+
     [Fact]
     public async Task Course_is_defined_once_and_changes_its_capacity()
     {
-        await Courses.When(new DefineCourse("physics", 2)).Then(s_physics).UnderFaults(20);
+        await Courses.When(new DefineCourse("physics", 2)).Then(s_physics).UnderFaults(Seeds);
         await Courses.Given(s_physics).When(new DefineCourse("physics", 9)).ThenRejected("exists");
         await Courses.When(new ChangeCapacity("physics", 3)).ThenRejected("not-found");
         await Courses.Given(s_physics).When(new ChangeCapacity("physics", 2)).ThenRejected("unchanged");
@@ -31,7 +33,7 @@ public sealed class DcbExampleTests
     {
         var subscribe = new Subscribe("physics", "ada");
         await Courses.When(subscribe).ThenRejected("not-found");
-        await Courses.Given(s_physics).When(subscribe).Then(new Subscribed("physics", "ada")).UnderFaults(100);
+        await Courses.Given(s_physics).When(subscribe).Then(new Subscribed("physics", "ada")).UnderFaults(Seeds);
         await Courses.Given(s_physics, new Subscribed("physics", "bob"), new Subscribed("physics", "cy")).When(subscribe)
             .ThenRejected("fully-booked");
         await Courses.Given(s_physics, new Subscribed("physics", "ada")).When(subscribe).ThenRejected("already-subscribed");
@@ -48,10 +50,10 @@ public sealed class DcbExampleTests
         await Names.Given(registered).When(bob).ThenRejected("claimed");
         await Names.Given(registered).At(s_noon).When(new CloseAccount("1")).Then(new AccountClosed("1", "ada", s_noon))
             .After(TimeSpan.FromDays(2)).When(bob).ThenRejected("claimed")
-            .After(TimeSpan.FromDays(1)).When(bob).Then(new AccountRegistered("2", "ada")).UnderFaults(50);
+            .After(TimeSpan.FromDays(1)).When(bob).Then(new AccountRegistered("2", "ada")).UnderFaults(Seeds);
         await Names.Given(registered).At(s_noon).When(new ChangeUsername("1", "eve")).Then(new UsernameChanged("1", "ada", "eve", s_noon))
             .When(new RegisterAccount("2", "eve")).ThenRejected("claimed")
-            .After(TimeSpan.FromDays(3)).When(bob).Then(new AccountRegistered("2", "ada")).UnderFaults(50);
+            .After(TimeSpan.FromDays(3)).When(bob).Then(new AccountRegistered("2", "ada")).UnderFaults(Seeds);
     }
 
     [Fact]
@@ -63,7 +65,7 @@ public sealed class DcbExampleTests
         await prices.And(new PriceChanged("book", 12, s_noon)).At(s_noon.AddMinutes(10)).When(order)
             .Then(new ProductsOrdered(["book", "pen"], [10, 2]))
             .ThenState<Product>("pen", pen => pen.Sold == 1)
-            .After(TimeSpan.FromMinutes(1)).When(order).ThenRejected("outdated-price").UnderFaults(50);
+            .After(TimeSpan.FromMinutes(1)).When(order).ThenRejected("outdated-price").UnderFaults(Seeds);
     }
 
     [Fact]
@@ -72,7 +74,7 @@ public sealed class DcbExampleTests
             .When(new CreateInvoice("2026", 10)).Then(new InvoiceCreated("2026", 1, 10)).ThenResult(1)
             .When(new CreateInvoice("2026", 0)).ThenRejected("no-amount")
             .When(new CreateInvoice("2026", 20)).Then(new InvoiceCreated("2026", 2, 20)).ThenResult(2)
-            .ThenState<Invoice>(("2026", 2), invoice => invoice.Amount == 20).UnderFaults(100);
+            .ThenState<Invoice>(("2026", 2), invoice => invoice.Amount == 20).UnderFaults(Seeds);
 
     [Fact]
     public async Task Address_is_confirmed_by_its_token_once_within_an_hour()
@@ -90,5 +92,5 @@ public sealed class DcbExampleTests
     public async Task Order_is_placed_once_for_each_token() =>
         await Scenario.For(typeof(PlacedOrderHandlers))
             .When(new PlaceOrder(s_token)).ThenState<Token>(s_token, token => token.IsUsed)
-            .When(new PlaceOrder(s_token)).ThenRejected("resubmission").UnderFaults(50);
+            .When(new PlaceOrder(s_token)).ThenRejected("resubmission").UnderFaults(Seeds);
 }

@@ -10,6 +10,8 @@ public sealed class UniqueTests
 
     private static Scenario Members => Scenario.For(typeof(MemberHandlers));
 
+    private static int Seeds => Tier.Size(15, soak: 100);
+
     [Fact]
     public async Task Value_of_another_aggregate_is_rejected_until_it_is_free()
     {
@@ -21,14 +23,14 @@ public sealed class UniqueTests
             .When(new Write("ada", null)).Then("ada", new EmailChanged(null))
             .When(new Write("bob", "ada@example.org")).Then("bob", new EmailChanged("ada@example.org"))
             .When(new Write("ada", "bob@example.org")).Then("ada", new EmailChanged("bob@example.org"))
-            .UnderFaults(100);
+            .UnderFaults(Seeds);
     }
 
     [Fact]
     public async Task Two_aggregates_exchange_their_values_in_one_decision() =>
         await Members.Given("ada", s_ada).And("bob", s_bob).When(new Exchange("ada", "bob"))
             .Then("ada", new EmailChanged("bob@example.org")).And("bob", new EmailChanged("ada@example.org"))
-            .When(new Join("cy", "ada@example.org", 3)).ThenRejected("email-taken").UnderFaults(50);
+            .When(new Join("cy", "ada@example.org", 3)).ThenRejected("email-taken").UnderFaults(Seeds);
 
     [Fact]
     public async Task T13_one_of_many_that_want_a_value_together_gets_it()

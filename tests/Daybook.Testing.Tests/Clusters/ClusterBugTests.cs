@@ -29,7 +29,7 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     public void T13_seeded_bug_is_found_in_a_cluster(string name, bool? isOrdered, string how) =>
         Find(name, how, isOrdered, SimulatedClusterTests.Register, SimulatedClusterTests.Short);
 
-    [Theory]
+    [Theory, Soak]
     [InlineData(nameof(ClusterBug.DroppedFence))]
     [InlineData(nameof(ClusterBug.ForgottenVote))]
     [InlineData(nameof(ClusterBug.ForgottenDecision))]
@@ -67,7 +67,7 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
         Find(nameof(ClusterBug.HastyReadModel), "was disarmed", null, Alarms.Register, Alarms.RingAsync, limit: TimeSpan.FromHours(1));
 
     /// <summary>Only reads without a command rest on the lease alone.</summary>
-    [Theory]
+    [Theory, Soak]
     [InlineData(nameof(ClusterBug.TrustedDeadLease))]
     [InlineData(nameof(ClusterBug.SkippedFlush))]
     public void F4_J4_seeded_bug_is_found_by_reads(string name) =>

@@ -24,7 +24,7 @@ public sealed class MovingLedgersTests
     }
 
     /// <summary>The engine deletes a ledger once its copy was read back. Here that proves nothing, and what is lost is missed.</summary>
-    [Fact]
+    [Fact, Soak]
     public void K5_seeded_bug_is_found_while_ledgers_move()
     {
         _under = new FaultyUnderStore(new MemoryUnderStore()) { Forgets = name => name.EndsWith("/0", StringComparison.Ordinal) };
