@@ -29,7 +29,7 @@ public sealed class PluginsOnProcessesTests
         Assert.True(answers.Remove("load 2.0"));
         Assert.All(answers.Concat(await AnswersAsync(second, 2 * Commands)), answer => Assert.Equal("send Accepted", answer));
 
-        await first.KillAsync();
+        await cluster.KillAsync(first);
         var third = await cluster.AddAsync(plugins: empty.Root);
         Assert.Equal("send Accepted", await AskAsync(third, """send Add {"item":"nail","count":1}"""));
         Assert.Equal("rollback 1.0", await AskAsync(third, "rollback stock"));

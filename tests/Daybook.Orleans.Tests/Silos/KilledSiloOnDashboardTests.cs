@@ -32,7 +32,7 @@ public sealed class KilledSiloOnDashboardTests(ITestOutputHelper output)
 
         var dead = DeclaredDeadAsync(staying);
         var kill = Stopwatch.GetTimestamp();
-        await killed.KillAsync();
+        await cluster.KillAsync(killed);
         var gone = ShowsAsync(page, killed, false);
         var (declared, left) = (await dead, await gone);
         await page.WaitForFunctionAsync("() => document.querySelector('h1').textContent === 'All is well'");

@@ -33,7 +33,7 @@ public sealed class KilledSuccessorTests(ITestOutputHelper output)
             start: (program, args) => ServerProcess.Start("env", [$"{HaltingCoordinator.Setting}=1", program, .. args]));
         await HaltedAfterEachStepAsync(next);
         var killed = Stopwatch.GetTimestamp();
-        await next.KillAsync();
+        await cluster.KillAsync(next);
         await SmallCluster.OwnsAllAsync(owner);
         output.WriteLine($"All partitions had an owner {Stopwatch.GetElapsedTime(killed).TotalSeconds:F1} s after the kill.");
         await over.CancelAsync();

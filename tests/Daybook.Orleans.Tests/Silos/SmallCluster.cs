@@ -1,5 +1,6 @@
 using Daybook.Orleans.Silo;
 using Daybook.Servers.BookKeeper;
+using Daybook.Servers.Network;
 using Daybook.Servers.Processes;
 using Daybook.Servers.ZooKeeper;
 using Microsoft.Extensions.Hosting;
@@ -13,14 +14,20 @@ internal sealed class SmallCluster : IAsyncDisposable
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
     private readonly FreePorts _ports = new();
     private readonly List<IAsyncDisposable> _processes = [];
+    private readonly Dictionary<ServerProcess, SessionExpiry> _sessions = [];
     private string _zooKeeper = "";
+
+    /// <summary>Null when silos use another address than loopback: their sessions then expire in real time.</summary>
+    private ZooKeeperServer? _withoutExpiry;
 
     /// <param name="host">The address of this machine that the silos use.</param>
     public static async Task<SmallCluster> StartAsync(string host = "127.0.0.1")
     {
         var cluster = new SmallCluster();
-        var server = await ZooKeeperServer.StartAsync(
-            new() { Settings = new Dictionary<string, string> { ["clientPortAddress"] = "0.0.0.0" } });
+        var isLocal = host == "127.0.0.1";
+        var server = await ZooKeeperServer.StartAsync(isLocal ? ZooKeeperServerOptions.WithoutExpiry
+            : new() { Settings = new Dictionary<string, string> { ["clientPortAddress"] = "0.0.0.0" } });
+        cluster._withoutExpiry = isLocal ? server : null;
         cluster._processes.Add(server);
         cluster._zooKeeper = $"{host}:{server.Port}";
         for (var i = 0; i < 2; i++)
@@ -47,9 +54,24 @@ internal sealed class SmallCluster : IAsyncDisposable
         start ??= (program, args) => ServerProcess.Start(program, args);
         string[] places = [$"{host}:{_ports.Take()}", $"{host}:{_ports.Take()}"];
         var path = Path.Combine(AppContext.BaseDirectory, "Daybook.Orleans.Silo.dll");
-        var silo = start("dotnet", [path, _zooKeeper, "purses", .. places, .. places, "", .. plugins is null ? (string[])[] : [plugins]]);
+        var network = _withoutExpiry is null ? null : FaultProxy.Start(_withoutExpiry.Port);
+        var sessions = network is null ? null : new SessionExpiry(_withoutExpiry!, network);
+        var silo = start("dotnet",
+            [path, network?.Address ?? _zooKeeper, "purses", .. places, .. places, "", .. plugins is null ? (string[])[] : [plugins]]);
+        if (network is not null)
+        {
+            _processes.Add(network);
+            _sessions[silo] = sessions!;
+        }
         _processes.Add(silo);
         return silo;
+    }
+
+    /// <summary>Kills a silo on the loopback address, and ends its sessions.</summary>
+    public async Task KillAsync(ServerProcess silo)
+    {
+        await silo.KillAsync();
+        await _sessions[silo].ExpireAllAsync();
     }
 
     /// <summary>Waits until a silo says that it owns partitions, or none any more.</summary>
