@@ -56,7 +56,7 @@ public sealed class PublicSurfaceTests : IAsyncDisposable
     private PublicSurface NewSurface() => new(
         new ArgumentValues { TypeArguments = [typeof(Tally), typeof(DaybookBuilder)], OfParameter = Places, OfType = Made },
         (method, error) => error is ArgumentException or DaybookException or ObjectDisposedException
-            || (error is IOException or UnauthorizedAccessException && method.DeclaringType == typeof(PhysicalFileSystem)));
+            || (error is IOException or UnauthorizedAccessException && typeof(IFileSystem).IsAssignableFrom(method.DeclaringType)));
 
     /// <summary>What names a place lies in the folder of the test.</summary>
     private IReadOnlyList<object?>? Places(ParameterInfo parameter) =>
