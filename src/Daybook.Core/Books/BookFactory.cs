@@ -48,13 +48,15 @@ internal sealed record BookPlan
 }
 
 /// <summary>Puts a book together and starts it.</summary>
-internal static class BookFactory
+internal static partial class BookFactory
 {
     public static Book Start(BookPlan plan, TimeProvider time, ILoggerFactory logging)
     {
         var (options, parts, readiness, closing) = (plan.Options, new OwnedParts(), new BookReadiness(plan.Scheduler), new BookClosing());
         var limits = plan.Seams.Limits(LimitsOf(options));
         var logger = logging.CreateLogger<Book>();
+        foreach (var warning in plan.Models.Now.Warnings.Texts)
+            LogModelWarning(logger, warning);
         var storage = parts.Own(new Opening<BookStorage>(
             "store of the book", token => OpenStorageAsync(plan, limits, time, logging, token), readiness, plan.Scheduler, time, logger));
         var models = parts.Own(new ReadModels(plan.ReadModels, readiness, closing, time, logging));
@@ -151,4 +153,7 @@ internal static class BookFactory
                 $"ledger store must take entries of {needed} bytes; it takes at most {ledgers.MaxEntryBytes}. Lower that option, or " +
                 "raise the limit of the store.");
     }
+
+    [LoggerMessage(1202, LogLevel.Warning, "The model may have a mistake: {Finding}")]
+    private static partial void LogModelWarning(ILogger logger, string finding);
 }

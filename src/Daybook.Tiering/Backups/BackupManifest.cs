@@ -29,7 +29,7 @@ internal sealed record BackupManifest
     /// <summary>The ledgers that the cut went through: the last entry of their copies may lack records.</summary>
     public required IReadOnlyList<long> CutLedgers { get; init; }
 
-    /// <summary>The manifests of the journals, what is known of the copied ledgers, and the progress of subscriptions,
+    /// <summary>The manifests of the journals, what is known of the copied ledgers, the key naming, and the progress of subscriptions,
     /// each under its key.</summary>
     public required IReadOnlyDictionary<string, JsonElement> Records { get; init; }
 
@@ -52,6 +52,9 @@ internal sealed record BackupManifest
     public IEnumerable<(string Key, string Name, byte[] Value)> Under(string prefix) =>
         Records.Where(record => CoordinationKey.IsChild(prefix, record.Key))
         .Select(record => (record.Key, record.Key[(prefix.Length + 1)..], ToBytes(record.Value)));
+
+    /// <summary>The record under a key; null when the book had none.</summary>
+    public byte[]? RecordOf(string key) => Records.TryGetValue(key, out var record) ? ToBytes(record) : null;
 
     /// <summary>A record as the manifest has it.</summary>
     public static JsonElement ToElement(ReadOnlyMemory<byte> record)

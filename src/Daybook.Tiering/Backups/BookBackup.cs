@@ -82,6 +82,8 @@ internal sealed class BookBackup(
             await AddAsync(point.Ledger, await ends.OfAsync(point.Ledger, null, cancellationToken).ConfigureAwait(false))
                 .ConfigureAwait(false);
         await AddSubscriptionsAsync(records, cancellationToken).ConfigureAwait(false);
+        if (await coordinator.ReadAsync(NamingRecord.Key, cancellationToken).ConfigureAwait(false) is { } naming)
+            records[NamingRecord.Key] = BackupManifest.ToElement(naming.Value);
         var (moment, journals, cut) = await ends.CutAsync(cancellationToken).ConfigureAwait(false);
         var cutLedgers = new List<long>();
         for (var i = 0; i < journals.Length; i++)

@@ -42,6 +42,8 @@ internal sealed class BookRestore(ILedgerStore ledgers, ICoordinator coordinator
         await TakeLedgersAsync(backup, source, plan, options.SharesLedgers, cancellationToken).ConfigureAwait(false);
         await WriteAsync(BookStorage.PartitionsKey, Encoding.ASCII.GetBytes(plan.Ends.Count.ToString(CultureInfo.InvariantCulture)),
             cancellationToken).ConfigureAwait(false);
+        if (backup.RecordOf(NamingRecord.Key) is { } naming)
+            await WriteAsync(NamingRecord.Key, naming, cancellationToken).ConfigureAwait(false);
         foreach (var (key, _, value) in backup.Under(SubscriptionRecords.Prefix))
             await WriteAsync(key, Moved(SubscriptionState.Parse(new CoordinationRecord(key, value, 0)), plan.Ends).ToBytes(),
                 cancellationToken).ConfigureAwait(false);

@@ -43,6 +43,7 @@ internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoo
         var journals = await EndAsync(mirror, cancellationToken).ConfigureAwait(false);
         await CopyAsync(BookStorage.PartitionsKey, cancellationToken).ConfigureAwait(false);
         await CopyAsync(BookStorage.PluginsKey, cancellationToken).ConfigureAwait(false);
+        await CopyAsync(NamingRecord.Key, cancellationToken).ConfigureAwait(false);
         foreach (var journal in journals)
             await WriteAsync(journal.Key, journal.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
         foreach (var key in await from.Coordinator.ListAsync(SubscriptionRecords.Prefix, cancellationToken).ConfigureAwait(false))

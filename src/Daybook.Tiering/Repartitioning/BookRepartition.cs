@@ -58,6 +58,7 @@ internal sealed class BookRepartition(BookStorage from, int partitions, ChosenSt
         var former = new FormerPositions { Book = from.Book, Partitions = partitions, Marks = events.Marks };
         former = former with { Reactions = reactions.GroupBy(reaction => reaction.Name).ToDictionary(reaction => reaction.Key,
             reaction => StartOf(reaction, former)) };
+        await place.KeepNamingAsync(from, cancellationToken).ConfigureAwait(false);
         await place.DescribeAsync(journals.Length, former, from.Coordinator, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // from here on the new book has it
         await place.ReplaceAsync(succession).ConfigureAwait(false);

@@ -66,6 +66,13 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
     /// <summary>Has the new book take the place of the old one.</summary>
     public ValueTask ReplaceAsync(BookSuccession succession) => succession.RunAsync(coordinator, book, _version);
 
+    /// <summary>Gives the new book the key naming of the old one, which its new ledgers do not show.</summary>
+    public async ValueTask KeepNamingAsync(BookStorage from, CancellationToken cancellationToken)
+    {
+        var naming = await NamingRecord.FindAsync(from.Ledgers, from.Coordinator, cancellationToken).ConfigureAwait(false);
+        await WriteAsync(NamingRecord.Key, NamingRecord.ToBytes(naming), null, cancellationToken).ConfigureAwait(false);
+    }
+
     private static string Text(CoordinationRecord record) => Encoding.ASCII.GetString(record.Value.Span);
 
     private static Guid? IdIn(CoordinationRecord record) =>
@@ -85,7 +92,7 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
             foreach (var key in await coordinator.ListAsync(prefix, cancellationToken).ConfigureAwait(false))
                 await DeleteAsync(key, cancellationToken).ConfigureAwait(false);
         }
-        foreach (var key in new[] { BookStorage.PartitionsKey, FormerPositions.Key, BookStorage.PluginsKey })
+        foreach (var key in new[] { BookStorage.PartitionsKey, FormerPositions.Key, BookStorage.PluginsKey, NamingRecord.Key })
             await DeleteAsync(key, cancellationToken).ConfigureAwait(false);
     }
 
