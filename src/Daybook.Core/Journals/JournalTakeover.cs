@@ -20,7 +20,18 @@ internal sealed class JournalTakeover(
     private readonly string _key = journal.Key;
     private readonly JournalReader _reader = followed ?? new JournalReader(ledgers, journal.Key, new JournalManifest());
     private ILedgerWriter? _writer;
+    private ILease? _lease;
 
+    /// <summary>Takes the journal over only if the lease is still valid once the manifest has been read.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/> when it is not; <see cref="ErrorCode.StaleEpoch"/> when another
+    /// owner was faster.</exception>
+    public ValueTask<Journal> RunAsync(ILease lease, CancellationToken cancellationToken)
+    {
+        _lease = lease;
+        return RunAsync(lease.Epoch, cancellationToken);
+    }
+
+    /// <summary>Takes the journal over from any owner. The holder of a lease uses the other overload.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StaleEpoch"/> when another owner was faster.</exception>
     public async ValueTask<Journal> RunAsync(Epoch leaseEpoch, CancellationToken cancellationToken)
     {
@@ -67,6 +78,8 @@ internal sealed class JournalTakeover(
                 var manifest = read is null ? null : JournalManifest.Parse(_key, read.Value.Span);
                 if (manifest is { IsSealed: true })
                     await BookSuccession.SettleAsync(coordinator, cancellationToken).ConfigureAwait(false);
+                if (_lease is not null)
+                    LeaseCheck.ThrowIfInvalid(_lease);
                 return machine.ManifestRead(manifest, read?.Version ?? 0);
             case TakeoverEffect.OpenLedger open:
                 return await OpenAsync(machine, open.Ledger.Stored, cancellationToken).ConfigureAwait(false);

@@ -175,7 +175,7 @@ internal sealed partial class PartitionHost(
         var began = services.Time.GetTimestamp();
         var takeover = new JournalTakeover(
             book.Storage.Ledgers, book.Storage.Coordinator, IdentityIn(book), services.Scheduler, standby.Reader, standby.Manifest);
-        var journal = await takeover.RunAsync(lease.Epoch, stopping).ConfigureAwait(false);
+        var journal = await takeover.RunAsync(lease, stopping).ConfigureAwait(false);
         await using var journalEnd = journal.ConfigureAwait(false);
         taking?.AddEvent(new("journal taken"));
         await journal.CollectAsync(book.Storage.Unnamed, stopping).ConfigureAwait(false);

@@ -10,13 +10,16 @@ internal static class Books
 {
     public static ValueTask<Book> OpenAsync(
         ILedgerStore? ledgers = null, ICoordinator? coordinator = null, Action<DaybookOptions>? options = null, bool ordered = false) =>
+        Builder(ledgers, coordinator, options, ordered).OpenAsync();
+
+    public static DaybookBuilder Builder(
+        ILedgerStore? ledgers = null, ICoordinator? coordinator = null, Action<DaybookOptions>? options = null, bool ordered = false) =>
         new DaybookBuilder()
             .UseLedgers(_ => new(ledgers ?? new MemoryLedgerStore(ordered)))
             .UseCoordinator(_ => new(coordinator ?? new MemoryCoordinator()))
             .AddHandlers(typeof(WalletHandlers))
             .Configure(o => o.HandlerTimeout = Wait.Limit)
-            .Configure(options ?? (_ => { }))
-            .OpenAsync();
+            .Configure(options ?? (_ => { }));
 
     public static CommandId NewId() => new(Guid.NewGuid());
 

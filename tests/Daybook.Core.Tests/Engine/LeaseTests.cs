@@ -1,5 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Core.State;
+using Daybook.Core.Tests.Journals;
 using Daybook.Memory;
 using Daybook.Testing.Faults;
 
@@ -8,6 +9,7 @@ namespace Daybook.Core.Tests.Engine;
 public sealed class LeaseTests
 {
     private const string Lease = "partitions/0";
+    private const string Manifest = "journals/0";
 
     [Fact]
     public async Task F1_old_owner_acknowledges_nothing_after_the_new_one_has_recovered()
@@ -112,6 +114,47 @@ public sealed class LeaseTests
             await Task.Yield();
         Assert.Equal(1, await book.AmountOf("a"));
     }
+
+    [Fact]
+    public async Task F5_holder_whose_lease_expired_before_its_takeover_does_not_fence_the_next_owner()
+    {
+        var (ledgers, records) = (new MemoryLedgerStore(), new MemoryCoordinator());
+        var (leased, resumed, waitsAgain) = (NewSignal(), NewSignal(), NewSignal());
+        await using var late = Books.Builder(ledgers, new InterruptedCoordinator(records) { Acquiring = PauseOnceAsync }, One).Start();
+        await leased.Task;
+        records.Expire(Lease);
+        await using var next = await Books.OpenAsync(ledgers, records, One);
+        await next.Send(new Open("a", 100));
+        var manifest = await records.ReadAsync(Manifest);
+        resumed.SetResult();
+        await waitsAgain.Task;
+        Assert.Equal(manifest!.Version, (await records.ReadAsync(Manifest))!.Version);
+        Assert.IsType<Outcome.Accepted>(await next.Send(new Change("a", 1)));
+
+        async Task<ILease> PauseOnceAsync(Task<ILease> acquiring)
+        {
+            if (resumed.Task.IsCompleted)
+                waitsAgain.TrySetResult();
+            var lease = await acquiring;
+            leased.TrySetResult();
+            await resumed.Task;
+            return lease;
+        }
+    }
+
+    [Fact]
+    public async Task F5_holder_of_a_suspended_lease_takes_over_only_once_it_is_valid_again()
+    {
+        var coordinator = new DoubtfulCoordinator { IsSure = false };
+        await using var book = Books.Builder(coordinator: coordinator, options: One).Start();
+        while (book.Partitions[0] is { IsOwned: false } status && status.Error?.Contains("is not valid", StringComparison.Ordinal) != true)
+            await Task.Yield();
+        Assert.Null(await coordinator.ReadAsync(Manifest));
+        coordinator.IsSure = true;
+        Assert.IsType<Outcome.Accepted>(await book.Insist(new Open("a", 100)));
+    }
+
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private static void One(DaybookOptions options) => options.Partitions = 1;
 

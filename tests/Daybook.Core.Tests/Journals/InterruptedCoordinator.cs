@@ -46,6 +46,9 @@ internal sealed class InterruptedCoordinator(ICoordinator inner) : ICoordinator
     public ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default) =>
         inner.ListAsync(prefix, cancellationToken);
 
+    /// <summary>Called with each wait for a lease; the caller gets its result.</summary>
+    public Func<Task<ILease>, Task<ILease>> Acquiring { get; set; } = lease => lease;
+
     public ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default) =>
-        inner.AcquireAsync(name, cancellationToken);
+        new(Acquiring(inner.AcquireAsync(name, cancellationToken).AsTask()));
 }
