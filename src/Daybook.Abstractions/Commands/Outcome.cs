@@ -81,7 +81,7 @@ public abstract record Outcome
     }
 
     /// <summary>
-    /// It is not known whether the command took effect: its owner was lost, or failed, before it could answer. Ask
+    /// It is not known whether the command took effect: its owner was lost or failed before it could answer, or cannot read its record. Ask
     /// <c>IDaybook.OutcomeOfAsync</c>, or send the command again with the same id; both are safe.
     /// </summary>
     public sealed record InDoubt : Outcome

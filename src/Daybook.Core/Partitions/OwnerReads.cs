@@ -64,8 +64,12 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, Partiti
         }
         catch (Exception e)
         {
-            return e as DaybookException
-                ?? new DaybookException(ErrorCode.StoreFailed, $"The record of a command cannot be read: {ExceptionText.Of(e)}", e);
+            // The command is recorded. An error that is not transient would tell its sender that nothing was written.
+            var why = $"Partition {partition} has recorded the command, but cannot read its outcome; ask again with the same id. " +
+                $"If this persists, run 'daybook doctor'. The read failed with: {ExceptionText.Of(e)}";
+            return lookup.Request is WriteRequest retry
+                ? new Outcome.InDoubt(retry.Id, why)
+                : new DaybookException(ErrorCode.Unavailable, why, e);
         }
     }
 
