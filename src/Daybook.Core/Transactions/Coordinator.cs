@@ -139,7 +139,7 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     public void PeerDown(PartitionId peer, Epoch? ended) => FailThoseOf(peer, ended?.Next, "has no owner at the moment");
 
     /// <summary>
-    /// Called at intervals: sends again what has had no answer since the last check, after a while ever more rarely, and ends attempts that
+    /// Called at intervals: sends again what has had no answer since the last check, after a while less often, and ends attempts that
     /// nobody answers. A message that arrives twice has one effect (invariant T5).
     /// </summary>
     public void SendUnanswered()

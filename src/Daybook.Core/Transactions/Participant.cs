@@ -49,8 +49,8 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
             known.Silence.Break();
             if (known.IsGranted && known.Targets.Length < message.Targets.Length)
                 Widen(known, message.Targets);
-            else if (known.IsGranted)
-                Settled(known); // the grant was lost
+            else if (known.IsGranted || known is { Error: not null, Loading: 0 })
+                Settled(known); // the grant, or the refusal, was lost
         }
         else if (message.IsWider)
         {
@@ -141,7 +141,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
             Suspend(branch);
     }
 
-    /// <summary>Called at intervals: asks for the end of each transaction of which nothing was heard for long, ever more rarely.</summary>
+    /// <summary>Called at intervals: asks for the end of each transaction of which nothing was heard for long.</summary>
     public void QueryUnheard()
     {
         _inDoubtSince = 0;
