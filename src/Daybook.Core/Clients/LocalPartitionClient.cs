@@ -89,6 +89,26 @@ internal sealed class LocalPartitionClient(
         router.Closing.EndsAsync((start, token) => router.OwnerOf(partition).Feed.ReadAsync(start, maxRecords, token), from,
             cancellationToken);
 
+    /// <summary>Reads a feed like <see cref="ReadFeedAsync"/>, but waits for its next record only until a token is cancelled. That token
+    /// does not cancel the read, which may take longer.</summary>
+    /// <returns>An empty batch when no record came in time.</returns>
+    public ValueTask<FeedBatch> PollFeedAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken waitLimit) =>
+        router.Closing.EndsAsync<JournalOffset, FeedBatch>(
+            async (start, closing) =>
+            {
+                var feed = router.OwnerOf(partition).Feed;
+                try
+                {
+                    await feed.WaitForRecordAsync(start, waitLimit).ConfigureAwait(false);
+                }
+                catch (OperationCanceledException) when (waitLimit.IsCancellationRequested)
+                {
+                    return new FeedBatch(start, start, []);
+                }
+                return await feed.ReadAsync(start, maxRecords, closing).ConfigureAwait(false);
+            },
+            from, CancellationToken.None);
+
     public ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken) =>
         router.Closing.EndsAsync(
             async (request, token) =>

@@ -47,11 +47,17 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
         _changed.Raise();
     }
 
+    /// <summary>Waits until the record at an offset is durable, or the owner is gone.</summary>
+    public ValueTask WaitForRecordAsync(JournalOffset at, CancellationToken cancellationToken)
+    {
+        if (Head <= at)
+            journal.Reader.Fresh.Want();
+        return _changed.WaitForAsync(() => Head > at || _stopped is not null, cancellationToken);
+    }
+
     public async ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken = default)
     {
-        if (Head <= from)
-            journal.Reader.Fresh.Want();
-        await _changed.WaitForAsync(() => Head > from || _stopped is not null, cancellationToken).ConfigureAwait(false);
+        await WaitForRecordAsync(from, cancellationToken).ConfigureAwait(false);
         if (_stopped is { } stopped)
             throw stopped;
         var cursor = _cursors.Take(from);

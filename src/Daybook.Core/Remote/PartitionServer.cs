@@ -13,7 +13,7 @@ namespace Daybook.Core.Remote;
 /// <param name="arrived">Waits for the owner of a partition that is being taken over here, up to a limit.</param>
 /// <param name="time">Ends waits.</param>
 internal sealed class PartitionServer(
-    CurrentModel models, Func<Guid> book, IPartitionClient owners, Func<PartitionId, TimeSpan, ValueTask> arrived, TimeProvider time)
+    CurrentModel models, Func<Guid> book, LocalPartitionClient owners, Func<PartitionId, TimeSpan, ValueTask> arrived, TimeProvider time)
 {
     /// <summary>Shorter than an attempt, so that nobody waits here whose asker has gone. A wait that goes on is asked for again.</summary>
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(0.5);
@@ -59,7 +59,7 @@ internal sealed class PartitionServer(
         using var late = new CancellationTokenSource(s_longestWait, time);
         try
         {
-            await question.AnswerAsync(owners, answer, late.Token).ConfigureAwait(false);
+            await question.PollAsync(owners, answer, late.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException e) when (late.IsCancellationRequested)
         {

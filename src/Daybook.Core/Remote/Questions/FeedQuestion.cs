@@ -29,17 +29,12 @@ internal sealed class FeedQuestion(PartitionId partition, JournalOffset from, in
         encoder.WriteVarint(most);
     }
 
-    public override async ValueTask<FeedBatch> AskAsync(IPartitionClient owner, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return Enough(await owner.ReadFeedAsync(partition, from, Math.Min(most, MostRecords), cancellationToken).ConfigureAwait(false));
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return new FeedBatch(from, from, []);
-        }
-    }
+    public override async ValueTask<FeedBatch> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+        Enough(await owner.ReadFeedAsync(partition, from, Math.Min(most, MostRecords), cancellationToken).ConfigureAwait(false));
+
+    public override async ValueTask PollAsync(LocalPartitionClient owner, RecordEncoder answer, CancellationToken waitLimit) =>
+        WriteAnswer(answer,
+            Enough(await owner.PollFeedAsync(partition, from, Math.Min(most, MostRecords), waitLimit).ConfigureAwait(false)));
 
     public override FeedBatch ReadAnswer(ref RecordDecoder decoder)
     {

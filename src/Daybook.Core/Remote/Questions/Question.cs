@@ -43,6 +43,11 @@ internal abstract class Question
 
     /// <summary>Has the owner answer, and writes what it says.</summary>
     public abstract ValueTask AnswerAsync(IPartitionClient owner, RecordEncoder answer, CancellationToken cancellationToken);
+
+    /// <summary>Answers a question that <see cref="Waits"/>, until a token ends the wait. Override it where work follows the wait: work
+    /// that the token cancels starts from the beginning with each attempt.</summary>
+    public virtual ValueTask PollAsync(LocalPartitionClient owner, RecordEncoder answer, CancellationToken waitLimit) =>
+        AnswerAsync(owner, answer, waitLimit);
 }
 
 /// <summary>A question with the type of its answer.</summary>
