@@ -16,14 +16,13 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     private readonly Dictionary<PartitionId, Epoch> _coordinators = [];
     private readonly HashSet<PartitionId> _withoutOwner = [];
     private readonly BranchPool<ParticipantBranch> _pool = new();
-    private long _inDoubtSince;
 
     /// <summary>True while something is expected from a coordinator.</summary>
     public bool IsWaiting => _branches.Count > 0;
 
     /// <summary>Since when the oldest transaction that is prepared here waits for its decision, in UTC ticks, as of the last check; 0 for
-    /// none (T11).</summary>
-    public long InDoubtSince => IsWaiting ? _inDoubtSince : 0;
+    /// none, and from the end of that transaction until the next check (T11).</summary>
+    public long InDoubtSince { get; private set; }
 
     /// <summary>Takes the streams of what was prepared and asks how it ended.</summary>
     public void Start()
@@ -144,13 +143,13 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     /// <summary>Called at intervals: asks for the end of each transaction of which nothing was heard for long.</summary>
     public void QueryUnheard()
     {
-        _inDoubtSince = 0;
+        InDoubtSince = 0;
         foreach (var branch in _branches.Values)
         {
             if (branch.Silence.Check())
                 Query(branch);
-            if (branch.PreparedSince != 0 && (_inDoubtSince == 0 || branch.PreparedSince < _inDoubtSince))
-                _inDoubtSince = branch.PreparedSince;
+            if (branch.PreparedSince != 0 && (InDoubtSince == 0 || branch.PreparedSince < InDoubtSince))
+                InDoubtSince = branch.PreparedSince;
         }
     }
 
@@ -204,6 +203,8 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
 
     private void Conclude(ParticipantBranch branch, bool commit)
     {
+        if (branch.PreparedSince == InDoubtSince)
+            InDoubtSince = 0;
         context.State.Prepared.Remove(branch.Id, out var prepared);
         var at = recorder.Resolved(new ResolvedRecord(branch.Id, commit, prepared.At));
         if (!commit)

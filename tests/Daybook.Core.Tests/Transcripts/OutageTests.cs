@@ -2,7 +2,7 @@ using Daybook.Core.Inputs;
 
 namespace Daybook.Core.Tests.Transcripts;
 
-/// <summary>Transcripts whose output is too long to keep in a file.</summary>
+/// <summary>Outages of a coordinator, driven by the commands of transcripts. They check what a transcript file cannot hold.</summary>
 public sealed class OutageTests
 {
     [Theory]
@@ -18,6 +18,17 @@ public sealed class OutageTests
         Assert.IsType<QueryMessage>(Assert.Single(book.OnTheWay).Input);
         await RunAsync(book, "deliver p1→p0 query", "deliver p0→p1 abort", "post bob +1 as 2", "durable p1");
         Assert.Contains(book.Output, line => line.StartsWith("2: accepted", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task T11_transaction_is_not_reported_in_doubt_since_the_vote_of_one_that_has_ended()
+    {
+        var book = await TranscriptCommands.RunAsync(new TranscriptBook(), "book amy=100 bob=50");
+        var (participant, voted) = (book.Running(new PartitionId(1)), book.Now);
+        await RunAsync(book, "post amy -30 bob +30 as 1", "until vote", "tick 1s");
+        Assert.Equal(voted, participant.InDoubtSince);
+        await RunAsync(book, "rest", "tick 60s", "post amy -30 bob +30 as 2", "deliver p0→p1 lock");
+        Assert.Equal(0, participant.InDoubtSince);
     }
 
     private static async Task RunAsync(TranscriptBook book, params string[] commands)

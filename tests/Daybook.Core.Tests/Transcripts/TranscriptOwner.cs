@@ -42,6 +42,8 @@ internal sealed class TranscriptOwner
 
     public bool NeedsTicks => _machine.NeedsTicks;
 
+    public long InDoubtSince => _machine.InDoubtSince;
+
     /// <summary>One turn of the machine, and what its driver does after it.</summary>
     public async Task TurnAsync(params PartitionInput[] inputs)
     {
