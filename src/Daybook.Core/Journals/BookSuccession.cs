@@ -52,6 +52,9 @@ internal sealed class BookSuccession : IAsyncDisposable
         await coordinator.UpdateAsync(BookIdentity.Key, id.Value, id.Version, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="LeaseCheck.ThrowIfInvalid"/>
+    public void ThrowIfLeaseInvalid() => LeaseCheck.ThrowIfInvalid(_lease);
+
     /// <summary>Ends the old book and begins the new one.</summary>
     /// <param name="to">The records of the new one.</param>
     /// <param name="book">Its id.</param>

@@ -50,7 +50,7 @@ internal sealed class BookRepartition(BookStorage from, int partitions, ChosenSt
         var succession = await BookSuccession.PrepareAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
         await using var ending = succession.ConfigureAwait(false);
         var reactions = await stop().ConfigureAwait(false);
-        await EachAsync(old, journal => journal.SealAsync(cancellationToken)).ConfigureAwait(false);
+        await EachAsync(old, journal => journal.SealAsync(succession, cancellationToken)).ConfigureAwait(false);
         await CatchUpAsync(old, events, cancellationToken).ConfigureAwait(false);
         events.End();
         await EachAsync(journals, journal => journal.EndAsync(cancellationToken)).ConfigureAwait(false);

@@ -109,12 +109,14 @@ internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator,
     /// Fences its owner: raises the epoch, so that no ledger can be added, and recovers the last one, so that nothing can be appended
     /// (invariants J2, F1). The next owner finds the journal sealed, and does not begin before it is settled which book goes on.
     /// </summary>
-    public async ValueTask SealAsync(CancellationToken cancellationToken)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: the lease of the succession is not valid (F5).</exception>
+    public async ValueTask SealAsync(BookSuccession succession, CancellationToken cancellationToken)
     {
         while (true)
         {
             var record = await coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false);
             var manifest = record is null ? new JournalManifest() : JournalManifest.Parse(_key, record.Value.Span);
+            succession.ThrowIfLeaseInvalid();
             try
             {
                 manifest = manifest with { Epoch = manifest.Epoch.Next, IsSealed = true };
