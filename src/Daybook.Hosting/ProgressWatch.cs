@@ -13,7 +13,9 @@ internal sealed class ProgressWatch(TimeProvider time)
     private static readonly TimeSpan s_growing = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<(ProjectionId, int Build, PartitionId), (long Lag, long Since)> _growing = [];
+    private Dictionary<(ProjectionId, int Build, PartitionId), (long Lag, long Since)> _before = [];
+    private Dictionary<(ProjectionId, int Build, PartitionId), (long Lag, long Since)> _growing = [];
+    private long _lookedAt;
 
     /// <returns>What does not get on, and why.</returns>
     public IReadOnlyDictionary<string, object> Look(IReadOnlyList<PartitionStatus> partitions, IReadOnlyList<ProjectionStatus> projections)
@@ -27,6 +29,7 @@ internal sealed class ProgressWatch(TimeProvider time)
         var owned = partitions.Where(partition => partition.IsOwned).Select(partition => partition.Partition).ToHashSet();
         lock (_lock)
         {
+            BeginLook();
             foreach (var status in projections.Where(status => owned.Contains(status.Partition)))
             {
                 if (WhyStuck(status) is { } why)
@@ -53,12 +56,21 @@ internal sealed class ProgressWatch(TimeProvider time)
         _ => null,
     };
 
+    /// <summary>Lags are compared with the previous look only, and only if that is recent. What happened in a gap is unknown.</summary>
+    private void BeginLook()
+    {
+        var now = time.GetTimestamp();
+        _before = time.GetElapsedTime(_lookedAt, now) <= s_growing ? _growing : [];
+        _growing = [];
+        _lookedAt = now;
+    }
+
     private string? WhyStuck(ProjectionStatus status)
     {
         if (status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue)
             return $"{status.State}: {status.Error}";
-        var (key, now) = ((status.Projection, status.Build, status.Partition), time.GetTimestamp());
-        if (!_growing.TryGetValue(key, out var before) || status.Lag <= before.Lag)
+        var (key, now) = ((status.Projection, status.Build, status.Partition), _lookedAt);
+        if (!_before.TryGetValue(key, out var before) || status.Lag <= before.Lag)
             before.Since = now;
         _growing[key] = (status.Lag, before.Since);
         var growing = time.GetElapsedTime(before.Since, now);

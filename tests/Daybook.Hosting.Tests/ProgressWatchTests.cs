@@ -45,6 +45,25 @@ public sealed class ProgressWatchTests
     }
 
     [Fact]
+    public void Lag_from_a_look_long_ago_is_not_compared()
+    {
+        Assert.Empty(_watch.Look([s_owned], [Behind(0)]));
+        _time.Advance(TimeSpan.FromMinutes(5));
+        Assert.Empty(_watch.Look([s_owned], [Behind(1)]));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Lag_from_before_a_projection_was_parked_or_ran_elsewhere_is_not_compared(bool wasParked)
+    {
+        Assert.Empty(_watch.Look([s_owned], [Behind(0)]));
+        for (var look = 0; look < 5; look++, _time.Advance(TimeSpan.FromSeconds(20)))
+            _watch.Look([s_owned], wasParked ? [Behind(1) with { State = ProjectionState.Parked }] : []);
+        Assert.Empty(_watch.Look([s_owned], [Behind(1)]));
+    }
+
+    [Fact]
     public void Parked_projection_is_found_where_its_partition_is_owned()
     {
         var parked = Behind(1) with { State = ProjectionState.Parked, Error = "poison" };
