@@ -86,8 +86,10 @@ public sealed class PageTests
         Assert.InRange(await list.Locator("tr").CountAsync(), 10, 100);
     }
 
-    [SkippableTheory(typeof(MissingToolException))]
-    [InlineData(320)]
+    [SkippableFact(typeof(MissingToolException))]
+    public Task Nothing_sticks_out_of_the_narrowest_page() => Nothing_sticks_out_of_the_page(320);
+
+    [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData(400)]
     [InlineData(1280)]
     public async Task Nothing_sticks_out_of_the_page(int width)

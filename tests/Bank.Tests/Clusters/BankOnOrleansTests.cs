@@ -7,7 +7,7 @@ using Daybook.Servers.Processes;
 namespace Bank.Tests.Clusters;
 
 /// <summary>The sample with grains: two silos and a front end.</summary>
-[Integration]
+[Soak]
 public sealed class BankOnOrleansTests : IDisposable
 {
     private const int Accounts = 10;

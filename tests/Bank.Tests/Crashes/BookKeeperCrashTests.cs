@@ -10,6 +10,7 @@ namespace Bank.Tests.Crashes;
 /// On three bookies, one of which is killed as well while the load runs, before each kill of the bank; it comes back immediately, or only
 /// before the next one is killed. The test expires the sessions of a killed bank before it starts the next one.
 /// </summary>
+[Soak]
 public sealed class BookKeeperCrashTests(ITestOutputHelper output) : BankCrashes(output)
 {
     private BookieCluster? _cluster;
@@ -17,9 +18,9 @@ public sealed class BookKeeperCrashTests(ITestOutputHelper output) : BankCrashes
     private FaultProxy? _network;
     private SessionExpiry? _sessions;
 
-    protected override int ImportKills => Tier.Size(1, soak: 6);
+    protected override int ImportKills => 6;
 
-    protected override int TransferKills => Tier.Size(2, soak: 10);
+    protected override int TransferKills => 10;
 
     protected override string[] Storage => ["--bookkeeper", _network!.Address];
 

@@ -13,10 +13,10 @@ namespace Bank.Tests.Crashes;
 /// at points that a seed gives and the machine blurs. The balances that any client of the server reads must then be those that beancount
 /// computes.
 /// </summary>
-[Integration]
+[Soak]
 public sealed class PostgresCrashTests : IDisposable
 {
-    private static int Kills => Tier.Size(3, soak: 9);
+    private const int Kills = 9;
 
     private readonly TemporaryFolder _folder = new();
     private readonly Random _random;

@@ -37,7 +37,7 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
         await TakesOverAsync(first, second, signal);
     }
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData("SIGTERM")]
     [InlineData("SIGKILL")]
     [InlineData("SIGSTOP")]

@@ -9,7 +9,7 @@ namespace Daybook.Cluster.Tests.Books;
 
 /// <summary>A process re-partitions a book that another one uses, and does not get through: the book stays with its owner,
 /// and there is one book.</summary>
-[Integration]
+[Soak]
 public sealed class InterruptedRepartitionTests
 {
     private const int Seed = 20_261_225;
@@ -44,7 +44,7 @@ public sealed class InterruptedRepartitionTests
         }
     }
 
-    [SkippableFact(typeof(MissingToolException)), Soak]
+    [SkippableFact(typeof(MissingToolException))]
     public async Task F1_process_that_ZooKeeper_lost_cannot_end_a_book_that_its_owner_took_back()
     {
         await using var cluster = await BookieCluster.StartAsync(3, ZooKeeperServerOptions.WithoutExpiry);

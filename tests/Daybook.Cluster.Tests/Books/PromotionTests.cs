@@ -14,7 +14,7 @@ public sealed class PromotionTests : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly PassingLoad _load = new(seed: 20_261_222);
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task J5_book_that_is_used_moves_to_bookies_with_all_it_has_acknowledged()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

@@ -12,7 +12,7 @@ public sealed class ApplicationTemplateTests
          "Daybook.Testing"];
 
     [Fact]
-    public async Task Application_of_the_template_passes_its_tests_and_serves_and_gets_a_project_of_tests()
+    public async Task Application_of_the_template_passes_its_tests_and_serves()
     {
         using var solution = await TemplateSolution.NewAsync(s_packages, "daybook", "Acme.Stock");
         Assert.Contains("Passed!", await solution.TestAsync("Acme.Stock"), StringComparison.Ordinal);
@@ -28,7 +28,12 @@ public sealed class ApplicationTemplateTests
             Assert.Contains("<title>", await client.Http.GetStringAsync("/dashboard"), StringComparison.Ordinal);
             Assert.Equal("3", (await client.GetAsync("/daybook/aggregates/item/nail")).Text("count"));
         }
+    }
 
+    [Fact, Soak]
+    public async Task Application_of_the_template_gets_another_project_of_tests()
+    {
+        using var solution = await TemplateSolution.NewAsync(s_packages, "daybook", "Acme.Stock");
         await solution.AddAsync("daybook-tests", "Acme.More", "--application", "../Acme.Stock/Acme.Stock/Acme.Stock.csproj", "--command",
             "Acme.Stock.Add");
         Assert.Contains("Passed!", await solution.TestAsync("Acme.More"), StringComparison.Ordinal);

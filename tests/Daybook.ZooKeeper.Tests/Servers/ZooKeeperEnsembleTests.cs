@@ -5,7 +5,7 @@ using Daybook.Servers.ZooKeeper;
 
 namespace Daybook.ZooKeeper.Tests.Servers;
 
-[Integration]
+[Soak]
 public sealed class ZooKeeperEnsembleTests
 {
     [SkippableFact(typeof(MissingToolException))]
