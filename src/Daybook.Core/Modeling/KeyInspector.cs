@@ -74,7 +74,13 @@ internal static class KeyInspector
     private static string? DoubtAbout(Type type, PropertyInfo property)
     {
         if (StoredMembers.Fields(type).ToArray() is not [var only])
-            return "it has other state than one public property";
+        {
+            // Further fields may be caches or flags. Further arguments are parts of the key that its text would lose.
+            const string OtherState = "it has other state than one public property";
+            return type.GetConstructors(AllInstance).Any(constructor => constructor.GetParameters().Length > 1)
+                ? throw Unusable(type, OtherState)
+                : OtherState;
+        }
         if (PlainGetter.FieldOf(property) is not { } field || !field.HasSameMetadataDefinitionAs(only))
             return $"its property '{property.Name}' computes a value, so different keys may have one text";
         return EqualsOf(type) is { } equals ? $"'{equals.DeclaringType}' has an Equals of its own, so equal keys may have two texts" : null;

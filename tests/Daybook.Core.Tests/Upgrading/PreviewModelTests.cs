@@ -84,6 +84,17 @@ public sealed class PreviewModelTests
     }
 
     [Fact]
+    public async Task Property_that_a_with_expression_leaves_behind_is_never_computed_again()
+    {
+        await States.Refused.WithAsync(typeof(Handlers<Loan>), "Loan.Principal");
+        var loan = await AfterRestartAsync<Loan>(builder => builder.Configure(o => o.SnapshotEvery = 0), new Added(1000), new Added(-300));
+        Assert.Equal((700, 1000), (loan.State!.Balance, loan.State.Principal));
+    }
+
+    [Fact]
+    public Task Key_with_a_hidden_part_is_refused() => States.Refused.WithAsync(typeof(CellHandlers<TenantSku>), "other state");
+
+    [Fact]
     public async Task Comparer_of_a_set_is_kept_in_a_book_of_the_preview() =>
         Assert.Single((await AfterRestartAsync<Club>(builder => builder, new Named("Ann"), new Named("ANN"))).State!.Names);
 
@@ -193,6 +204,22 @@ public sealed class PreviewModelTests
         public int Twice { get; } = Math.Abs(Sum) * 2;
 
         public static Doubled Create(Added e) => new(e.Amount);
+    }
+
+    internal sealed record Loan(int Balance)
+    {
+        public int Principal { get; } = Balance;
+
+        public static Loan Create(Added e) => new(e.Amount);
+
+        public Loan Apply(Added e) => this with { Balance = Balance + e.Amount };
+    }
+
+    internal sealed class TenantSku(string tenant, string code)
+    {
+        public string Code { get; } = code;
+
+        public override string ToString() => $"{tenant}/{Code}";
     }
 
     internal sealed record Stamped(int Sum)

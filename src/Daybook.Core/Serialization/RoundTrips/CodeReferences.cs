@@ -12,6 +12,8 @@ namespace Daybook.Core.Serialization.RoundTrips;
 internal static class CodeReferences
 {
     private const int TwoByteCode = 0xFE;
+    private const BindingFlags Declared =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private static readonly Dictionary<short, OperandType> s_operands = typeof(OpCodes).GetFields().Select(field => field.GetValue(null))
         .OfType<OpCode>().ToDictionary(code => code.Value, code => code.OperandType);
@@ -35,6 +37,24 @@ internal static class CodeReferences
                 OperandType.InlineSwitch => 4 + (4 * Int32At(code, at)),
                 _ => 4,
             };
+        }
+    }
+
+    /// <summary>Whether code in the method's own assembly may call it. True when that cannot be ruled out.</summary>
+    public static bool MayBeCalled(MethodInfo method)
+    {
+        if (method.IsVirtual || method.DeclaringType!.IsGenericType)
+            return true; // calls name it by other tokens
+        var token = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(token, method.MetadataToken);
+        try
+        {
+            return method.Module.GetTypes().SelectMany(type => type.GetMethods(Declared).Concat<MethodBase>(type.GetConstructors(Declared)))
+                .Any(caller => (caller.GetMethodBody()?.GetILAsByteArray() ?? []).AsSpan().IndexOf(token) >= 0);
+        }
+        catch (Exception e) when (e is ReflectionTypeLoadException or TypeLoadException or IOException)
+        {
+            return true;
         }
     }
 

@@ -6,7 +6,7 @@ namespace Daybook.Core.Serialization.RoundTrips;
 
 /// <summary>
 /// Recognizes a get-only property that the constructor computes from its arguments, such as <c>Total { get; } = Price * Count</c>. JSON
-/// does not restore it, but the constructor does.
+/// does not restore it, but the constructor does, provided that the arguments cannot change afterwards.
 /// </summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
@@ -21,7 +21,12 @@ internal static class DerivedProperty
         && StoredMembers.PropertyOf(field) is { SetMethod: null, GetMethod.IsPublic: true } property
         && type.GetConstructors(Instance).Where(constructor => !IsCopy(constructor)).ToArray() is [{ IsPublic: true } only]
         && !only.GetParameters().Any(parameter => property.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase))
-        && UsesArgumentsAlone(only, []);
+        && UsesArgumentsAlone(only, []) && NeverChanges(type);
+
+    /// <summary>A <c>with</c> expression copies the property while it changes the arguments, so no code may call a setter.</summary>
+    private static bool NeverChanges(Type type) =>
+        StoredMembers.Fields(type).All(field => field.IsInitOnly)
+        && !type.GetProperties(Instance).Any(property => property.SetMethod is { } setter && CodeReferences.MayBeCalled(setter));
 
     private static bool IsCopy(ConstructorInfo constructor) =>
         !constructor.IsPublic && constructor.GetParameters() is [var only] && only.ParameterType == constructor.DeclaringType;
