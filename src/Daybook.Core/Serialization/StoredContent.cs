@@ -12,14 +12,16 @@ namespace Daybook.Core.Serialization;
 /// </summary>
 internal static class StoredContent
 {
-    private static readonly FrozenSet<Type> s_sets =
-        new[] { typeof(HashSet<>), typeof(ISet<>), typeof(IReadOnlySet<>), typeof(ImmutableHashSet<>), typeof(IImmutableSet<>) }
-            .ToFrozenSet();
+    private static readonly FrozenSet<Type> s_sets = new[]
+    {
+        typeof(HashSet<>), typeof(ISet<>), typeof(IReadOnlySet<>), typeof(ImmutableHashSet<>), typeof(IImmutableSet<>),
+        typeof(SortedSet<>), typeof(ImmutableSortedSet<>), // JSON does not store the comparer that gave them their order
+    }.ToFrozenSet();
 
     /// <param name="one">A stored form.</param>
     /// <param name="other">Another.</param>
     /// <param name="contract">How the state is written; null when that is not known.</param>
-    /// <param name="skipsComputed">Leaves out the computed properties of the state and of its members, except in collections.</param>
+    /// <param name="skipsComputed">Leaves out the computed properties of the state and of everything in it.</param>
     /// <returns>Null when they are not JSON.</returns>
     public static bool? AreEqual(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other, JsonTypeInfo? contract, bool skipsComputed)
     {
@@ -41,7 +43,7 @@ internal static class StoredContent
             return $"{{{string.Join(',', Members(value, DerivedOf(contract, value), skipsComputed).Order(StringComparer.Ordinal))}}}";
         if (value.ValueKind != JsonValueKind.Array)
             return value.GetRawText();
-        var elements = value.EnumerateArray().Select(element => Canonical(element, ElementOf(contract), skipsComputed: false));
+        var elements = value.EnumerateArray().Select(element => Canonical(element, ElementOf(contract), skipsComputed));
         return $"[{string.Join(',', contract is null || IsSet(contract.Type) ? elements.Order(StringComparer.Ordinal) : elements)}]";
     }
 
@@ -56,7 +58,7 @@ internal static class StoredContent
             if (isComputed && skipsComputed)
                 continue;
             var inner = property is null ? ElementOf(contract) : isComputed ? null : ContractOf(property.PropertyType, property.Options);
-            yield return $"{member.Name.Length}:{member.Name}{Canonical(member.Value, inner, skipsComputed && property is not null)}";
+            yield return $"{member.Name.Length}:{member.Name}{Canonical(member.Value, inner, skipsComputed)}";
         }
     }
 

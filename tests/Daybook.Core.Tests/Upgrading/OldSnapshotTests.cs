@@ -30,6 +30,9 @@ public sealed class OldSnapshotTests
     [InlineData(typeof(Cells), """{"all":[{"sum":1,"gone":2}]}""", true, false)]
     [InlineData(typeof(Team), """{"members":["a"],"first":"b"}""", true, true)]
     [InlineData(typeof(Team), """{"members":["a"],"first":"b"}""", false, false)]
+    [InlineData(typeof(Teams), """{"all":[{"members":["a"],"first":"b"}],"byName":{"x":{"members":["c"],"first":"d"}}}""", true, true)]
+    [InlineData(typeof(Ordered), """{"values":[2,1]}""", false, true)]
+    [InlineData(typeof(Ordered), """{"values":[1,1]}""", true, false)]
     public void Snapshot_is_faithful_in_any_order_of_its_sets_unless_something_is_lost(
         Type state, string json, bool hasSameProperties, bool isFaithful) =>
         Assert.Equal(isFaithful,
@@ -77,6 +80,10 @@ public sealed class OldSnapshotTests
     {
         public List<int> Values { get; } = [.. Values.Order()];
     }
+
+    public sealed record Teams(List<Team> All, Dictionary<string, Team> ByName);
+
+    public sealed record Ordered(ImmutableSortedSet<int> Values);
 
     public sealed record Cells(List<Cell> All);
 
