@@ -57,21 +57,25 @@ internal sealed class StoredFold(BookModel model, bool isProjected)
     /// and nothing else would show it.</summary>
     private void CheckTags(RecordedEvent recorded)
     {
-        var tags = new List<Target>();
+        var (tags, previewTags) = (new List<Target>(), new List<Target>());
         try
         {
-            model.Aggregates.FirstOrDefault()?.Tags?.Collect(new EventData(recorded.Type, recorded.Data), tags);
+            var (readers, data) = (model.Aggregates.FirstOrDefault()?.Tags, new EventData(recorded.Type, recorded.Data));
+            readers?.Collect(data, tags);
+            readers?.Collect(data, previewTags, KeyNaming.Preview);
         }
         catch (DaybookException)
         {
             return; // it cannot be read, which is known by now
         }
-        foreach (var stream in tags.Select(tag => tag.Stream.Value))
+        bool IsThere(Target tag) => tag.Stream == recorded.Stream || recorded.Tags?.Contains(tag.Stream.Value) == true;
+        if (previewTags.TrueForAll(IsThere))
+            return;
+        foreach (var stream in tags.Where(tag => !IsThere(tag)).Select(tag => tag.Stream.Value))
         {
-            if (stream != recorded.Stream.Value && recorded.Tags?.Contains(stream) != true)
-                _failures.Add(new StoredEventFailure(recorded.Type, recorded.Stream, recorded.Version,
-                    $"It was recorded before its type had the tag that makes it an event of '{stream}' too, and is not there. " +
-                    "Leave the type as it was, and give the tag to a new one."));
+            _failures.Add(new StoredEventFailure(recorded.Type, recorded.Stream, recorded.Version,
+                $"It was recorded before its type had the tag that makes it an event of '{stream}' too, and is not there. " +
+                "Leave the type as it was, and give the tag to a new one."));
         }
     }
 
