@@ -120,6 +120,8 @@ internal static partial class BookFactory
             ledgers => Check(limits, ledgers), plan.Options.Partitions, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken)
             .ConfigureAwait(false);
         plan.Models.Naming = storage.Naming;
+        if (storage.Naming.Chosen is null)
+            LogMixedNaming(logging.CreateLogger<Book>());
         return storage;
     }
 
@@ -156,4 +158,7 @@ internal static partial class BookFactory
 
     [LoggerMessage(1202, LogLevel.Warning, "The model may have a mistake: {Finding}")]
     private static partial void LogModelWarning(ILogger logger, string finding);
+
+    [LoggerMessage(1203, LogLevel.Warning, "The book may have two spellings of decimal and time keys; choose one with UseKeyNaming")]
+    private static partial void LogMixedNaming(ILogger logger);
 }

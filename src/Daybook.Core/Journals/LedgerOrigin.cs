@@ -49,6 +49,10 @@ internal sealed record LedgerOrigin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LedgerId? Rewrites { get; init; }
 
+    /// <summary>Whether the book may have streams that 0.1.0-preview named. It outlives the loss of the coordination records.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool PreviewNames { get; init; }
+
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, JournalManifestJson.Default.LedgerOrigin);
 
     /// <summary>Null for a ledger that was created without, or by something else.</summary>
@@ -76,6 +80,9 @@ internal sealed record JournalIdentity(Guid Book, int Partitions, PartitionId Pa
     /// <summary>Under which the coordinator keeps the manifests.</summary>
     public const string Prefix = "journals";
 
+    /// <inheritdoc cref="LedgerOrigin.PreviewNames"/>
+    public bool PreviewNames { get; init; }
+
     /// <summary>The key of the manifest.</summary>
     public string Key => KeyOf(Partition);
 
@@ -85,6 +92,8 @@ internal sealed record JournalIdentity(Guid Book, int Partitions, PartitionId Pa
     public LedgerOrigin Link(Epoch epoch, JournalOffset first, LedgerId? previous) =>
         Origin(LedgerPurpose.Journal, epoch) with { First = first, Previous = previous };
 
-    public LedgerOrigin Origin(LedgerPurpose purpose, Epoch epoch) =>
-        new() { Purpose = purpose, Book = Book, Partitions = Partitions, Partition = Partition.Value, Epoch = epoch };
+    public LedgerOrigin Origin(LedgerPurpose purpose, Epoch epoch) => new()
+    {
+        Purpose = purpose, Book = Book, Partitions = Partitions, Partition = Partition.Value, Epoch = epoch, PreviewNames = PreviewNames,
+    };
 }

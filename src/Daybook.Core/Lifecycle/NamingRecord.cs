@@ -83,6 +83,8 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
         var (byPreview, byLater) = (false, false);
         foreach (var manifest in (await LedgerAudit.ReadManifestsAsync(coordinator, cancellationToken).ConfigureAwait(false)).Values)
         {
+            if (await RecordsPreviewNamesAsync(ledgers, manifest, cancellationToken).ConfigureAwait(false))
+                return BookNaming.Mixed; // the record was lost, and with it the choice: the existing streams decide
             foreach (var (link, next) in manifest.Ledgers.Zip(manifest.Ledgers.Skip(1).Append(null)))
             {
                 if (next?.First == link.First || await OpenAsync(ledgers, link, cancellationToken).ConfigureAwait(false) is not { } ledger)
@@ -101,6 +103,11 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
         }
         return !byPreview ? BookNaming.Exact : byLater ? BookNaming.Mixed : BookNaming.Preview;
     }
+
+    private static async ValueTask<bool> RecordsPreviewNamesAsync(
+        ILedgerStore ledgers, JournalManifest manifest, CancellationToken cancellationToken) =>
+        manifest.Ledgers is [.., var last] && await OpenAsync(ledgers, last, cancellationToken).ConfigureAwait(false) is { } ledger
+        && LedgerOrigin.TryRead(ledger.Metadata.Span) is { PreviewNames: true };
 
     /// <summary>On a cluster, an open ledger may have an entry that its readers do not know of yet.</summary>
     private static bool IsEmpty(ILedgerReader ledger, ILedgerStore ledgers) =>

@@ -14,6 +14,9 @@ internal sealed record BookNaming(KeyNaming? Chosen, bool IsMixed)
     /// <summary>The naming of keys for which no stream decides.</summary>
     public KeyNaming Default => Chosen ?? KeyNaming.Exact;
 
+    /// <summary>Whether any stream may have the preview's spelling.</summary>
+    public bool HasPreviewNames => this != Exact;
+
     /// <summary>This naming after the application has chosen one. The streams that exist stay, so a change makes the book mixed.</summary>
     public BookNaming With(KeyNaming? choice) => choice is null || choice == Chosen ? this : new(choice, true);
 

@@ -222,7 +222,8 @@ internal sealed partial class PartitionHost(
         owner.Journal.Reader.Replayed.Clear();
     }
 
-    private JournalIdentity IdentityIn(OwnedBook book) => new(book.Storage.Book, services.Map.Count, id);
+    private JournalIdentity IdentityIn(OwnedBook book) =>
+        new(book.Storage.Book, services.Map.Count, id) { PreviewNames = book.Storage.Naming.HasPreviewNames };
 
     private PartitionRecovery NewRecovery() => new(services.CommandWindow, e => LogRecoveryPointFailed(id, e));
 

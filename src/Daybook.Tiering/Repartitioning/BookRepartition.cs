@@ -37,7 +37,8 @@ internal sealed class BookRepartition(BookStorage from, int partitions, ChosenSt
         var old = Enumerable.Range(0, partitions).Select(i => new OldJournal(from.Ledgers, from.Coordinator, new PartitionId(i))).ToArray();
         var epoch = await PrepareAsync(old, cancellationToken).ConfigureAwait(false);
         var journals = Enumerable.Range(0, options.Partitions)
-            .Select(i => new NewJournal(to.Ledgers, new JournalIdentity(_book, options.Partitions, new PartitionId(i)), epoch, options))
+            .Select(i => new JournalIdentity(_book, options.Partitions, new PartitionId(i)) { PreviewNames = from.Naming.HasPreviewNames })
+            .Select(identity => new NewJournal(to.Ledgers, identity, epoch, options))
             .ToArray();
         var events = new PlacedEvents(old, journals, epoch);
         await using var closing = events.ConfigureAwait(false);

@@ -39,6 +39,20 @@ public sealed class KeyNamingTests
     }
 
     [Fact]
+    public async Task Truncated_book_of_the_preview_finds_its_streams_after_the_naming_record_is_lost()
+    {
+        _partitions = 1;
+        await _book.WriteAsPreviewAsync(book => book.Send(new Add<decimal>(2.50m, 1)).AsTask());
+        await using (var upgraded = await _book.OpenAsync())
+            await ReleasedBook.TruncateAsync(upgraded);
+        await _book.Records.DeleteAsync(NamingRecord.Key, (await _book.Records.ReadAsync(NamingRecord.Key))!.Version);
+
+        await using var book = await _book.OpenAsync();
+
+        Assert.Equal(("cell/2.50", 1), await ReadAsync(book, 2.50m));
+    }
+
+    [Fact]
     public async Task Book_of_the_first_release_keeps_exact_names()
     {
         await _book.WriteAsPreviewAsync(_ => Task.CompletedTask);
