@@ -3,6 +3,7 @@ using Bank.Tests.Running;
 namespace Bank.Tests.Http;
 
 /// <summary>No single amount may take from an account the room for others.</summary>
+[Integration]
 public sealed class AmountLimitTests : IAsyncLifetime
 {
     private const string Smallest = "0.0000000000000000000000000001";

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Bank.Tests.Http;
 
 /// <summary>The page that documents the API names what the API has.</summary>
+[Integration]
 public sealed partial class ApiPageTests
 {
     private static readonly string s_page = Checkout.Read("docs", "bank-api.md");
@@ -23,7 +24,7 @@ public sealed partial class ApiPageTests
         Assert.DoesNotContain(routes, route => !Regex.IsMatch(s_page, $@"{Regex.Escape(route)}{(route.EndsWith('/') ? "[A-Z]" : "[`?]")}"));
     }
 
-    [Fact, Integration]
+    [Fact]
     public async Task Request_of_the_page_opens_an_account()
     {
         await using var bank = await RunningBank.StartAsync();

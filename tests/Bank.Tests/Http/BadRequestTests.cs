@@ -4,6 +4,7 @@ using Bank.Tests.Running;
 namespace Bank.Tests.Http;
 
 /// <summary>Each is problem+json and names the header or field.</summary>
+[Integration]
 public sealed class BadRequestTests : IAsyncLifetime
 {
     private RunningBank _bank = null!;

@@ -2,6 +2,7 @@ using Bank.Tests.Running;
 
 namespace Bank.Tests.Http;
 
+[Integration]
 public sealed class CommandTests : IAsyncLifetime
 {
     private RunningBank _bank = null!;

@@ -3,6 +3,7 @@ using Bank.Tests.Running;
 
 namespace Bank.Tests.Http;
 
+[Integration]
 public sealed class HostNameTests
 {
     [Theory]

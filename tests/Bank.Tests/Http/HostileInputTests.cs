@@ -5,6 +5,7 @@ using Bank.Tests.Running;
 namespace Bank.Tests.Http;
 
 /// <summary>No request of a client makes the bank fail (5xx): it is refused (4xx) with a sentence.</summary>
+[Integration]
 public sealed class HostileInputTests : IAsyncLifetime
 {
     private const string Opening = """{"account":"alice","currencies":["EUR"]}""";

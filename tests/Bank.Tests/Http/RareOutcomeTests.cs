@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Bank.Tests.Http;
 
 /// <summary>Answers that a sound book hardly ever gives, through the real application.</summary>
+[Integration]
 public sealed class RareOutcomeTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using Bank.Tests.Running;
 namespace Bank.Tests.Http;
 
 /// <summary>Accounts and entries as resources: where they are created, how they are listed, and their headers alone.</summary>
+[Integration]
 public sealed class ResourceTests : IAsyncLifetime
 {
     private RunningBank _bank = null!;

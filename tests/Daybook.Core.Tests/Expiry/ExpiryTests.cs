@@ -183,7 +183,7 @@ public sealed class ExpiryTests : IAsyncLifetime
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task K8_power_cut_at_any_step_leaves_a_book_that_has_lost_nothing()
     {
         await _book.OpenAsync();

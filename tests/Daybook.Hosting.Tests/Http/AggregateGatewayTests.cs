@@ -2,6 +2,7 @@ using System.Net;
 
 namespace Daybook.Hosting.Tests.Http;
 
+[Integration]
 public sealed class AggregateGatewayTests : IAsyncLifetime
 {
     private Gateway _gateway = null!;

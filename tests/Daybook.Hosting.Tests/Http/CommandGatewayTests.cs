@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace Daybook.Hosting.Tests.Http;
 
 /// <summary>Commands over HTTP: every outcome, and every mistake of a sender by its name.</summary>
+[Integration]
 public sealed class CommandGatewayTests : IAsyncLifetime
 {
     private Gateway _gateway = null!;

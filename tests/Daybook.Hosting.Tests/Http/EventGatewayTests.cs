@@ -3,6 +3,7 @@ using Daybook.AspNetCore;
 
 namespace Daybook.Hosting.Tests.Http;
 
+[Integration]
 public sealed class EventGatewayTests : IAsyncLifetime
 {
     private Gateway _gateway = null!;

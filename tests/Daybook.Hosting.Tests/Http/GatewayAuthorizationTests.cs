@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 namespace Daybook.Hosting.Tests.Http;
 
 /// <summary>Who may send and read what is decided by ASP.NET, before the body is read.</summary>
+[Integration]
 public sealed class GatewayAuthorizationTests
 {
     private static readonly (string, string) s_anybody = NamedUser.As("ann");

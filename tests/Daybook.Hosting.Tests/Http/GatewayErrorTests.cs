@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Builder;
 namespace Daybook.Hosting.Tests.Http;
 
 /// <summary>Errors of the book over HTTP, each with its status.</summary>
+[Integration]
 public sealed class GatewayErrorTests
 {
     // Those of docs/hosting.md; all others are 503.

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Hosting.Tests.Http;
 
+[Integration]
 public sealed class OpenApiTests
 {
     [Fact]

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Hosting.Tests.Http;
 
+[Integration]
 public sealed class OpeningBookTests
 {
     [Fact]

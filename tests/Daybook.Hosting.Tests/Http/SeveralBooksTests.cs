@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Hosting.Tests.Http;
 
+[Integration]
 public sealed class SeveralBooksTests
 {
     [Fact]

@@ -14,7 +14,7 @@ public sealed class ShrinkingBookTests : IDisposable
 
     private readonly JarBooks _books = new();
 
-    public static TheoryData<int> ExpiryLooks => Tier.Range(1, 8, sample: [2, 6]);
+    public static TheoryData<int> ExpiryLooks => Tier.Range(1, 8, sample: [6]);
 
     [Theory]
     [MemberData(nameof(ExpiryLooks))]
@@ -31,7 +31,7 @@ public sealed class ShrinkingBookTests : IDisposable
         await ExpectAsync(repartitioned, 2);
     }
 
-    public static TheoryData<int> TruncationLooks => Tier.Range(1, 7, sample: [2, 5]);
+    public static TheoryData<int> TruncationLooks => Tier.Range(1, 7, sample: [5]);
 
     [Theory]
     [MemberData(nameof(TruncationLooks))]

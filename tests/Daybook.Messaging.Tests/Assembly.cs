@@ -1,0 +1,2 @@
+// These tests start brokers, in this process or in others.
+[assembly: Integration]

@@ -1,0 +1,2 @@
+// These tests start silos, in this process or in others.
+[assembly: Integration]
