@@ -5,6 +5,7 @@ using Daybook.Projections;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Postgres;
+using Daybook.Servers.Processes;
 using Npgsql;
 
 namespace Daybook.Postgres.Tests.Books;
@@ -102,11 +103,15 @@ public sealed class ServerFaultTests : IAsyncLifetime
         await HearAsync(last);
     }
 
+    /// <summary>Waits until the server has ended the other backends too. A commit before then could be lost in the crash, which the
+    /// projection notices only with its next event.</summary>
     private async Task KillBackendAsync()
     {
+        var processes = ProcessTree.ChildrenOf(_server!.Id);
         var id = await Sql.QueryAsync(Admin, "select max(pid) from pg_stat_activity where usename = 'app'");
         using var backend = Process.GetProcessById(int.Parse(id, CultureInfo.InvariantCulture));
         backend.Kill();
+        await Wait.UntilAsync(() => processes.All(ProcessTree.HasEnded), "the server had ended its processes");
     }
 
     private Task UntilAsync(ProjectionState state, string error) => Wait.UntilAsync(
