@@ -14,7 +14,7 @@ public sealed class RepartitionCommandTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact, Integration]
+    [Fact, Soak]
     public async Task Book_whose_repartitioning_is_killed_again_and_again_is_whole_in_the_end()
     {
         await FillAsync();

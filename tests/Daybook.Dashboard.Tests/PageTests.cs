@@ -71,7 +71,7 @@ public sealed class PageTests
                 StringComparison.Ordinal));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task List_of_thousands_of_partitions_has_only_the_rows_in_sight()
     {
         await using var browser = await Browser.StartAsync();

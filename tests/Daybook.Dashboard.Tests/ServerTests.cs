@@ -13,7 +13,7 @@ namespace Daybook.Dashboard.Tests;
 /// <summary>What the page shows of books on other stores.</summary>
 public sealed class ServerTests
 {
-    [SkippableFact(typeof(MissingToolException)), Integration]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Fragments_on_a_bookie_that_is_gone_are_shown()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

@@ -54,7 +54,7 @@ public abstract partial class BankCrashes : IAsyncLifetime
     /// <summary>Ends what killed processes still hold, before the next bank starts.</summary>
     protected virtual Task ExpireAsync() => Task.CompletedTask;
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task T13_an_import_that_is_killed_again_and_again_ends_as_if_it_had_never_been()
     {
         var file = ShippedJournal.File;

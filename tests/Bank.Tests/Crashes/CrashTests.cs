@@ -5,7 +5,7 @@ namespace Bank.Tests.Crashes;
 /// <summary>On ledgers in a folder.</summary>
 public sealed class CrashTests(ITestOutputHelper output) : BankCrashes(output)
 {
-    protected override int ImportKills => Tier.Size(3, soak: 20);
+    protected override int ImportKills => 20;
 
     protected override int TransferKills => Tier.Size(3, soak: 35);
 }

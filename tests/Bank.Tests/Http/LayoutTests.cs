@@ -32,7 +32,7 @@ public sealed class LayoutTests
         })
         """;
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData(320)]
     [InlineData(400)]
     [InlineData(768)]

@@ -5,13 +5,13 @@ using Daybook.Servers.Debian;
 namespace Bank.Tests.Program;
 
 /// <summary>A disk that is full or cannot be written: the real program on a real file system.</summary>
-[Integration]
+[Soak]
 public sealed class DiskTests
 {
     private const long MiB = 1024 * 1024;
     private static readonly string s_journal = ShippedJournal.File;
 
-    [SkippableFact(typeof(MissingToolException)), Soak]
+    [SkippableFact(typeof(MissingToolException))]
     public async Task A_disk_without_room_for_the_journal_is_named_and_the_import_goes_well_once_there_is_room()
     {
         await using var disk = await SmallDisk.MountAsync(16 * MiB);
@@ -32,7 +32,7 @@ public sealed class DiskTests
         await AssertImportsAsync(disk);
     }
 
-    [SkippableFact(typeof(MissingToolException)), Soak]
+    [SkippableFact(typeof(MissingToolException))]
     public async Task A_disk_that_became_read_only_is_named_and_nothing_is_lost()
     {
         await using var disk = await SmallDisk.MountAsync(256 * MiB);

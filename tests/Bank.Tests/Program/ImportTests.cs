@@ -10,7 +10,7 @@ public sealed class ImportTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [SkippableFact(typeof(MissingToolException)), Integration]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task The_shipped_journal_has_the_balances_that_beancount_computes()
     {
         await DebianTool.RequireAsync("bean-query", "beancount");

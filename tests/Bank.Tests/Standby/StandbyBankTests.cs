@@ -66,7 +66,7 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(201, (await first.OpenAsync("a")).Status);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Bank_starts_while_ZooKeeper_is_down_and_ends_on_SIGTERM()
     {
         await using var bank = await ServingBank.StartAsync(_folder, "--bookkeeper", $"127.0.0.1:{ServingBank.ClosedPort()}");
@@ -89,7 +89,7 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(201, (await bank.OpenAsync("a")).Status);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Bank_starts_and_takes_commands_while_Postgres_is_down_and_serves_read_models_when_it_is_up()
     {
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions());

@@ -38,7 +38,7 @@ public sealed class ClusterTests
         Assert.NotNull(await client.ExistsAsync($"{root}/available/{bookie.Id}"));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Bookie_starts_although_its_connection_with_ZooKeeper_breaks_at_any_moment()
     {
         await using var server = await ZooKeeperServer.StartAsync();
@@ -47,10 +47,9 @@ public sealed class ClusterTests
         var before = network.BytesPassed(ProxyDirection.ToClient);
         await bookie.RestartAsync();
         var answers = network.BytesPassed(ProxyDirection.ToClient) - before;
-        var parts = Tier.Size(3, soak: 8);
-        for (var cut = 1; cut < parts; cut++)
+        for (var cut = 1; cut < 8; cut++)
         {
-            network.DropAfter(ProxyDirection.ToClient, answers * cut / parts);
+            network.DropAfter(ProxyDirection.ToClient, answers * cut / 8);
             await bookie.RestartAsync();
         }
     }
@@ -109,7 +108,7 @@ public sealed class ClusterTests
         Assert.Contains("but ZooKeeper to another", refusal.Message, StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Ledgers_without_a_node_are_dropped_and_others_stay()
     {
         await using var server = await ZooKeeperServer.StartAsync();

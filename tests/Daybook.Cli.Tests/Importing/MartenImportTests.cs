@@ -112,7 +112,7 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
         Assert.Equal("south", (await book.Streams.ReadAsync(new StreamId("wallet/south-purse")).FirstAsync()).Metadata.Tenant);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Import_that_lost_its_source_and_was_killed_goes_on_and_copies_each_event_once()
     {
         const int Streams = 300, Events = 100;

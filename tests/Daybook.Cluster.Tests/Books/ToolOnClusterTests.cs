@@ -12,7 +12,7 @@ public sealed class ToolOnClusterTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task F1_tool_shows_exports_and_backs_up_a_book_that_is_in_use()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

@@ -30,7 +30,7 @@ public sealed class LostBookieTests
         await Reading.ExpectAllAsync(other, load.Ledger, reader.LastAddConfirmed);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task L1_a_bookie_that_is_gone_for_good_is_replaced_by_the_command_and_then_another_may_go()
     {
         await using var cluster = await FaultyCluster.StartAsync(4);
@@ -64,7 +64,7 @@ public sealed class LostBookieTests
             await Reading.ExpectAllAsync(fresh, ledger, last);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Copies_without_a_bookie_to_take_them_are_named_and_the_command_fails()
     {
         await using var cluster = await FaultyCluster.StartAsync(3);

@@ -53,7 +53,7 @@ public sealed class PartitionStandbyTests
         await ExpectWholeAsync(standby, 200);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task J6_standby_replays_everything_when_what_came_next_was_truncated_meanwhile()
     {
         await using var book = await OpenAsync();

@@ -39,7 +39,7 @@ public sealed class SecuredSilosTests(SharedSecuredSilos shared) : IClassFixture
         }
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task ZooKeeper_refuses_who_lacks_certificate_or_password_and_says_so()
     {
         var options = (await shared.StartedAsync()).ZooKeeper;

@@ -79,7 +79,7 @@ public sealed class SwitchTests(SharedPostgres postgres)
         Assert.Equal("21|21", await Sql.QueryAsync(database, Look));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Builds_are_dropped_under_live_traffic_and_what_is_shown_goes_on()
     {
         var database = await postgres.DatabaseAsync();

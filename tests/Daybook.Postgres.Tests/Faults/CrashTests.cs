@@ -42,7 +42,7 @@ public sealed class CrashTests
         }
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task F2_frozen_projector_that_wakes_up_after_another_has_taken_over_writes_nothing_and_stops()
     {
         await using var server = await PostgresServer.StartAsync();

@@ -13,7 +13,7 @@ namespace Daybook.Postgres.Tests.Faults;
 [Integration]
 public sealed class TransientTests(SharedPostgres postgres)
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Server_that_is_gone_and_comes_back_costs_failed_calls_and_nothing_else()
     {
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });

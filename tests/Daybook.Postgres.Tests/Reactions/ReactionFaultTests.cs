@@ -13,7 +13,7 @@ public sealed class ReactionFaultTests(SharedPostgres postgres)
 {
     private static CancellationToken Limit => new CancellationTokenSource(TimeSpan.FromSeconds(60)).Token;
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task J5_through_kills_of_the_server_and_restarts_of_the_book_each_event_is_reacted_to_in_order_and_again_only_with_its_id()
     {
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });

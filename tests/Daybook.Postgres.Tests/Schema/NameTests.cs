@@ -99,7 +99,7 @@ public sealed class NameTests(SharedPostgres postgres) : IAsyncLifetime
         sink.ReadModel<First>(new Both());
     }
 
-    [SkippableTheory(typeof(MissingToolException)), Integration]
+    [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData("user")]
     [InlineData("order")]
     [InlineData("select")]

@@ -67,7 +67,7 @@ public sealed class AddTests(SharedPostgres postgres) : IAsyncLifetime
             Assert.Contains(holds, row, StringComparison.Ordinal);
     }
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Soak]
     [MemberData(nameof(Refusals))]
     public async Task Overflow_is_poison_at_its_event_however_the_changes_are_cut_into_batches(string what, Sums[] changes, int refused)
     {

@@ -38,7 +38,7 @@ public sealed class ExpiringBackupTests : IDisposable
         await ExpectAsync("end");
     }
 
-    [Theory]
+    [Theory, Soak]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

@@ -5,7 +5,7 @@ using Daybook.ZooKeeper.Recipes;
 
 namespace Daybook.ZooKeeper.Tests.Recipes;
 
-[Integration]
+[Soak]
 public sealed class EnsembleLeaseTests
 {
     [SkippableFact(typeof(MissingToolException))]

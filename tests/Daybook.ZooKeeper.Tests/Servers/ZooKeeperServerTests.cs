@@ -8,7 +8,7 @@ using Daybook.Servers.ZooKeeper;
 
 namespace Daybook.ZooKeeper.Tests.Servers;
 
-[Integration]
+[Soak]
 public sealed class ZooKeeperServerTests
 {
     [SkippableFact(typeof(MissingToolException))]
