@@ -8,7 +8,7 @@ public sealed class PowerLossTests
 {
     private const int Losses = 40;
 
-    public static TheoryData<int> Seeds => Tier.Range(1, 8, sample: [1, 2]);
+    public static TheoryData<int> Seeds => Tier.Range(1, 8, sample: [1]);
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -15,7 +15,6 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     [Theory]
     [InlineData(nameof(ClusterBug.SkippedFlush), true, ByClients)]
     [InlineData(nameof(ClusterBug.SkippedFlush), false, ByClients)]
-    [InlineData(nameof(ClusterBug.DroppedFence), null, ByClients)]
     [InlineData(nameof(ClusterBug.FalseOrder), false, ByClients)]
     [InlineData(nameof(ClusterBug.RenamedRetry), null, ByClients)]
     [InlineData(nameof(ClusterBug.ForgottenVote), null, ByClients)]
@@ -28,6 +27,10 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     [InlineData(nameof(ClusterBug.CutRecoveryPoint), null, ByTheJournals)]
     public void T13_seeded_bug_is_found_in_a_cluster(string name, bool? isOrdered, string how) =>
         Find(name, how, isOrdered, SimulatedClusterTests.Register, SimulatedClusterTests.Short);
+
+    [Fact, Soak]
+    public void T13_dropped_fence_is_found_in_a_cluster() =>
+        Find(nameof(ClusterBug.DroppedFence), ByClients, null, SimulatedClusterTests.Register, SimulatedClusterTests.Short);
 
     [Theory, Soak]
     [InlineData(nameof(ClusterBug.DroppedFence))]

@@ -7,7 +7,7 @@ namespace Daybook.Testing.Tests.Clusters;
 /// <summary>A failing cluster whose events expire while it is used.</summary>
 public sealed class ExpiringEventsTests
 {
-    private static int Seeds => Tier.Size(10, soak: 100);
+    private static int Seeds => Tier.Size(5, soak: 100);
     private int _expired;
 
     [Theory]

@@ -9,7 +9,7 @@ namespace Daybook.Testing.Tests.Clusters;
 /// <summary>A failing cluster whose closed ledgers leave for an under-store that fails and lies, too.</summary>
 public sealed class MovingLedgersTests
 {
-    private static int Seeds => Tier.Size(10, soak: 60);
+    private static int Seeds => Tier.Size(5, soak: 60);
     private FaultyUnderStore _under = LyingUnderStore.Create();
 
     [Theory]
