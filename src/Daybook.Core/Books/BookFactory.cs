@@ -84,11 +84,12 @@ internal static partial class BookFactory
             router, new AdmissionLimit(options.MaxRequestsInFlight, plan.Scheduler, time), projections,
             new JournalTruncation(router, services, projections.SettleAsync), agreement, new SubscriptionRecords(storage, closing));
         var feeds = new BookFeeds(storage, closing, options.Partitions, router.HeadOf, plan.Scheduler, time);
-        var partitions = plan.Seams.Network is { } network
-            ? new RoutedPartitions(router, local, RemotePartitions.For(plan.Models, options, id, network, closing, plan.Scheduler, time))
-            : (IPartitionClient)local;
+        var (network, log) = (plan.Seams.Network, new RemoteLog(logging.CreateLogger<BookNode>(), time));
+        var remote = network is null ? null : RemotePartitions.For(plan.Models, options, id, network, closing, plan.Scheduler, time);
+        var partitions = remote is null ? (IPartitionClient)local : new RoutedPartitions(router, local, remote);
         var client = BookClient.For(plan.Models, partitions, feeds, options, plan.Scheduler, time, plan.Seams.ObservedAs);
-        var node = new BookNode(router, new PartitionServer(plan.Models, id, local, router.ArrivedAsync, time), codec, id);
+        var node = new BookNode(router, new PartitionServer(plan.Models, id, local, router.ArrivedAsync, time, log),
+            new MessageInbox(router, codec, log, network, remote?.Folds), id);
         var book = new Book(client, local, node, router, projections, feeds, parts, options)
         {
             Storage = storage,

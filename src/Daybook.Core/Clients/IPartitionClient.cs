@@ -93,6 +93,10 @@ internal interface IPartitionClient : ISubscriptionRecords
     /// <summary>The events of a stream that were durable when the read began.</summary>
     IAsyncEnumerable<RecordedEvent> ReadEventsAsync(StreamId stream, StreamVersion? from, ReadDirection direction,
         CancellationToken cancellationToken);
+
+    /// <summary>The first page of a stream's events from one version to another, even while a transaction has locked it.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: this owner does not have the last of them.</exception>
+    ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken);
 }
 
 /// <summary>A committed transaction, as its coordinator's journal has it.</summary>

@@ -22,6 +22,9 @@ internal sealed class LocalPartitionClient(
     ISubscriptionRecords records)
     : IPartitionClient
 {
+    private const int HistoryPageEvents = 10_000;
+    private const int HistoryPageBytes = 1 << 20;
+
     public PartitionMap Map => router.Map;
 
     public ValueTask<Outcome> SendAsync(WriteRequest request)
@@ -73,6 +76,23 @@ internal sealed class LocalPartitionClient(
         await using var disposing = reading.ConfigureAwait(false);
         while (await reading.MoveNextAsync().ConfigureAwait(false))
             yield return reading.Current;
+    }
+
+    public async ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken)
+    {
+        var (owner, view) = await LookAsync(new ReadRequest(stream, null) { SkipsLock = true }, cancellationToken).ConfigureAwait(false);
+        if (view.Version < to)
+            throw new DaybookException(ErrorCode.NotOwner, $"This owner of partition {owner.Id} lacks version {to} of '{stream}'.");
+        var (page, bytes) = (new List<RecordedEvent>(), 0L);
+        await foreach (var recorded in owner.Reads.Streams.ForwardsAsync(stream.Value, view, from, cancellationToken).ConfigureAwait(false))
+        {
+            page.Add(recorded);
+            bytes += recorded.Data.Length;
+            if (recorded.Version.Value >= to || page.Count >= HistoryPageEvents || bytes >= HistoryPageBytes)
+                break;
+        }
+
+        return page;
     }
 
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>

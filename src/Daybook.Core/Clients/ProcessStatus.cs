@@ -1,4 +1,4 @@
-using System.Globalization;
+using Daybook.Memory;
 using Daybook.Projections;
 
 namespace Daybook.Core.Clients;
@@ -10,6 +10,5 @@ namespace Daybook.Core.Clients;
 internal sealed record ProcessStatus(string Process, IReadOnlyList<PartitionStatus> Partitions, IReadOnlyList<ProjectionStatus> Projections)
 {
     /// <summary>The name of this process, as leases have it too.</summary>
-    public static string Here { get; } = string.Create(CultureInfo.InvariantCulture,
-        $"process {Environment.ProcessId} on {Environment.MachineName}");
+    public static string Here => ProcessName.Here;
 }

@@ -45,7 +45,8 @@ internal sealed class MessageBodies(CurrentModel models)
             var version = decoder.ReadVarint();
             states[i] = new StreamState(SentState.Read(ref decoder, targets[i].Model), version);
         }
-        return new GrantMessage(id, from, epoch, targets, states, error);
+        var grant = new GrantMessage(id, from, epoch, targets, states, error);
+        return Array.Exists(states, static state => state.State is ForeignState) ? grant.WithForeignStates() : grant;
     }
 
     public void Write(RecordEncoder encoder, PrepareMessage message)
@@ -75,7 +76,9 @@ internal sealed class MessageBodies(CurrentModel models)
             var (stream, first, events) = (decoder.ReadStream(), decoder.ReadVarint(), ReadEvents(ref decoder));
             var aggregate = models.Now.AggregateOf(stream);
             var isKnown = decoder.ReadByte() == 1;
-            isKnown &= SentState.TryRead(ref decoder, aggregate, out var state); // else it is folded here
+            var state = SentState.Read(ref decoder, aggregate);
+            if (state is ForeignState)
+                (state, isKnown) = (null, false); // the participant folds it
             writes[i] = new StreamWrite(stream, aggregate, first + events.Length - 1, events, state, isKnown);
         }
         return new PrepareMessage(id, to, epoch, header, writes);

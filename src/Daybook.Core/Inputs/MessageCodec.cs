@@ -7,6 +7,7 @@ namespace Daybook.Core.Inputs;
 /// <summary>
 /// Messages between partitions as bytes, for a receiver in another process. Events and states are written as the journal has them. A frame
 /// is: magic, version, two zeros, CRC-32C of what follows, the id of the book (16 bytes), the kind, the transaction, the body.
+/// Each body begins with the participant. Later formats must keep all of that up to the participant, so that they can be refused.
 /// </summary>
 /// <param name="models">Finds the aggregate of a stream by its name.</param>
 /// <param name="book">The id of the book; it is not asked for before there is a message.</param>
@@ -28,12 +29,18 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
         Query = 7,
     }
 
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>
+    public Guid Book => book();
+
     /// <summary>Appends the frame of a message.</summary>
-    public void Write(RecordEncoder encoder, TransactionMessage message)
+    public void Write(RecordEncoder encoder, TransactionMessage message) => Write(encoder, message, book());
+
+    /// <summary>Appends the frame of a message for a process of the given book.</summary>
+    public void Write(RecordEncoder encoder, TransactionMessage message, Guid receiversBook)
     {
         var start = encoder.Length;
         encoder.WriteRaw([Magic, Version, 0, 0, 0, 0, 0, 0]);
-        encoder.WriteGuid(book());
+        encoder.WriteGuid(receiversBook);
         encoder.WriteByte((byte)KindOf(message));
         encoder.WriteTransaction(message.Transaction);
         switch (message)
@@ -71,6 +78,34 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
         return decoder.AtEnd ? message : throw Damaged("it is longer than its content");
     }
 
+    /// <summary>What to tell the coordinator about a frame that could not be read, so that it ends the attempt at once.</summary>
+    /// <returns>Null when the frame is damaged, or of a kind that no attempt waits for.</returns>
+    public static MessageRefusal? RefusalOf(ReadOnlySpan<byte> frame, DaybookException why)
+    {
+        if (frame.Length < CheckedFrom || frame[0] != Magic
+            || BinaryPrimitives.ReadUInt32LittleEndian(frame[4..]) != Crc32C.Compute(frame[CheckedFrom..]))
+            return null;
+        try
+        {
+            var decoder = new RecordDecoder(frame[CheckedFrom..]);
+            var (sendersBook, kind, id) = (decoder.ReadGuid(), (Kind)decoder.ReadByte(), decoder.ReadTransaction());
+            var (participant, isRequest) = (MessageBodies.ReadPartition(ref decoder), kind is Kind.Lock or Kind.Prepare);
+            var error = new DaybookException(why.Code,
+                $"Partition {(isRequest ? participant : id.Coordinator)} could not read a message of the transaction. {why.Message} " +
+                "Nothing was written.");
+            return kind switch
+            {
+                Kind.Lock or Kind.Grant => new(new GrantMessage(id, participant, default, default, [], error), sendersBook, isRequest),
+                Kind.Prepare or Kind.Vote => new(new VoteMessage(id, participant, error), sendersBook, isRequest),
+                _ => null,
+            };
+        }
+        catch (DaybookException)
+        {
+            return null;
+        }
+    }
+
     private TransactionMessage Read(Kind kind, TransactionId id, ref RecordDecoder decoder) => kind switch
     {
         Kind.Lock => _bodies.ReadLock(id, ref decoder),
@@ -98,3 +133,9 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
     private static DaybookException Damaged(string what) =>
         new(ErrorCode.Corrupted, $"A message between partitions cannot be read: {what}.");
 }
+
+/// <summary>The error that takes the place of a message that could not be read.</summary>
+/// <param name="Message">A refusal, addressed to the coordinator.</param>
+/// <param name="Book">The book of the unreadable message's sender.</param>
+/// <param name="IsForSender">True when the coordinator sent that message; false when it was to receive it.</param>
+internal sealed record MessageRefusal(TransactionMessage Message, Guid Book, bool IsForSender);

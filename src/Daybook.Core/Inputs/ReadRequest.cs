@@ -9,6 +9,9 @@ internal sealed class ReadRequest(StreamId stream, AggregateModel? model) : Requ
     public StreamId Stream { get; } = stream;
 
     public AggregateModel? Model { get; } = model;
+
+    /// <summary>True for a look at the committed events only: it has no state and does not wait for the lock of the stream.</summary>
+    public bool SkipsLock { get; init; }
 }
 
 /// <summary>A stream as of the moment of a read.</summary>

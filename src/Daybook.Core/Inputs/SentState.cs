@@ -20,24 +20,24 @@ internal static class SentState
         encoder.EndLength(place);
     }
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the sender has another version of the type; ask
-    /// again.</exception>
-    public static object? Read(ref RecordDecoder decoder, AggregateModel aggregate) => TryRead(ref decoder, aggregate, out var state)
-        ? state
-        : throw new DaybookException(ErrorCode.Unavailable,
-            $"The state of '{aggregate.Category}' comes from a process with another version of its type; try again.");
-
-    /// <returns>False when the sender has another version of the type, or this process none.</returns>
-    public static bool TryRead(ref RecordDecoder decoder, AggregateModel? aggregate, out object? state)
+    /// <returns>The state in the form in which it is kept, or a <see cref="ForeignState"/>; null for an aggregate without one.</returns>
+    public static object? Read(ref RecordDecoder decoder, AggregateModel? aggregate)
     {
-        state = null;
         if (decoder.ReadByte() == 0)
-            return true;
+            return null;
         var fingerprint = decoder.ReadInt64();
         var bytes = decoder.ReadRaw(decoder.ReadInt32()).ToArray();
-        if (aggregate?.Fingerprint != fingerprint)
-            return false;
-        state = aggregate.Form.ReadKept(bytes);
-        return true;
+        try
+        {
+            return aggregate?.Fingerprint == fingerprint ? aggregate.Form.ReadKept(bytes) : new ForeignState(bytes);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return new ForeignState(bytes); // like a snapshot that cannot be read: the events still can
+        }
     }
 }
+
+/// <summary>A state that this process cannot use, because its sender has another shape of the type. Fold the events instead.</summary>
+/// <param name="Bytes">The sender's stored form.</param>
+internal sealed record ForeignState(ReadOnlyMemory<byte> Bytes);

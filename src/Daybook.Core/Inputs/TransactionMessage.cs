@@ -67,8 +67,18 @@ internal sealed class GrantMessage(
 
     public DaybookException? Error { get; } = error;
 
+    /// <summary>The grant that this refusal stands for until its <see cref="ForeignState"/>s are folded here; null otherwise.</summary>
+    public GrantMessage? Foreign { get; private init; }
+
     /// <summary>What is sent in its place when the streams cannot be given after all.</summary>
     public GrantMessage Refused(DaybookException why) => new(Transaction, From, Epoch, default, [], why);
+
+    /// <summary>Wraps a grant in a refusal, so that no handler can get a <see cref="ForeignState"/>.</summary>
+    public GrantMessage WithForeignStates() => new(Transaction, From, Epoch, default, [],
+        new DaybookException(ErrorCode.Unavailable, $"Partition {From} has another version of a state type; nothing was written."))
+    {
+        Foreign = this,
+    };
 }
 
 /// <summary>The coordinator asks a participant to record its events and vote. One that gets no event votes whether it still holds the

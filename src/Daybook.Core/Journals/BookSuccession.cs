@@ -49,6 +49,7 @@ internal sealed class BookSuccession : IAsyncDisposable
         var lease = await coordinator.AcquireAsync(Lease, cancellationToken).ConfigureAwait(false);
         await using var releasing = lease.ConfigureAwait(false);
         var id = await ReadHereAsync(coordinator, cancellationToken).ConfigureAwait(false);
+        LeaseCheck.ThrowIfInvalid(lease); // the write would fail the next holder's succession
         await coordinator.UpdateAsync(BookIdentity.Key, id.Value, id.Version, cancellationToken).ConfigureAwait(false);
     }
 

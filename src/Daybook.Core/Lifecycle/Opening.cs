@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -12,7 +13,7 @@ namespace Daybook;
 /// <param name="readiness">Notes each failure.</param>
 /// <param name="scheduler">Runs the attempts.</param>
 /// <param name="time">Drives the pauses between attempts.</param>
-/// <param name="logger">Where the first failure of a kind is logged.</param>
+/// <param name="logger">Gets the first failure of a kind, a reminder each minute, and the end of the failures.</param>
 internal sealed partial class Opening<T>(
     string what, Func<CancellationToken, ValueTask<T>> open, BookReadiness readiness, Scheduler scheduler, TimeProvider time,
     ILogger logger)
@@ -26,6 +27,7 @@ internal sealed partial class Opening<T>(
     private readonly CancellationTokenSource _stopping = new();
     private readonly Signal _changed = new(scheduler);
     private readonly Promise<DaybookException> _refused = new(scheduler);
+    private readonly ConditionLog _failures = new(time);
     private volatile T? _value;
     private volatile bool _isOver;
     private volatile DaybookException _why = new(ErrorCode.Unavailable, $"The {what} is being opened.");
@@ -82,6 +84,8 @@ internal sealed partial class Opening<T>(
         try
         {
             _value = await open(stopping).ConfigureAwait(false);
+            if (_failures.End(out var episode))
+                LogOpened(what, episode.Duration);
             _changed.Raise();
             return true;
         }
@@ -96,7 +100,7 @@ internal sealed partial class Opening<T>(
 
     private void Failed(DaybookException why)
     {
-        if (!_refused.IsSettled || why.Code != _why.Code)
+        if (_failures.Observe(out _) || why.Code != _why.Code)
             LogNotOpened(what, why.Message);
         _why = why;
         _refused.TrySetResult(why);
@@ -110,4 +114,7 @@ internal sealed partial class Opening<T>(
 
     [LoggerMessage(1201, LogLevel.Information, "The {What} cannot be opened yet and is tried again: {Reason}")]
     private partial void LogNotOpened(string what, string reason);
+
+    [LoggerMessage(1024, LogLevel.Information, "The {What} was opened after {Duration}")]
+    private partial void LogOpened(string what, TimeSpan duration);
 }

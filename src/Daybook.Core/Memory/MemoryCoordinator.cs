@@ -63,6 +63,13 @@ public sealed class MemoryCoordinator : ICoordinator
         return Queue(name).AcquireAsync(cancellationToken);
     }
 
+    /// <inheritdoc/>
+    public ValueTask<string?> HolderOfAsync(string name, CancellationToken cancellationToken = default)
+    {
+        CoordinationKey.Check(name);
+        return new(Queue(name).IsHeld ? ProcessName.Here : null);
+    }
+
     /// <summary>Takes a lease from its holder, as an expired session would, and gives it to the next in line.</summary>
     /// <param name="name">The lease; one that nobody holds is left alone.</param>
     /// <param name="tellHolder">False for a holder that does not notice, such as one whose process is paused: it goes on believing.</param>

@@ -13,6 +13,8 @@ internal sealed class MemoryLeaseQueue(string name, Scheduler scheduler)
     private LocalLease? _holder;
     private Epoch _epoch;
 
+    public bool IsHeld => Volatile.Read(ref _holder) is not null;
+
     public async ValueTask<ILease> AcquireAsync(CancellationToken cancellationToken)
     {
         Promise<ILease> turn;

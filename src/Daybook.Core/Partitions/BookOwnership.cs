@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Memory;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Partitions;
@@ -88,6 +89,8 @@ internal sealed class BookOwnership(Opening<BookStorage> storage, BookReadiness 
 
     private async ValueTask<ILease> WaitAsync(ICoordinator coordinator, CancellationToken cancellationToken)
     {
+        // Later, a holder with the name of this process may be this very request, or another book in the process.
+        var wasHeld = await HolderAsync(coordinator, cancellationToken).ConfigureAwait(false) is not null;
         var acquiring = coordinator.AcquireAsync(First, cancellationToken).AsTask();
         for (var patience = s_askAfter; ; patience = s_askAgainAfter)
         {
@@ -96,8 +99,12 @@ internal sealed class BookOwnership(Opening<BookStorage> storage, BookReadiness 
             if (acquiring.IsCompleted) // perhaps only after the time was up
                 return await acquiring.ConfigureAwait(false);
             var asking = HolderAsync(coordinator, cancellationToken);
-            if (await Task.WhenAny(acquiring, asking).ConfigureAwait(false) == asking)
-                StandBy(await asking.ConfigureAwait(false));
+            if (await Task.WhenAny(acquiring, asking).ConfigureAwait(false) != asking)
+                continue;
+            if (await asking.ConfigureAwait(false) is { } holder && (wasHeld || holder != ProcessName.Here))
+                StandBy(holder, $"Another process owns the book: {holder}. This one takes over when that process ends or loses its lease.");
+            else if (patience == s_askAgainAfter)
+                StandBy(null, "The lease of the book has not been granted yet: the coordinator is slow, or the lease is held elsewhere.");
         }
     }
 
@@ -113,12 +120,10 @@ internal sealed class BookOwnership(Opening<BookStorage> storage, BookReadiness 
         }
     }
 
-    private void StandBy(string? owner)
+    private void StandBy(string? owner, string reason)
     {
         Owner = owner;
-        _elsewhere = new DaybookException(ErrorCode.NotOwner,
-            $"Another process owns the book{(owner is null ? "" : $": {owner}")}. This one takes over when that process ends or loses " +
-            "its lease.");
+        _elsewhere = new DaybookException(ErrorCode.NotOwner, reason);
         readiness.Note(_elsewhere);
     }
 }

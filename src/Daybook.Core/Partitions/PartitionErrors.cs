@@ -47,6 +47,11 @@ internal static class PartitionErrors
     public static DaybookException Stopped(PartitionId partition, DaybookException why) =>
         new(why.Code, $"Partition {partition} has no owner and cannot be taken over. {Cause(why)} Nothing was written.", why);
 
+    /// <summary>For a command to such a partition, when an earlier attempt of it may be in the journal that cannot be read.</summary>
+    public static Outcome.InDoubt Stopped(PartitionId partition, DaybookException why, CommandId command) => new(command,
+        $"Partition {partition} has no owner and cannot be taken over ({why.Code}). {Cause(why)} This attempt wrote nothing, but an " +
+        "earlier one may have been recorded; send again with the same id.");
+
     /// <summary>Whether trying a takeover again helps only after somebody has mended something.</summary>
     public static bool IsLasting(DaybookException why) => why is not InDoubtException && !why.IsTransient && !IsOvertaken(why);
 

@@ -3,6 +3,7 @@ using Daybook.Coordination;
 using Daybook.Core.Inputs;
 using Daybook.Core.Journals;
 using Daybook.Core.Telemetry;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -29,6 +30,10 @@ internal sealed partial class PartitionHost(
     private readonly CancellationTokenSource _stopping = new();
     private readonly Promise<bool> _firstOwner = new(services.Scheduler);
     private readonly Promise<bool> _caughtUp = new(services.Scheduler);
+    private readonly FormerCommands _former = new();
+    private readonly ConditionLog _takeoverFails = new(services.Time);
+    private readonly ConditionLog _recoveryPointFails = new(services.Time);
+    private volatile RecoveryPoint? _pointAtFailure;
     private volatile PartitionOwner? _owner;
     private volatile DaybookException? _lasting;
     private Task _running = Task.CompletedTask;
@@ -59,8 +64,8 @@ internal sealed partial class PartitionHost(
     {
         if (_owner is { } owner)
             owner.Post(input);
-        else
-            (input as Request)?.Answer(NoOwner());
+        else if (input is Request request)
+            request.Answer(AnswerWithoutOwner(request));
     }
 
     /// <summary>Waits for the first owner of a partition that was started here, for a limited time.</summary>
@@ -99,6 +104,14 @@ internal sealed partial class PartitionHost(
         await _running.ConfigureAwait(false);
     }
 
+    /// <summary>An error that is not transient would tell the retry of a recorded command that it was never written.</summary>
+    private object AnswerWithoutOwner(Request request) => NoOwner() switch
+    {
+        { IsTransient: false, InnerException: DaybookException why } when request is WriteRequest write && !_former.IsNew(write.Id) =>
+            PartitionErrors.Stopped(id, why, write.Id),
+        var error => error,
+    };
+
     private DaybookException? Why => services.Ownership.Why ?? LastFailure;
 
     private async Task RunAsync(CancellationToken stopping)
@@ -121,6 +134,7 @@ internal sealed partial class PartitionHost(
                     services.Time)
                     .ConfigureAwait(false);
                 taking?.AddEvent(new("leased"));
+                _former.Leased(lease);
                 await OwnAsync(book, lease, standby, taking, stopping).ConfigureAwait(false);
                 retries = 0;
             }
@@ -157,7 +171,8 @@ internal sealed partial class PartitionHost(
         return null;
     }
 
-    /// <summary>Until the first ownership the failure is reported to the opener of the book; each kind of it is logged once.</summary>
+    /// <summary>Until the first ownership the failure is reported to the opener of the book. It is logged when its kind changes, and
+    /// once a minute.</summary>
     private void Failed(DaybookException why)
     {
         var isNews = LastFailure?.Code != why.Code;
@@ -165,7 +180,8 @@ internal sealed partial class PartitionHost(
         _lasting = PartitionErrors.IsLasting(why) ? why : null;
         if (!_firstOwner.IsSettled)
             services.Readiness.Note(why);
-        if (isNews && (why.IsTransient || _firstOwner.IsSettled))
+        var isDue = _takeoverFails.Observe(out var episode);
+        if ((isNews || isDue) && (why.IsTransient || _firstOwner.IsSettled || (isDue && episode.Count > 1)))
             LogTakeoverFailed(id, why);
     }
 
@@ -182,8 +198,9 @@ internal sealed partial class PartitionHost(
         var state = await standby.CompleteAsync(journal, stopping).ConfigureAwait(false);
         taking?.Stop(); // here, since the owner's work is no part of it
         var ended = new Promise<DaybookException>(services.Scheduler);
-        var owner = new PartitionOwner(id, lease, journal, state, services, send, e => ended.TrySetResult(e),
-            e => LogRecoveryPointFailed(id, e));
+        var owner = new PartitionOwner(id, lease, journal, state, services, send, e => ended.TrySetResult(e), RecoveryPointFailed);
+        _takeoverFails.End(out _); // the next line in the log is its end
+        _former.Keep(null);
         LastFailure = null;
         _lasting = null;
         _owner = owner;
@@ -205,6 +222,7 @@ internal sealed partial class PartitionHost(
             _ => Watch(owner), null, services.Limits.HandlerTimeout / 4, services.Limits.HandlerTimeout / 4);
         var failure = await ended.Task.ConfigureAwait(false);
         using var leaving = BookTelemetry.Release(id);
+        _former.Keep(state.Commands);
         _owner = null;
         if (stopping.IsCancellationRequested)
         {
@@ -216,10 +234,19 @@ internal sealed partial class PartitionHost(
         LogSteppedDown(id, journal.Epoch, failure);
     }
 
-    private static void Watch(PartitionOwner owner)
+    private void Watch(PartitionOwner owner)
     {
         owner.EndIfStuck();
         owner.Journal.Reader.Replayed.Clear();
+        if (_recoveryPointFails.IsActive && owner.Journal.Manifest.RecoveryPoint != _pointAtFailure && _recoveryPointFails.End(out _))
+            LogRecoveryPointTaken(id);
+    }
+
+    private void RecoveryPointFailed(DaybookException why)
+    {
+        _pointAtFailure = _owner?.Journal.Manifest.RecoveryPoint;
+        if (_recoveryPointFails.Observe(out _))
+            LogRecoveryPointFailed(id, why);
     }
 
     private JournalIdentity IdentityIn(OwnedBook book) =>
@@ -251,4 +278,7 @@ internal sealed partial class PartitionHost(
 
     [LoggerMessage(1004, LogLevel.Error, "Partition {Partition} could not be taken over")]
     private partial void LogTakeoverFailed(PartitionId partition, Exception failure);
+
+    [LoggerMessage(1023, LogLevel.Information, "Recovery points of partition {Partition} are taken again")]
+    private partial void LogRecoveryPointTaken(PartitionId partition);
 }

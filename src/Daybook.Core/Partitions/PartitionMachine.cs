@@ -195,10 +195,12 @@ internal sealed class PartitionMachine
 
     private void Read(ReadRequest read)
     {
-        if (_context.State.Streams.Find(read.Stream.Value) is { } head)
-            _requests.Begin(read, head);
-        else
+        if (_context.State.Streams.Find(read.Stream.Value) is not { } head)
             _context.Output.Replies.Add(new Reply(read, StreamView.Empty, IsFromMemory: true));
+        else if (read.SkipsLock)
+            _context.ReplyWhenDurable(read, new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, null));
+        else
+            _requests.Begin(read, head);
     }
 
     private void Find(OutcomeRequest question)

@@ -54,7 +54,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         (Id, Journal, _lease) = (id, journal, lease);
         (_services, _send, _failed) = (services, send, failed);
         Reads = new OwnerReads(id, journal, services, _ended.Token);
-        Feed = new PartitionFeed(id, journal, next, services.Scheduler);
+        (Feed, Progress) = (new PartitionFeed(id, journal, next, services.Scheduler), new CommandProgress(services.Time));
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
             _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers);
         _watch = new HandlerWatch();
@@ -76,6 +76,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     public OwnerReads Reads { get; }
 
     public PartitionFeed Feed { get; }
+
+    public CommandProgress Progress { get; }
 
     /// <summary>How long the oldest append has been waiting for the ledger, or the present turn for its end;
     /// zero when neither is.</summary>
@@ -165,6 +167,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         for (var taken = 0; taken < MostInputs && _mailbox.Take() is { } input; taken++)
         {
             _machine.Foresee(_mailbox.Next);
+            if (input is WriteRequest)
+                Progress.Begin(_turn);
             if (input is Ending ending)
                 Fail(ending.Why);
             else if (_failure is { } failure)
@@ -235,6 +239,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         {
             if (reply.IsFromMemory && !_lease.IsValid)
                 reply = new Reply(reply.Request, PartitionErrors.Unsure(Id));
+            Progress.Replied(reply, _turn);
         }
         AnswerRun.Start(_services.Scheduler, replies);
         _output.Replies.Clear();
@@ -247,7 +252,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         if (refused.Count == 0)
             return;
         _output.Replies.RemoveAll(static reply => reply.Answer is KeysNeededException);
-        _ = BeginAgainAsync(refused);
+        _ = Progress.EndAfterAsync(BeginAgainAsync(refused), refused);
     }
 
     private async Task BeginAgainAsync(List<Reply> refused)
@@ -315,8 +320,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
 
     private async Task LoadAsync(StateLoad load) => Post(await Reads.LoadAsync(load).ConfigureAwait(false));
 
-    private async Task AnswerAsync(RecordLookup lookup) =>
-        AnswerRun.Start(_services.Scheduler, lookup.Request, await Reads.AnswerAsync(lookup).ConfigureAwait(false));
+    private async Task AnswerAsync(RecordLookup lookup) => AnswerRun.Start(_services.Scheduler, lookup.Request,
+        Progress.Replied(new Reply(lookup.Request, await Reads.AnswerAsync(lookup).ConfigureAwait(false))));
 
     private void Schedule()
     {

@@ -128,7 +128,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
     public IReadOnlyList<PartitionStatus> Status() => Array.ConvertAll(_hosts, host => host.Owner is { } owner
         ? new PartitionStatus(host.Id, owner.Journal.Epoch, owner.Feed.Head, owner.StalledFor, null) { InDoubtFor = owner.InDoubtFor,
-            LockWaits = owner.LockWaits }
+            LockWaits = owner.LockWaits, CommandsWaitingFor = owner.Progress.WaitingFor }
         : host.StatusWithoutOwner());
 
     /// <summary>Ends all partitions together: another process waits to take them over.</summary>

@@ -20,4 +20,7 @@ public sealed record PartitionStatus(PartitionId Partition, Epoch? Epoch, Journa
 
     /// <summary>True while it has an owner here.</summary>
     public bool IsOwned => Epoch is not null;
+
+    /// <summary>How long commands have been waiting here without any of them completing; zero when none waits.</summary>
+    internal TimeSpan CommandsWaitingFor { get; init; }
 }

@@ -1,11 +1,10 @@
-using Daybook.Core.Inputs;
 using Daybook.Core.Partitions;
 
 namespace Daybook.Core.Remote;
 
 /// <summary>What a cluster does with the book of one of its processes: it chooses which partitions the process is to own,
 /// and brings what others send.</summary>
-internal sealed class BookNode(PartitionRouter router, PartitionServer server, MessageCodec codec, Func<Guid> book)
+internal sealed class BookNode(PartitionRouter router, PartitionServer server, MessageInbox inbox, Func<Guid> book)
 {
     /// <summary>The id of the book.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>
@@ -29,19 +28,7 @@ internal sealed class BookNode(PartitionRouter router, PartitionServer server, M
     /// <summary>The answer to a question of another process, or the error in its place. Never throws.</summary>
     public ValueTask<byte[]> AnswerAsync(byte[] question) => server.AnswerAsync(question);
 
-    /// <summary>Takes a message between partitions. One that finds no owner here is lost; its sender sends it again.</summary>
-    /// <returns>Why it was refused, if it was: it is damaged, of another book, or came before the store was open.
-    /// Nothing follows from it.</returns>
-    public DaybookException? Receive(ReadOnlySpan<byte> message)
-    {
-        try
-        {
-            router.Receive(codec.Read(message));
-            return null;
-        }
-        catch (DaybookException e)
-        {
-            return e;
-        }
-    }
+    /// <summary>Takes a message between partitions. Never throws.</summary>
+    /// <returns>Why it could not be read, if so: it is damaged, of another book, or came before the store was open.</returns>
+    public DaybookException? Receive(ReadOnlySpan<byte> message) => inbox.Receive(message);
 }

@@ -4,7 +4,6 @@ using Daybook.Core.Feeds;
 using Daybook.Core.Inputs;
 using Daybook.Core.Modeling;
 using Daybook.Core.Clients;
-using Daybook.Core.Records;
 using Daybook.Core.Remote.Questions;
 using Daybook.Core.State;
 using Daybook.Projections;
@@ -15,36 +14,43 @@ namespace Daybook.Core.Remote;
 /// <summary>Asks partitions that are owned in other processes, again under the same command id when an attempt fails.</summary>
 /// <param name="models">Knows the commands and states.</param>
 /// <param name="book">The id of the book; throws a transient error while it is not known.</param>
-/// <param name="map">Which partition holds which stream.</param>
+/// <param name="options">How long to try, and how many questions may be under way.</param>
 /// <param name="network">Carries the questions.</param>
-/// <param name="retries">How long to go on.</param>
-/// <param name="admission">Bounds the questions under way.</param>
 /// <param name="closing">Ends the waits of readers.</param>
+/// <param name="scheduler">Runs the pauses.</param>
+/// <param name="time">Measures them.</param>
 internal sealed class RemotePartitions(
-    CurrentModel models, Func<Guid> book, PartitionMap map, IPartitionNetwork network, Retries retries, AdmissionLimit admission,
-    BookClosing closing)
+    CurrentModel models, Func<Guid> book, DaybookOptions options, IPartitionNetwork network, BookClosing closing, Scheduler scheduler,
+    TimeProvider time)
     : IPartitionClient
 {
     private const int EventsOfPage = 1000;
+
+    private readonly QuestionSender _sender = new(book, options, network, scheduler, time);
 
     /// <summary>Makes a client with the options of a book.</summary>
     public static RemotePartitions For(
         CurrentModel models, DaybookOptions options, Func<Guid> book, IPartitionNetwork network, BookClosing closing, Scheduler scheduler,
         TimeProvider time) =>
-        new(models, book, new PartitionMap(options.Partitions), network, new Retries(options.RequestTimeout, scheduler, time),
-            new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), closing);
+        new(models, book, options, network, closing, scheduler, time);
 
-    public PartitionMap Map => map;
+    public PartitionMap Map { get; } = new(options.Partitions);
+
+    /// <summary>Folds the states that arrive in another shape.</summary>
+    public ForeignFolds Folds => field ??= new(this, options.HandlerTimeout, scheduler, time);
+
+    /// <summary>How long commands to a partition have been waiting without any of them completing.</summary>
+    public TimeSpan CommandsWaitingFor(PartitionId partition) => _sender.CommandsWaitingFor(partition);
 
     public ValueTask<Outcome> SendAsync(WriteRequest request) =>
-        InsistAsync(new WriteQuestion(map.Of(request.First.Stream), request, models.Now), CancellationToken.None);
+        _sender.SendAsync(new WriteQuestion(Map.Of(request.First.Stream), request, models.Now));
 
     public ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
         AskAsync(new OutcomeQuestion(partition, id), cancellationToken);
 
     public ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken)
     {
-        RequestCheck.Position(position, map.Count);
+        RequestCheck.Position(position, Map.Count);
         return AskAsync(new TransactionQuestion(position), cancellationToken);
     }
 
@@ -52,19 +58,28 @@ internal sealed class RemotePartitions(
         CancellationToken cancellationToken) =>
         AskAsync(new ResolutionQuestion(participant, transaction), cancellationToken);
 
-    public ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
-        StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken) =>
-        AskAsync(new StateQuestion(map.Of(stream), stream, model, at), cancellationToken);
+    public async ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
+        StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken)
+    {
+        var (version, state) = await AskAsync(new StateQuestion(Map.Of(stream), stream, model, at), cancellationToken)
+            .ConfigureAwait(false);
+        return state is ForeignState sent
+            ? (version, await Folds.ReadAsync(stream, model, version.Value, sent, cancellationToken).ConfigureAwait(false))
+            : (version, state);
+    }
+
+    public ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken) =>
+        AskAsync(new HistoryQuestion(Map.Of(stream), stream, from, to), cancellationToken);
 
     public async ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken)
     {
-        RequestCheck.Position(position, map.Count);
+        RequestCheck.Position(position, Map.Count);
         await AskAsync(new ProjectedQuestion(projection, position), cancellationToken).ConfigureAwait(false);
     }
 
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
     {
-        RequestCheck.Partition(partition, map.Count);
+        RequestCheck.Partition(partition, Map.Count);
         return AskAsync(new TruncationQuestion(partition, before), cancellationToken);
     }
 
@@ -85,7 +100,7 @@ internal sealed class RemotePartitions(
         AskAsync(new StreamsQuestion(partition, prefix, from), cancellationToken);
 
     public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
-        AskAsync(new SubscriptionQuestion(map.Of(new StreamId(name)), name, change), cancellationToken);
+        AskAsync(new SubscriptionQuestion(Map.Of(new StreamId(name)), name, change), cancellationToken);
 
     public ValueTask<ProcessStatus> StatusAsync(PartitionId partition, CancellationToken cancellationToken) =>
         AskAsync(new StatusQuestion(partition), cancellationToken);
@@ -98,7 +113,7 @@ internal sealed class RemotePartitions(
 
     public async ValueTask ResumeAsync(string projection, PartitionId partition, JournalOffset? skip, CancellationToken cancellationToken)
     {
-        RequestCheck.Partition(partition, map.Count);
+        RequestCheck.Partition(partition, Map.Count);
         await AskAsync(new ResumptionQuestion(projection, partition, skip), cancellationToken).ConfigureAwait(false);
     }
 
@@ -128,37 +143,8 @@ internal sealed class RemotePartitions(
 
     private ValueTask<List<RecordedEvent>> PageAsync(
         StreamId stream, StreamVersion? from, ReadDirection direction, int most, CancellationToken cancellationToken) =>
-        AskAsync(new EventsQuestion(map.Of(stream), stream, from, direction, most), cancellationToken);
+        AskAsync(new EventsQuestion(Map.Of(stream), stream, from, direction, most), cancellationToken);
 
     private ValueTask<TAnswer> AskAsync<TAnswer>(Question<TAnswer> question, CancellationToken cancellationToken) =>
-        closing.EndsAsync(InsistAsync, question, cancellationToken);
-
-    private async ValueTask<TAnswer> InsistAsync<TAnswer>(Question<TAnswer> question, CancellationToken cancellationToken)
-    {
-        admission.Enter();
-        try
-        {
-            byte[]? frame = null;
-            return await retries.RunAsync(
-                patience => network.AskAsync(question.Partition, frame ??= QuestionFrame.Of(question, book()), patience),
-                answer => Read(question, answer), isEndless: question.Waits, cancellationToken).ConfigureAwait(false);
-        }
-        catch (InDoubtException e)
-        {
-            return question.InDoubt(e);
-        }
-        finally
-        {
-            admission.Leave();
-        }
-    }
-
-    private static TAnswer Read<TAnswer>(Question<TAnswer> question, ReadOnlySpan<byte> frame)
-    {
-        var decoder = new RecordDecoder(frame);
-        if (MessageBodies.ReadError(ref decoder) is { } error)
-            throw error;
-        var answer = question.ReadAnswer(ref decoder);
-        return answer is Outcome.InDoubt doubt ? throw new InDoubtException(ErrorCode.Unavailable, doubt.Cause) : answer;
-    }
+        closing.EndsAsync(_sender.AskAsync, question, cancellationToken);
 }

@@ -14,6 +14,9 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
 {
     public PartitionMap Map => router.Map;
 
+    /// <summary>Asks the partitions of other processes.</summary>
+    public RemotePartitions Remote => elsewhere;
+
     public async ValueTask<Outcome> SendAsync(WriteRequest request)
     {
         if (!router.Owns(Map.Of(request.First.Stream)))
@@ -106,6 +109,9 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
     public IAsyncEnumerable<RecordedEvent> ReadEventsAsync(
         StreamId stream, StreamVersion? from, ReadDirection direction, CancellationToken cancellationToken) =>
         (router.Owns(Map.Of(stream)) ? (IPartitionClient)here : elsewhere).ReadEventsAsync(stream, from, direction, cancellationToken);
+
+    public ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken) =>
+        AskAsync(Map.Of(stream), client => client.ReadHistoryAsync(stream, from, to, cancellationToken));
 
     private async ValueTask<T> AskAsync<T>(PartitionId partition, Func<IPartitionClient, ValueTask<T>> ask)
     {

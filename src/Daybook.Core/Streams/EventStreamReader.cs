@@ -157,7 +157,9 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
                 "read the book with the program that wrote it."),
         truncated);
 
-    private static object? Fold(AggregateModel model, object? state, RecordedEvent recorded, FoldWatch? watch)
+    /// <summary>The state after one more event, both in the form in which states are kept.</summary>
+    /// <exception cref="DaybookException">The event cannot be read or folded; the message names it.</exception>
+    public static object? Fold(AggregateModel model, object? state, RecordedEvent recorded, FoldWatch? watch)
     {
         watch?.Enter(recorded);
         try

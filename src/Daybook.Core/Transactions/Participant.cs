@@ -184,6 +184,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
 
     private bool TryPrepare(ParticipantBranch branch, PrepareMessage message)
     {
+        var writes = PreparedStates.Complete(context, branch, message.Writes);
         Location at;
         try
         {
@@ -195,7 +196,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
             return false;
         }
         (branch.IsPrepared, branch.PreparedIn, branch.PreparedSince) = (true, context.Batches.Open.Number, context.Now);
-        context.State.Prepared.Add(message.Transaction, new PreparedTransaction(message.Transaction, at, message.Writes));
+        context.State.Prepared.Add(message.Transaction, new PreparedTransaction(message.Transaction, at, writes));
         if (_withoutOwner.Contains(message.Transaction.Coordinator))
             Suspend(branch);
         return true;

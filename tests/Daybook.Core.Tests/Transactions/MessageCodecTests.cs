@@ -67,15 +67,28 @@ public sealed class MessageCodecTests
         var same = new RecordDecoder(bytes);
         Assert.Equal(new First.Till(5), old.Form.Open(SentState.Read(ref same, old)));
         var other = new RecordDecoder(bytes);
-        Assert.False(SentState.TryRead(ref other, now, out _));
+        Assert.IsType<ForeignState>(SentState.Read(ref other, now));
         Assert.True(other.AtEnd);
-        Assert.True(Assert.Throws<DaybookException>(() => Read(bytes, now)).IsTransient);
     }
 
-    private static object? Read(byte[] bytes, AggregateModel aggregate)
+    [Theory]
+    [InlineData(nameof(LockMessage), nameof(GrantMessage), true)]
+    [InlineData(nameof(GrantMessage), nameof(GrantMessage), false)]
+    [InlineData(nameof(PrepareMessage), nameof(VoteMessage), true)]
+    [InlineData(nameof(VoteMessage), nameof(VoteMessage), false)]
+    public void Message_of_a_newer_version_becomes_an_error_for_its_coordinator(string kind, string answer, bool isForSender)
     {
-        var decoder = new RecordDecoder(bytes);
-        return SentState.Read(ref decoder, aggregate);
+        var bytes = BytesOf(Messages().First(message => message.GetType().Name == kind));
+        bytes[1]++;
+        var why = Assert.Throws<DaybookException>(() => _codec.Read(bytes));
+
+        var (message, book, toSender) = MessageCodec.RefusalOf(bytes, why)!;
+
+        Assert.Equal((answer, s_id, new PartitionId(2)), (message.GetType().Name, message.Transaction, message.From));
+        Assert.Equal((s_book, isForSender), (book, toSender));
+        Assert.Equal(ErrorCode.NewerFormat, ((message as GrantMessage)?.Error ?? ((VoteMessage)message).Refusal)?.Code);
+        bytes[^1] ^= 1;
+        Assert.Null(MessageCodec.RefusalOf(bytes, why));
     }
 
     private static AggregateModel ModelOf(Type handlers) =>

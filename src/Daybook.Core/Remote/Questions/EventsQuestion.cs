@@ -18,6 +18,8 @@ internal sealed class EventsQuestion(PartitionId partition, StreamId stream, Str
 
     public override PartitionId Partition => partition;
 
+    public override bool MayBeSlow => true;
+
     public static EventsQuestion Read(ref RecordDecoder decoder)
     {
         var (partition, stream, from) = (new PartitionId(decoder.ReadCount()), decoder.ReadStream(), decoder.ReadVarint());
@@ -47,7 +49,9 @@ internal sealed class EventsQuestion(PartitionId partition, StreamId stream, Str
         return events;
     }
 
-    public override List<RecordedEvent> ReadAnswer(ref RecordDecoder decoder)
+    public override List<RecordedEvent> ReadAnswer(ref RecordDecoder decoder) => ReadPage(ref decoder, partition, stream);
+
+    public static List<RecordedEvent> ReadPage(ref RecordDecoder decoder, PartitionId partition, StreamId stream)
     {
         var events = new List<RecordedEvent>(decoder.ReadCountOf(SentEvent.LeastBytes));
         for (var left = events.Capacity; left > 0; left--)
@@ -55,10 +59,12 @@ internal sealed class EventsQuestion(PartitionId partition, StreamId stream, Str
         return events;
     }
 
-    protected override void WriteAnswer(RecordEncoder encoder, List<RecordedEvent> answer)
+    public static void WritePage(RecordEncoder encoder, List<RecordedEvent> page)
     {
-        encoder.WriteVarint(answer.Count);
-        foreach (var recorded in answer)
+        encoder.WriteVarint(page.Count);
+        foreach (var recorded in page)
             SentEvent.Write(encoder, recorded);
     }
+
+    protected override void WriteAnswer(RecordEncoder encoder, List<RecordedEvent> answer) => WritePage(encoder, answer);
 }

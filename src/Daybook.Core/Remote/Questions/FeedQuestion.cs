@@ -17,6 +17,8 @@ internal sealed class FeedQuestion(PartitionId partition, JournalOffset from, in
 
     public override PartitionId Partition => partition;
 
+    public override bool MayBeSlow => true;
+
     public override bool Waits => true;
 
     public static FeedQuestion Read(ref RecordDecoder decoder) =>

@@ -24,6 +24,7 @@ internal enum QuestionKind : byte
     LockWaits = 16,
     InDoubt = 17,
     Naming = 18,
+    History = 19,
 }
 
 /// <summary>What one process asks of the owner of a partition in another. Each kind has its bytes and those of its answer in one
@@ -38,6 +39,10 @@ internal abstract class Question
     /// <summary>Whether the answer comes only after something has happened, however long that takes:
     /// it is asked again until then.</summary>
     public virtual bool Waits => false;
+
+    /// <summary>Whether the work for the answer may take longer than an attempt. It is then sent with a ticket, and the owner keeps
+    /// working between attempts (<see cref="SlowAnswers"/>).</summary>
+    public virtual bool MayBeSlow => false;
 
     public abstract void Write(RecordEncoder encoder);
 

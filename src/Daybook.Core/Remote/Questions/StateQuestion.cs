@@ -5,13 +5,16 @@ using Daybook.Core.Records;
 
 namespace Daybook.Core.Remote.Questions;
 
-/// <summary>The state of an aggregate. It travels in its stored form.</summary>
+/// <summary>The state of an aggregate. It travels in its stored form, and may arrive as a <see cref="ForeignState"/>.</summary>
 internal sealed class StateQuestion(PartitionId partition, StreamId stream, AggregateModel model, StreamVersion? at)
     : Question<(StreamVersion Version, object? State)>
 {
     public override QuestionKind Kind => QuestionKind.State;
 
     public override PartitionId Partition => partition;
+
+    /// <summary>The owner caches the present state, so a repeated read finds it. An earlier one is folded for each read.</summary>
+    public override bool MayBeSlow => at is not null;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no aggregate has such streams here.</exception>
     public static StateQuestion Read(ref RecordDecoder decoder, BookModel model)
@@ -32,7 +35,7 @@ internal sealed class StateQuestion(PartitionId partition, StreamId stream, Aggr
         owner.ReadStateAsync(stream, model, at, cancellationToken);
 
     public override (StreamVersion Version, object? State) ReadAnswer(ref RecordDecoder decoder) =>
-        (new StreamVersion(decoder.ReadVarint()), SentState.Read(ref decoder, model) is { } state ? model.Form.Open(state) : null);
+        (new StreamVersion(decoder.ReadVarint()), model.Form.Open(SentState.Read(ref decoder, model)));
 
     protected override void WriteAnswer(RecordEncoder encoder, (StreamVersion Version, object? State) answer)
     {

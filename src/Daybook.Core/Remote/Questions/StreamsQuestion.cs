@@ -15,6 +15,8 @@ internal sealed class StreamsQuestion(PartitionId partition, string prefix, int 
 
     public override PartitionId Partition => partition;
 
+    public override bool MayBeSlow => true;
+
     public static StreamsQuestion Read(ref RecordDecoder decoder) =>
         new(new PartitionId(decoder.ReadCount()), decoder.ReadText(), decoder.ReadCount());
 

@@ -10,7 +10,7 @@ internal sealed class TruncationQuestion(PartitionId partition, JournalOffset be
 
     public override PartitionId Partition => partition;
 
-    public override bool Waits => true;
+    public override bool MayBeSlow => true;
 
     public static TruncationQuestion Read(ref RecordDecoder decoder) =>
         new(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint()));
