@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Diagnostics;
 using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Projections;
@@ -26,6 +27,8 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     private readonly RunBoard _board;
     private readonly OrderDesk _orders;
     private readonly ShadowLimits _limits;
+    private readonly ConditionLog _unsupervised;
+    private readonly ConditionLog<string> _notShown;
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
@@ -33,6 +36,7 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     {
         (_sink, _database, _host, _time, _logger) = (sink, sink.Database, host, time, logger);
         _limits = new ShadowLimits(Scheduler);
+        (_unsupervised, _notShown) = (new ConditionLog(time), new ConditionLog<string>(time));
         _pace = new ProjectionPace(_database.Options.RebuildShare, time);
         _board = new RunBoard(_database.Schema,
             string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}/{Environment.ProcessId}"), time);
@@ -52,7 +56,7 @@ internal sealed class BuildSupervisor : IAsyncDisposable
         }
         catch (DaybookException away) when (away.IsTransient)
         {
-            _logger.Unsupervised(_database.ToString(), away.Message);
+            Failed(away);
         }
         _running = RunAsync(_stop.Token);
     }
@@ -101,10 +105,16 @@ internal sealed class BuildSupervisor : IAsyncDisposable
             }
             catch (Exception error)
             {
-                _logger.Unsupervised(_database.ToString(), error.Message);
+                Failed(error);
                 await Scheduler.DelayAsync(s_interval, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
+    }
+
+    private void Failed(Exception error)
+    {
+        if (_unsupervised.Observe(out _))
+            _logger.Unsupervised(_database.ToString(), error.Message);
     }
 
     private async Task WatchAsync(CancellationToken stop)
@@ -117,6 +127,8 @@ internal sealed class BuildSupervisor : IAsyncDisposable
         {
             Volatile.Write(ref notified, false);
             await RoundAsync(connection, stop).ConfigureAwait(false);
+            if (_unsupervised.End(out var episode))
+                _logger.SupervisedAgain(episode.Duration);
             if (!Volatile.Read(ref notified))
                 await connection.WaitAsync(s_interval, stop).ConfigureAwait(false);
         }
@@ -166,9 +178,15 @@ internal sealed class BuildSupervisor : IAsyncDisposable
             return;
         var why = await new BuildSwitch(_database, _time).TryAsync(connection, row.Key, alone: true, behind: false,
             cancellationToken).ConfigureAwait(false);
+        var build = row.Key.ToString();
         if (why is null)
-            _logger.Switched(row.Key.ToString());
-        else
-            _logger.NotSwitched(row.Key.ToString(), why);
+        {
+            _notShown.End(build, out _);
+            _logger.Switched(build);
+        }
+        else if (_notShown.Observe(build, out _))
+        {
+            _logger.NotSwitched(build, why);
+        }
     }
 }

@@ -15,4 +15,7 @@ internal static partial class SupervisorLog
 
     [LoggerMessage(4004, LogLevel.Warning, "The projection builds in {Database} cannot be supervised; running builds continue: {Reason}")]
     internal static partial void Unsupervised(this ILogger logger, string? database, string reason);
+
+    [LoggerMessage(1026, LogLevel.Information, "The projection builds are supervised again after {Duration}")]
+    internal static partial void SupervisedAgain(this ILogger logger, TimeSpan duration);
 }

@@ -1,5 +1,6 @@
 using Daybook.Core.Inputs;
 using Daybook.Core.Partitions;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -21,6 +22,7 @@ internal sealed partial class ExpiryWorker(
     private readonly Dictionary<LedgerId, DateTimeOffset> _opened = []; // when ledgers that are being written were first seen
     private readonly AsyncLock _working = new(services.Scheduler);
     private readonly CancellationTokenSource _closing = new();
+    private readonly ConditionLog<PartitionId> _kept = new(services.Time);
     private Task _running = Task.CompletedTask;
 
     public void Start() => _running = RunAsync();
@@ -76,7 +78,8 @@ internal sealed partial class ExpiryWorker(
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested) // a store may throw anything
         {
-            LogKept(partition, e.Message);
+            if (_kept.Observe(partition, out _))
+                LogKept(partition, e.Message);
         }
     }
 
@@ -102,7 +105,9 @@ internal sealed partial class ExpiryWorker(
             }
             if (expiry.Streams > 0)
                 LogDeleted(expiry.Streams, link.Id, owner.Id);
-            if (expiry.Kept is { } why)
+            if (expiry.Streams > 0 && expiry.Kept is null)
+                _kept.End(owner.Id, out _); // the line above is the end
+            if (expiry.Kept is { } why && _kept.Observe(owner.Id, out _))
                 LogKept(owner.Id, why.Message);
         }
     }

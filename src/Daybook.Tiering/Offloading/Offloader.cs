@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Coordination;
 using Daybook.Core.Journals;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Daybook.Tiering.Copies;
 using Microsoft.Extensions.Logging;
@@ -22,9 +23,9 @@ internal sealed partial class Offloader(ICoordinator coordinator, LedgerCopies c
     private readonly AsyncLock _working = new(options.Scheduler);
     private readonly CancellationTokenSource _closing = new();
     private readonly Lock _starting = new();
+    private readonly ConditionLog _failures = new(options.Time);
     private Task _running = Task.CompletedTask;
     private volatile bool _mayCollect = true;
-    private bool _isFailing;
 
     /// <summary>Notes that this process creates a ledger of a journal, so that it is the journal's owner.</summary>
     public void Own(LedgerOrigin origin)
@@ -89,14 +90,14 @@ internal sealed partial class Offloader(ICoordinator coordinator, LedgerCopies c
         try
         {
             await WorkAsync(rests: true, _closing.Token).ConfigureAwait(false);
-            _isFailing = false;
+            if (_failures.End(out var episode))
+                LogMoving(options.Logger, episode.Duration);
         }
         catch (Exception failure) when (!_closing.IsCancellationRequested) // an under-store may throw anything
         {
             _mayCollect = true;
-            if (!_isFailing)
+            if (_failures.Observe(out _))
                 LogFailure(options.Logger, failure.Message);
-            _isFailing = true;
         }
     }
 
@@ -151,4 +152,7 @@ internal sealed partial class Offloader(ICoordinator coordinator, LedgerCopies c
 
     [LoggerMessage(5001, LogLevel.Warning, "Closed ledgers stay in their store for now: {Reason}")]
     private static partial void LogFailure(ILogger logger, string reason);
+
+    [LoggerMessage(1027, LogLevel.Information, "Closed ledgers move to the under-store again after {Duration}")]
+    private static partial void LogMoving(ILogger logger, TimeSpan duration);
 }

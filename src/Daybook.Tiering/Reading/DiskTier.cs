@@ -1,6 +1,7 @@
 using System.Buffers;
 using BitFaster.Caching.Lfu;
 using BitFaster.Caching.Scheduler;
+using Daybook.Diagnostics;
 using Daybook.Files;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -20,6 +21,7 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
     private readonly SharedLoads<string, bool> _loading = new(scheduler);
     private readonly AsyncLock _opening = new(scheduler);
     private bool _isOpen;
+    private readonly ConditionLog _failures = new(time);
     private long? _failed;
 
     /// <summary>After a failure the disk is left alone for a while.</summary>
@@ -104,6 +106,8 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
             kept.Write(content);
             Add(name, kept);
             _failed = null;
+            if (_failures.End(out var episode))
+                LogWritable(logger, folder, episode.Duration);
             return true;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -145,7 +149,7 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
 
     private void Fail(Exception failure)
     {
-        if (_failed is null)
+        if (_failures.Observe(out _))
             LogFailure(logger, folder, failure.Message);
         _failed = time.GetTimestamp();
     }
@@ -154,4 +158,7 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
         "The disk tier in '{Folder}' cannot be written, and the under-store is read instead. Make room, or let this process write there: " +
         "{Reason}")]
     private static partial void LogFailure(ILogger logger, string folder, string reason);
+
+    [LoggerMessage(1028, LogLevel.Information, "The disk tier in '{Folder}' is written again after {Duration}")]
+    private static partial void LogWritable(ILogger logger, string folder, TimeSpan duration);
 }
