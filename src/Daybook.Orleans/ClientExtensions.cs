@@ -1,6 +1,7 @@
 using Daybook.Core.Partitions;
 using Daybook.Hosting;
 using Daybook.Orleans.Clients;
+using Daybook.Orleans.Grains;
 using Daybook.Orleans.Partitions;
 using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
@@ -42,8 +43,11 @@ public static class ClientExtensions
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "A client reads the documents of projections where the silos write them: call UsePostgresProjections(…) as they do.");
         services.TryAddSingleton(TimeProvider.System);
+        services.AddSingleton<SendLog>();
         services.AddSingleton(provider => new GrainNetwork(
-            provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>()));
+            provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<SendLog>()));
+        OtherErrorsCodec.AddTo(services);
         services.AddSingleton<IPartitionMover, GrainMover>();
         services.AddSingleton(provider => new ClientBook(
             book, provider, provider.GetRequiredService<GrainNetwork>(), provider.GetRequiredService<TimeProvider>(),

@@ -10,6 +10,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
+using Orleans.Metadata;
 
 namespace Daybook.Orleans;
 
@@ -22,7 +23,8 @@ public static class SiloExtensions
     /// <summary>
     /// Spreads the partitions of the book over the silos of the cluster that the host belongs to (<c>UseOrleans</c>). Each silo owns some;
     /// any of them takes any command, and sends it to the owner. The store must be one that several machines reach, such as that of
-    /// <c>UseBookKeeper</c>, and all silos must register the same handlers.
+    /// <c>UseBookKeeper</c>, and all silos that call this must register the same handlers. Other silos of the cluster get no
+    /// partitions.
     /// </summary>
     /// <remarks>A partition moves when silos come and go. What is sent meanwhile is sent again under the same id, for as long as
     /// <see cref="DaybookOptions.RequestTimeout"/> allows.</remarks>
@@ -55,9 +57,14 @@ public static class SiloExtensions
     {
         services.AddSingleton(
             provider => new SiloPartitions(provider.GetRequiredService<HostedBook>(), book.Options.Partitions, book.Scheduler));
+        services.AddSingleton<SendLog>();
         services.AddSingleton(provider => new GrainNetwork(
-            provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>()));
+            provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),
+            provider.GetRequiredService<SendLog>(),
+            () => provider.GetRequiredService<RemoteSilos>().Of(provider.GetRequiredService<BookSilos>().Self)));
         services.AddSingleton<BookSilos>();
+        services.AddSingleton<IGrainPropertiesProvider, BookSiloMark>();
+        OtherErrorsCodec.AddTo(services);
         services.AddSingleton<IPartitionMover, GrainMover>();
         services.AddSingleton<SiloCache>();
         services.AddGrainService<CacheService>();
@@ -88,10 +95,18 @@ public static class SiloExtensions
     /// </summary>
     private static void AddDirectory(IServiceCollection services)
     {
+        var first = services.Count;
 #pragma warning disable ORLEANSEXP003 // may change; safety does not rest on it
         new SiloServices(services).AddDistributedGrainDirectory(PartitionGrain.Directory);
 #pragma warning restore ORLEANSEXP003
         services.Configure<GrainDirectoryOptions>(options => options.RangeLeaseDuration = TimeSpan.Zero);
+        for (var i = first; i < services.Count; i++)
+        {
+            if (services[i].ServiceType == typeof(ILifecycleParticipant<ISiloLifecycle>) && services[i].ImplementationFactory is { } make)
+                services[i] = ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>>(provider => new DirectoryHandover(
+                    (ILifecycleParticipant<ISiloLifecycle>)make(provider), () => provider.GetRequiredService<BookSilos>().HasOthers(),
+                    provider.GetRequiredService<TimeProvider>()));
+        }
     }
 
     /// <summary>A host stops its services in reverse order: the silo gives its partitions away before the book is closed.</summary>

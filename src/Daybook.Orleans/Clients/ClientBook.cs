@@ -100,7 +100,7 @@ internal sealed class ClientBook(DaybookBuilder builder, IServiceProvider servic
         {
             try
             {
-                _client = Connect(await grains.GetGrain<IPartitionGrain>(0).DescribeAsync().WaitAsync(stoppingToken).ConfigureAwait(false));
+                _client = Connect(await grains.GetGrain<IRelayGrain>(0).DescribeAsync().WaitAsync(stoppingToken).ConfigureAwait(false));
                 _connected.Raise();
             }
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)

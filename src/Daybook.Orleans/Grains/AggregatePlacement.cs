@@ -40,15 +40,15 @@ internal sealed class AggregatePlacement : PlacementStrategy
 internal sealed class AggregatePlacementAttribute() : PlacementAttribute(new AggregatePlacement());
 
 /// <summary>Answers Orleans when it activates the grain of an aggregate.</summary>
-internal sealed class AggregateDirector(SiloPartitions partitions, IGrainFactory grains) : IPlacementDirector
+internal sealed class AggregateDirector(SiloPartitions partitions, BookSilos book, IGrainFactory grains) : IPlacementDirector
 {
     private volatile Placed? _last;
 
     public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
     {
         var partition = partitions.Of(StreamId.For(((AggregatePlacement)strategy).Category, target.GrainIdentity.Key.ToString()!));
-        var owner = PlacesOn(context.GetCompatibleSilos(OwnerOf(partition)))[partition.Value];
-        var able = context.GetCompatibleSilos(target);
+        var owner = PlacesOn(book.Among(context.GetCompatibleSilos(OwnerOf(partition))))[partition.Value];
+        var able = book.Among(context.GetCompatibleSilos(target));
         return Task.FromResult(able.Contains(owner) ? owner : able[partition.Value % able.Length]);
     }
 

@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Daybook.ZooKeeper;
 using Daybook.ZooKeeper.Recipes;
@@ -45,11 +46,12 @@ internal sealed partial class ClusterWatch(
     private async Task WatchAsync(Func<ClusterView, Task<bool>> changed)
     {
         await Scheduler.YieldAsync().ConfigureAwait(false);
+        var failures = new ConditionLog(time);
         try
         {
             await foreach (var snapshot in _table!.SnapshotsAsync(_stop.Token).ConfigureAwait(false))
             {
-                while (!await TryAsync(changed, ClusterView.Of(nodes, snapshot)).ConfigureAwait(false))
+                while (!await TryAsync(changed, ClusterView.Of(nodes, snapshot), failures).ConfigureAwait(false))
                     await Scheduler.DelayAsync(s_pause, time, _stop.Token).ConfigureAwait(false);
             }
         }
@@ -63,15 +65,19 @@ internal sealed partial class ClusterWatch(
         }
     }
 
-    private async Task<bool> TryAsync(Func<ClusterView, Task<bool>> changed, ClusterView view)
+    private async Task<bool> TryAsync(Func<ClusterView, Task<bool>> changed, ClusterView view, ConditionLog failures)
     {
         try
         {
-            return await changed(view).ConfigureAwait(false);
+            var isDone = await changed(view).ConfigureAwait(false);
+            if (isDone && failures.End(out var episode))
+                LogFollowed(log, episode.Duration);
+            return isDone;
         }
         catch (Exception e) when (!_stop.IsCancellationRequested)
         {
-            LogFailed(log, e);
+            if (failures.Observe(out _))
+                LogFailed(log, e);
             return false;
         }
     }
@@ -111,4 +117,7 @@ internal sealed partial class ClusterWatch(
 
     [LoggerMessage(3103, LogLevel.Error, "The membership table cannot be watched any more. Orleans goes on reading it at intervals.")]
     private static partial void LogUnwatched(ILogger log, Exception failure);
+
+    [LoggerMessage(3013, LogLevel.Information, "The membership table is followed again after {Duration}")]
+    private static partial void LogFollowed(ILogger log, TimeSpan duration);
 }

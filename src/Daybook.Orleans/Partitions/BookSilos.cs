@@ -1,21 +1,34 @@
+using Orleans.Metadata;
+
 namespace Daybook.Orleans.Partitions;
 
-/// <summary>The silos that can have partitions of the book. Others of the same cluster may do something else.</summary>
+/// <summary>
+/// The silos that can have partitions of the book: those that have called <c>OnSilos</c>. Every silo that references
+/// the package has the class of the grains, so these add a property to it in their manifest.
+/// </summary>
 internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService members, IClusterManifestProvider manifests,
     ILocalSiloDetails self)
 {
+    /// <summary>The property in the manifest.</summary>
+    public const string Mark = "daybook.owns-partitions";
+
+    private GrainType PartitionType => grains.GetGrain<IPartitionGrain>(0).GetGrainId().Type;
+
     /// <summary>This one.</summary>
     public SiloAddress Self => self.SiloAddress;
 
     /// <summary>Those that are active.</summary>
-    public HashSet<SiloAddress> Active()
-    {
-        var (type, known) = (grains.GetGrain<IPartitionGrain>(0).GetGrainId().Type, manifests.Current.Silos);
-        return [.. members.CurrentSnapshot.Members.Values
-            .Where(member => member.Status == SiloStatus.Active && known.TryGetValue(member.SiloAddress, out var silo)
-                && silo.Grains.ContainsKey(type))
-            .Select(member => member.SiloAddress)];
-    }
+    public HashSet<SiloAddress> Active() => [.. WithBook(
+        members.CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress))];
+
+    /// <summary>Whether an active silo lacks the book.</summary>
+    public bool HasOthers() => members.CurrentSnapshot.Members.Values.Count(member => member.Status == SiloStatus.Active) > Active().Count;
+
+    /// <summary>Those among the silos on which Orleans could place a grain.</summary>
+    /// <exception cref="OrleansException">There are none.</exception>
+    public SiloAddress[] Among(IEnumerable<SiloAddress> silos) => WithBook(silos).ToArray() is { Length: > 0 } found
+        ? found
+        : throw new OrleansException("No active silo has the book. Call OnSilos in at least one.");
 
     /// <summary>Waits until this silo has learned of all active ones whether they can have partitions. Before, it would place some
     /// partitions as if a silo were not there, and move them again a moment later.</summary>
@@ -27,5 +40,22 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
                 member => member.Status != SiloStatus.Active || manifest.Silos.ContainsKey(member.SiloAddress)))
                 return;
         }
+    }
+
+    private IEnumerable<SiloAddress> WithBook(IEnumerable<SiloAddress> silos)
+    {
+        var (type, known) = (PartitionType, manifests.Current.Silos);
+        return silos.Where(silo => known.TryGetValue(silo, out var manifest) && manifest.Grains.TryGetValue(type, out var grain)
+            && grain.Properties.ContainsKey(Mark));
+    }
+}
+
+/// <summary>Marks this silo as one of the <see cref="BookSilos"/>.</summary>
+internal sealed class BookSiloMark : IGrainPropertiesProvider
+{
+    public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
+    {
+        if (grainClass == typeof(PartitionGrain))
+            properties[BookSilos.Mark] = "true";
     }
 }

@@ -9,7 +9,7 @@ internal sealed class GrainMover(IGrainFactory grains) : IPartitionMover
     {
         try
         {
-            await grains.GetGrain<IPartitionGrain>(beside.Value).BringAsync(partition.Value).WaitAsync(cancellationToken)
+            await grains.GetGrain<IRelayGrain>(0).MoveAsync(partition.Value, beside.Value).WaitAsync(cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (Exception e) when (e is OrleansException or TimeoutException)

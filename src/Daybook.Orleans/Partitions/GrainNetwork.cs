@@ -8,6 +8,7 @@ namespace Daybook.Orleans.Partitions;
 /// Reaches partitions through their grains. The calls are one-way: an answer comes as a call of its own. But a reply also corrects what the
 /// silos on its way believe of the place of a grain that has moved, and until then each call takes a detour.
 /// Orleans drops a call after two detours. So a call with a reply follows every so often, and when a question is late.
+/// While a client's gateway rejects that call, the client's questions go through an <see cref="IRelayGrain"/>.
 /// </summary>
 internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
 {
@@ -23,13 +24,24 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
     private readonly TimeProvider _time;
     private readonly Lazy<IAnswers> _self;
     private readonly ITimer _looking;
+    private readonly bool _isClient;
 
-    public GrainNetwork(IGrainFactory grains, Scheduler scheduler, TimeProvider time)
+    /// <param name="grains">Reaches the grains.</param>
+    /// <param name="scheduler">Runs the sending.</param>
+    /// <param name="time">Measures how late answers are.</param>
+    /// <param name="log">Logs calls that cannot be sent.</param>
+    /// <param name="silo">In a silo, what takes the answers for it; null in a client.</param>
+    public GrainNetwork(IGrainFactory grains, Scheduler scheduler, TimeProvider time, SendLog log, Func<IAnswers>? silo = null)
     {
+        (Log, _isClient) = (log, silo is null);
         (_grains, _scheduler, _time, _open) = (grains, scheduler, time, new OpenQuestions(scheduler, time));
-        _self = new Lazy<IAnswers>(() => grains.CreateObjectReference<IAnswers>(this));
+        _self = new Lazy<IAnswers>(silo ?? (() => grains.CreateObjectReference<IAnswers>(this)));
         _looking = time.CreateTimer(_ => LookAtOpen(), null, OpenQuestions.Soonest, OpenQuestions.Soonest);
     }
+
+    public SendLog Log { get; }
+
+    public IPartitionGrain GrainOf(PartitionId partition) => LinkTo(partition).Grain;
 
     public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] question, TimeSpan patience)
     {
@@ -50,6 +62,14 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
         return Task.CompletedTask;
     }
 
+    /// <summary>Sends the questions of another process, which gets the answers directly.</summary>
+    public Task ForwardAsync(PartitionId partition, IAnswers asker, Letter[] questions)
+    {
+        var link = LinkTo(partition);
+        LocateIfDue(link);
+        return link.Grain.AskAsync(asker, questions);
+    }
+
     public void Dispose() => _looking.Dispose();
 
     private void LookAtOpen()
@@ -59,38 +79,65 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
             var link = LinkTo(partition);
             // behind them, so that few are sent again that are still on their way
             link.Questions.Add(Letter.AskingAfter([.. questions]));
-            if (_time.GetElapsedTime(link.LocatedAt) < s_betweenLocating)
-                continue;
-            link.LocatedAt = _time.GetTimestamp();
-            _ = LocateAsync(link.Grain);
+            LocateIfDue(link);
         }
+    }
+
+    private void LocateIfDue(Link link)
+    {
+        if (_time.GetElapsedTime(link.LocatedAt) < s_betweenLocating)
+            return;
+        link.LocatedAt = _time.GetTimestamp();
+        _ = LocateAsync(link);
     }
 
     private Link LinkTo(PartitionId partition) => _links.GetOrAdd(partition, static (id, network) => network.NewLink(id), this);
 
     private Link NewLink(PartitionId partition)
     {
-        var grain = _grains.GetGrain<IPartitionGrain>(partition.Value);
-        var sent = 0;
-        return new Link(grain, Outbox<Letter>(questions => grain.AskAsync(_self.Value, questions)), Outbox<byte[]>(grain.ReceiveAsync));
+        var (link, sent) = (new Link(_grains.GetGrain<IPartitionGrain>(partition.Value)), 0);
+        link.Questions = Outbox<Letter>(questions => link.IsRelayed
+            ? _grains.GetGrain<IRelayGrain>(0).AskAsync(partition.Value, _self.Value, questions)
+            : link.Grain.AskAsync(_self.Value, questions));
+        link.Messages = Outbox<byte[]>(link.Grain.ReceiveAsync);
+        return link;
 
         Outbox<T> Outbox<T>(Func<T[], Task> send) => new(
-            items =>
+            Log.Watching<T>(items =>
             {
                 var sending = send(items);
                 if (Interlocked.Increment(ref sent) % CallsPerReply == 1)
-                    _ = LocateAsync(grain);
+                    _ = LocateAsync(link);
                 return sending;
-            },
+            }),
             _scheduler);
     }
 
-    private static async Task LocateAsync(IPartitionGrain grain) =>
-        await grain.LocateAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-    private sealed record Link(IPartitionGrain Grain, Outbox<Letter> Questions, Outbox<byte[]> Messages)
+    private async Task LocateAsync(Link link)
     {
+        try
+        {
+            await link.Grain.LocateAsync().ConfigureAwait(false);
+            link.IsRelayed = false;
+        }
+        catch (Exception e)
+        {
+            // A silo that is slow or gone says nothing about the gateway.
+            link.IsRelayed |= _isClient && e is not (TimeoutException or SiloUnavailableException);
+        }
+    }
+
+    private sealed class Link(IPartitionGrain grain)
+    {
+        public IPartitionGrain Grain => grain;
+
+        public Outbox<Letter> Questions { get; set; } = null!;
+
+        public Outbox<byte[]> Messages { get; set; } = null!;
+
         /// <summary>When a late question last caused a call with a reply.</summary>
         public long LocatedAt { get; set; }
+
+        public bool IsRelayed { get; set; }
     }
 }

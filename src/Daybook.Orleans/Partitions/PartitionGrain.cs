@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using Orleans.GrainDirectory;
 using Orleans.Placement;
@@ -14,7 +13,7 @@ namespace Daybook.Orleans.Partitions;
 [Reentrant]
 [CollectionAgeLimit(AlwaysActive = true)]
 [Immovable(ImmovableKind.Any)]
-internal sealed partial class PartitionGrain(SiloPartitions silo, BookSilos silos, ILogger<PartitionGrain> log) : Grain, IPartitionGrain
+internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos, SendLog log) : Grain, IPartitionGrain
 {
     /// <summary>The grain directory of partitions.</summary>
     public const string Directory = "daybook.partitions";
@@ -60,11 +59,7 @@ internal sealed partial class PartitionGrain(SiloPartitions silo, BookSilos silo
     }
 
     /// <summary>Takes a message from any thread.</summary>
-    public void Receive(byte[] message)
-    {
-        if (silo.Node.Receive(message) is { IsTransient: false } why)
-            LogRefused(Partition, why.Message);
-    }
+    public void Receive(byte[] message) => silo.Node.Receive(message);
 
     private Asker Known(IAnswers asker)
     {
@@ -72,9 +67,7 @@ internal sealed partial class PartitionGrain(SiloPartitions silo, BookSilos silo
             return known;
         if (_askers.Count == MostAskers)
             _askers.Clear();
-        return _askers[asker] = new Asker(question => silo.Node.AnswerAsync(question), asker.AnswerAsync, silo.Scheduler);
+        return _askers[asker] =
+            new Asker(question => silo.Node.AnswerAsync(question), log.Watching<Letter>(asker.AnswerAsync), silo.Scheduler);
     }
-
-    [LoggerMessage(3001, LogLevel.Warning, "A message to partition {Partition} was refused: {Reason}")]
-    private partial void LogRefused(PartitionId partition, string reason);
 }

@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -19,6 +20,7 @@ internal sealed partial class PartitionKeeper(
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly ConditionLog _failures = new(time);
     private Task _keeping = Task.CompletedTask;
 
     public void Participate(ISiloLifecycle lifecycle)
@@ -51,10 +53,13 @@ internal sealed partial class PartitionKeeper(
             try
             {
                 await PutInPlaceAsync(stopping).ConfigureAwait(false);
+                if (_failures.End(out var episode))
+                    LogInPlace(episode.Duration);
             }
             catch (Exception e) when (!stopping.IsCancellationRequested)
             {
-                LogFailed(e.Message);
+                if (_failures.Observe(out _))
+                    LogFailed(e.Message);
             }
             await ChangeAsync(version, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -138,4 +143,7 @@ internal sealed partial class PartitionKeeper(
 
     [LoggerMessage(3002, LogLevel.Information, "Some partitions could not be put in place yet, which is tried again: {Reason}")]
     private partial void LogFailed(string reason);
+
+    [LoggerMessage(3012, LogLevel.Information, "The partitions of this silo are in place after {Duration}")]
+    private partial void LogInPlace(TimeSpan duration);
 }

@@ -13,11 +13,11 @@ internal sealed class PartitionPlacement : PlacementStrategy;
 internal sealed class PartitionPlacementAttribute() : PlacementAttribute(new PartitionPlacement());
 
 /// <summary>Answers Orleans when it activates the grain of a partition.</summary>
-internal sealed class PartitionDirector(SiloPartitions silo) : IPlacementDirector
+internal sealed class PartitionDirector(SiloPartitions silo, BookSilos book) : IPlacementDirector
 {
     public Task<SiloAddress> OnAddActivation(PlacementStrategy strategy, PlacementTarget target, IPlacementContext context)
     {
-        var silos = context.GetCompatibleSilos(target);
+        var silos = book.Among(context.GetCompatibleSilos(target));
         var partition = (int)target.GrainIdentity.GetIntegerKey();
         return Task.FromResult(PartitionPlaces.Of(Math.Max(silo.Count, partition + 1), silos, silo.Moved.Now)[partition]);
     }

@@ -6,8 +6,10 @@ using Orleans.Services;
 namespace Daybook.Orleans.Partitions;
 
 /// <summary>A silo that has partitions, or is about to get them.</summary>
+/// <remarks>It also takes the answers to the silo's own questions. An observer would get none once the silo has begun to stop, and the
+/// calls of its grains would hold up the stop until they time out.</remarks>
 [Alias("daybook.partitions")]
-internal interface IPartitionService : IGrainService
+internal interface IPartitionService : IGrainService, IAnswers
 {
     /// <summary>
     /// Has the silo get ready to own a partition: it waits for the lease, and follows the journal meanwhile. Nothing rests on this call:
@@ -23,6 +25,21 @@ internal interface IPartitionService : IGrainService
     [Alias("receive")]
     [OneWay]
     Task ReceiveAsync([Immutable] PartitionMessage[] messages);
+
+    /// <inheritdoc cref="IRelayGrain.AskAsync"/>
+    [Alias("ask")]
+    [OneWay]
+    Task AskAsync(int partition, IAnswers asker, [Immutable] Letter[] questions);
+
+    /// <inheritdoc cref="IRelayGrain.DescribeAsync"/>
+    [Alias("describe")]
+    [ResponseTimeout("00:00:05")]
+    Task<BookDescription> DescribeAsync();
+
+    /// <inheritdoc cref="IRelayGrain.MoveAsync"/>
+    [Alias("move")]
+    [ResponseTimeout("00:00:05")]
+    Task MoveAsync(int partition, int beside);
 }
 
 /// <summary>A message between partitions.</summary>
@@ -58,6 +75,15 @@ internal sealed class PartitionService(GrainId id, global::Orleans.Runtime.Silo 
         }
         return Task.CompletedTask;
     }
+
+    public Task AnswerAsync(Letter[] answers) => grains.AnswerAsync(answers);
+
+    public Task AskAsync(int partition, IAnswers asker, Letter[] questions) =>
+        grains.ForwardAsync(new PartitionId(partition), asker, questions);
+
+    public Task<BookDescription> DescribeAsync() => grains.GrainOf(default).DescribeAsync();
+
+    public Task MoveAsync(int partition, int beside) => grains.GrainOf(new PartitionId(beside)).BringAsync(partition);
 }
 
 /// <summary>Reaches the silos that have partitions, or get them next.</summary>

@@ -28,5 +28,6 @@ internal sealed class SiloNetwork(GrainNetwork grains, SiloPartitions partitions
             grains.Send(to, message);
     }
 
-    private Outbox<PartitionMessage> NewOutbox(SiloAddress silo) => new(silos.Of(silo).ReceiveAsync, scheduler);
+    private Outbox<PartitionMessage> NewOutbox(SiloAddress silo) =>
+        new(grains.Log.Watching<PartitionMessage>(silos.Of(silo).ReceiveAsync), scheduler);
 }

@@ -44,7 +44,16 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
 
     /// <summary>Starts a silo.</summary>
     /// <param name="differently">Makes its book another one.</param>
-    public async Task<IHost> AddAsync(Action<DaybookBuilder>? differently = null)
+    public Task<IHost> AddAsync(Action<DaybookBuilder>? differently = null) => AddSiloAsync(builder => builder.AddDaybook(book =>
+    {
+        Messages.Join(UseStores(Configure(book)).OnSilos());
+        differently?.Invoke(book);
+    }));
+
+    /// <summary>Starts a silo that references the package, but has no book.</summary>
+    public Task<IHost> AddPlainAsync() => AddSiloAsync(static _ => { });
+
+    private async Task<IHost> AddSiloAsync(Action<IHostApplicationBuilder> add)
     {
         var (silo, gateway) = (_ports.Take(), _ports.Take());
         _primary = _primary == 0 ? silo : _primary;
@@ -54,11 +63,7 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
         builder.UseOrleans(options => options
             .UseLocalhostClustering(silo, gateway, new IPEndPoint(IPAddress.Loopback, _primary))
             .Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromSeconds(5)));
-        builder.AddDaybook(book =>
-        {
-            Messages.Join(UseStores(Configure(book)).OnSilos());
-            differently?.Invoke(book);
-        });
+        add(builder);
         var host = builder.Build();
         await host.StartAsync();
         _silos.Add(host);
@@ -66,10 +71,13 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
     }
 
     /// <summary>A process that owns nothing.</summary>
-    public async Task<IHost> ConnectAsync()
+    /// <param name="through">The only silo whose gateway it may use; null for all.</param>
+    public async Task<IHost> ConnectAsync(int? through = null)
     {
         var builder = Host.CreateApplicationBuilder();
         AddClient(builder);
+        if (through is { } silo)
+            builder.Services.PostConfigure<StaticGatewayListProviderOptions>(options => options.Gateways = [options.Gateways[silo]]);
         var host = builder.Build();
         await host.StartAsync();
         _clients.Add(host);
