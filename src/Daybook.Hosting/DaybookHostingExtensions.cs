@@ -19,8 +19,8 @@ public static class DaybookHostingExtensions
     /// this process stands by and takes over by itself (<see cref="DaybookOptions.StandBy"/>). Health checks show that:
     /// <c>daybook-live</c>, tagged <c>live</c>, is green for a standby too; <c>daybook</c>, tagged <c>ready</c>, is green only when every
     /// partition is owned here and makes progress, and otherwise names the reason and, where it is known, the owner. A third,
-    /// <c>daybook-progress</c>, tagged <c>progress</c>, is for alerts: it is red while anything does not get on, such as a projection that
-    /// is parked or falls ever further behind.
+    /// <c>daybook-progress</c>, tagged <c>progress</c>, is for alerts: it is red while work is stuck, such as commands that wait while none
+    /// completes, or a projection that is parked or falls ever further behind.
     /// </remarks>
     /// <param name="builder">The host's builder.</param>
     /// <param name="configure">Chooses the parts of the book.</param>
@@ -84,6 +84,8 @@ public static class DaybookHostingExtensions
     {
         var name = key is null ? "daybook" : $"daybook-{key}";
         services.AddKeyedSingleton(key, (provider, _) => new ProgressWatch(provider.GetRequiredService<TimeProvider>()));
+        services.AddSingleton<IHostedService>(provider => new ProgressLog(provider.GetRequiredKeyedService<HostedBook>(key),
+            provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>().CreateLogger<ProgressLog>()));
         services.AddHealthChecks()
             .Add(new HealthCheckRegistration(name, provider => new DaybookHealthCheck(provider.GetRequiredKeyedService<HostedBook>(key)),
                 null, ["ready"]))

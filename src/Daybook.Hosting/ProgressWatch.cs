@@ -1,10 +1,11 @@
+using Daybook.Core.Remote;
 using Daybook.Projections;
 
 namespace Daybook.Hosting;
 
 /// <summary>
-/// Finds what does not get on in a book that seems to serve: partitions without an owner, transactions in doubt, projections that halt or
-/// fall ever further behind. For the last it compares with what it has seen before.
+/// Detects stuck work in a book that otherwise looks healthy: partitions without an owner, commands that wait while none completes,
+/// transactions in doubt, and projections that halt or fall ever further behind. For the last it compares with what it has seen before.
 /// </summary>
 internal sealed class ProgressWatch(TimeProvider time)
 {
@@ -39,20 +40,36 @@ internal sealed class ProgressWatch(TimeProvider time)
         return found;
     }
 
-    /// <summary>What will not get on in this process, whichever partitions it owns: an almost full disk, and commands of plugins.</summary>
+    /// <summary>What is stuck in this process, whichever partitions it owns: an almost full disk, commands of plugins, and commands that
+    /// it has sent to other silos.</summary>
     public static IReadOnlyDictionary<string, object> Look(Book book)
     {
         var found = book.Extension?.Quarantined.ToDictionary(each => each.Key, each => (object)$"is quarantined: {each.Value}") ?? [];
         if (book.Storage.Value?.Ledgers.FreeBytes is { } free && free < book.Options.LowDiskBytes)
             found["disk"] = $"has only {free >> 20:N0} MiB left for the ledgers (option {nameof(DaybookOptions.LowDiskBytes)})";
+        if (book.Client.Partitions is RoutedPartitions { Remote: var remote })
+            AddUnanswered(found, remote);
         return found;
     }
+
+    private static void AddUnanswered(Dictionary<string, object> found, RemotePartitions remote)
+    {
+        for (var number = 0; number < remote.Map.Count; number++)
+        {
+            if (remote.CommandsWaitingFor(new PartitionId(number)) is var waiting && waiting > s_stalled)
+                found[$"owner of partition {number}"] = NoneCompleted(waiting);
+        }
+    }
+
+    private static string NoneCompleted(TimeSpan waiting) =>
+        $"has commands waiting, and none has completed for {waiting.TotalSeconds:F0} s";
 
     private static string? WhyStuck(PartitionStatus status) => status switch
     {
         { IsOwned: false, OwnedBy: null, Error: { } error } => $"has no owner: {error}",
         { StalledFor: var stalled } when stalled > s_stalled => $"has waited {stalled.TotalSeconds:F0} s for its ledger",
         { InDoubtFor: var doubt } when doubt > s_inDoubt => $"has a transaction that has been in doubt for {doubt.TotalSeconds:F0} s",
+        { CommandsWaitingFor: var waiting } when waiting > s_stalled => NoneCompleted(waiting),
         _ => null,
     };
 
