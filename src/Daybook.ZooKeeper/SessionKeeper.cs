@@ -1,4 +1,5 @@
 using Daybook.Scheduling;
+using Daybook.ZooKeeper.Sessions;
 
 namespace Daybook.ZooKeeper;
 
@@ -11,6 +12,7 @@ public sealed class SessionKeeper(ZooKeeperOptions options) : IAsyncDisposable
 {
     private readonly AsyncLock _opening = new(options?.Scheduler ?? throw new ArgumentNullException(nameof(options)));
     private ZooKeeperClient? _client;
+    private SessionLog? _log;
     private volatile bool _disposed;
 
     /// <summary>How sessions are opened.</summary>
@@ -29,7 +31,8 @@ public sealed class SessionKeeper(ZooKeeperOptions options) : IAsyncDisposable
             return other;
         if (_client is { } ended)
             await ended.DisposeAsync().ConfigureAwait(false);
-        var opened = await ZooKeeperClient.ConnectAsync(options, cancellationToken).ConfigureAwait(false);
+        options.Validate();
+        var opened = await ZooKeeperClient.ConnectAsync(options, _log ??= new SessionLog(options), cancellationToken).ConfigureAwait(false);
         Volatile.Write(ref _client, opened);
         return opened;
     }

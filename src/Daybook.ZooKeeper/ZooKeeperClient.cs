@@ -25,11 +25,11 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
     private readonly AsyncLock _slots;
     private int _disposed;
 
-    private ZooKeeperClient(ZooKeeperOptions options, ConnectString servers)
+    private ZooKeeperClient(ZooKeeperOptions options, ConnectString servers, SessionLog log)
     {
         _options = options;
         _slots = new AsyncLock(options.Scheduler, options.MaxOutstanding);
-        _session = new Session(options, servers);
+        _session = new Session(options, servers, log);
     }
 
     /// <summary>The session's id; 0 while it is read-only and was never anything else.</summary>
@@ -73,12 +73,16 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
     /// <exception cref="ZooKeeperException"><see cref="ZooKeeperError.BadArguments"/> for a bad option or connect string;
     /// <see cref="ZooKeeperError.ConnectionLoss"/> when no server answers in time; <see cref="ZooKeeperError.AuthFailed"/>;
     /// <see cref="ZooKeeperError.NoNode"/> when the chroot does not exist.</exception>
-    public static async Task<ZooKeeperClient> ConnectAsync(ZooKeeperOptions options, CancellationToken cancellationToken = default)
+    public static Task<ZooKeeperClient> ConnectAsync(ZooKeeperOptions options, CancellationToken cancellationToken = default) =>
+        ConnectAsync(options, log: null, cancellationToken);
+
+    /// <summary>Opens a session that continues the log of earlier ones, if one is given.</summary>
+    internal static async Task<ZooKeeperClient> ConnectAsync(ZooKeeperOptions options, SessionLog? log, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
         var servers = ConnectString.Parse(options.ConnectString);
-        var client = new ZooKeeperClient(options, servers);
+        var client = new ZooKeeperClient(options, servers, log ?? new SessionLog(options));
         try
         {
             await client._session.EstablishedAsync.WaitAsync(cancellationToken).ConfigureAwait(false);

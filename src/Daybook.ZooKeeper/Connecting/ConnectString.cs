@@ -15,6 +15,10 @@ internal sealed record ConnectString(IReadOnlyList<DnsEndPoint> Hosts, string Ch
     {
         if (string.IsNullOrWhiteSpace(text))
             throw ZooKeeperException.BadArgument("The connect string is empty; it names servers as 'host:port,host:port/chroot'.");
+        if (HasServerAfterPath(text))
+            throw ZooKeeperException.BadArgument(
+                $"The connect string '{text}' has a server after its chroot. List all servers first and the chroot once, at the end: " +
+                "'host:port,host:port/chroot'.");
         var slash = text.IndexOf('/', StringComparison.Ordinal);
         var chroot = slash < 0 ? "" : text[slash..];
         if (chroot == "/")
@@ -24,6 +28,11 @@ internal sealed record ConnectString(IReadOnlyList<DnsEndPoint> Hosts, string Ch
         var servers = slash < 0 ? text : text[..slash];
         return new ConnectString([.. servers.Split(',').Select(server => Host(server.Trim(), text))], chroot);
     }
+
+    /// <summary>Whether the path is followed by another server, as in <c>a:1/c,b:2/c</c>. A comma alone is legal in a path.</summary>
+    public static bool HasServerAfterPath(string text) =>
+        text.Split('/', 2) is [_, var path] && path.Split(',') is [var first, .. var rest]
+        && rest.Any(part => part.Contains(':', StringComparison.Ordinal) || part.EndsWith($"/{first}", StringComparison.Ordinal));
 
     /// <summary>A client's path as the server knows it.</summary>
     public string ToServer(string path) => Chroot.Length == 0 ? path : path == "/" ? Chroot : Chroot + path;

@@ -104,6 +104,7 @@ public sealed record ZooKeeperCredentials(string Scheme, ReadOnlyMemory<byte> Va
     /// <summary>
     /// A login by SASL DIGEST-MD5, for the users in the server's JAAS file. Client and server prove to each other that they know the
     /// password. A wrong one ends the session (<see cref="ZooKeeperState.AuthFailed"/>). Without TLS, who listens can guess weak passwords.
+    /// ZooKeeper 3.9 needs <c>fips-mode=false</c> for it.
     /// </summary>
     public static ZooKeeperCredentials Sasl(string user, string password) =>
         new(SaslScheme, System.Text.Encoding.UTF8.GetBytes($"{user}:{password}"));

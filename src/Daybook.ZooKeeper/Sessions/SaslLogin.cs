@@ -19,7 +19,9 @@ internal static class SaslLogin
         var login = new DigestMd5(user, password, Service, RandomNumberGenerator.GetHexString(32, lowercase: true));
         var challenge = await AskAsync(connection, [], cancellationToken).ConfigureAwait(false);
         if (challenge.Length == 0)
-            throw new AuthenticationException("The server offers no SASL login; has it a JAAS file with a section 'Server'?");
+            throw new AuthenticationException(
+                "The server offers no SASL login. It needs a JAAS file with a section 'Server' and, from ZooKeeper 3.9 on, " +
+                "fips-mode=false, because FIPS mode disables DIGEST-MD5.");
         var answer = await AskAsync(connection, login.Respond(challenge), cancellationToken).ConfigureAwait(false);
         if (!login.IsProof(answer))
             throw new AuthenticationException(

@@ -5,7 +5,6 @@ using Daybook.ZooKeeper.Connecting;
 using Daybook.ZooKeeper.Telemetry;
 using Daybook.ZooKeeper.Watches;
 using Daybook.ZooKeeper.Wire;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.ZooKeeper.Sessions;
 
@@ -19,7 +18,7 @@ internal sealed class Session : IAsyncDisposable
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(1);
     private readonly ZooKeeperOptions _options;
     private readonly HostRing _hosts;
-    private readonly ILogger _logger;
+    private readonly SessionLog _log;
     private readonly Random _random;
     private readonly CancellationTokenSource _ended = new();
     private readonly SessionStates _states;
@@ -33,14 +32,13 @@ internal sealed class Session : IAsyncDisposable
     private string _lastRefusal = "";
     private volatile bool _leaving;
 
-    public Session(ZooKeeperOptions options, ConnectString servers)
+    public Session(ZooKeeperOptions options, ConnectString servers, SessionLog log)
     {
-        (_options, Servers) = (options, servers);
+        (_options, Servers, _log) = (options, servers, log);
         _states = new SessionStates(options.Scheduler, _ended);
         _established = new Promise<bool>(options.Scheduler);
         _random = options.NewRandom();
         _hosts = new HostRing(servers.Hosts, _random);
-        _logger = options.Logging.CreateLogger("Daybook.ZooKeeper");
         _started = options.Time.GetTimestamp();
         Clock = new SessionClock(options.Time);
         Credentials = [.. options.Credentials.Where(credentials => !credentials.IsSasl)];
@@ -153,7 +151,7 @@ internal sealed class Session : IAsyncDisposable
         catch (Exception e) when (e is IOException or SocketException or AuthenticationException or MalformedFrameException
             or TimeoutException)
         {
-            reason = ReasonOf(e);
+            reason = TlsStreams.ReasonOf(e);
         }
         catch (OperationCanceledException) when (!_closing.IsCancellationRequested)
         {
@@ -165,12 +163,12 @@ internal sealed class Session : IAsyncDisposable
             _lastRefusal = $"{host.Host}:{host.Port}: {reason}";
         if (_states.Current is ZooKeeperState.Connected or ZooKeeperState.ConnectedReadOnly)
         {
-            SessionLog.Lost(_logger, Id, $"{host.Host}:{host.Port}", reason);
+            _log.Lost(Id, $"{host.Host}:{host.Port}", reason);
             _states.Move(ZooKeeperState.Suspended);
         }
         else
         {
-            SessionLog.Refused(_logger, $"{host.Host}:{host.Port}", reason);
+            _log.Refused($"{host.Host}:{host.Port}", reason, _hosts.IsRoundDone);
         }
         Requests.FailSent(reason);
     }
@@ -225,7 +223,7 @@ internal sealed class Session : IAsyncDisposable
             ZooKeeperTelemetry.Reconnects.Add(1);
         Interlocked.Increment(ref _connections);
         var state = reply.IsReadOnly ? ZooKeeperState.ConnectedReadOnly : ZooKeeperState.Connected;
-        SessionLog.Established(_logger, reply.Identity.Id, state, host, reply.Timeout);
+        _log.Established(reply.Identity.Id, state, host, reply.Timeout);
         _states.Move(state);
         _established.TrySetResult(true);
     }
@@ -235,7 +233,7 @@ internal sealed class Session : IAsyncDisposable
         if (end.State == ZooKeeperState.Expired)
             ZooKeeperTelemetry.Expiries.Add(1);
         if (end.State != ZooKeeperState.Closed)
-            SessionLog.Ended(_logger, Id, end.State, end.Message);
+            _log.Ended(Id, end.State, end.Message);
         // An observer of the end must find nothing that still answers.
         Requests.End(end.Error);
         Watches.End(end.Error, quietly: end.State == ZooKeeperState.Closed);
@@ -248,10 +246,6 @@ internal sealed class Session : IAsyncDisposable
         new ZooKeeperException(ZooKeeperError.ConnectionLoss, null,
             $"No server of '{_options.ConnectString}' gave a session within {_options.ConnectTimeout} (option ConnectTimeout); the last " +
             $"try: {_lastRefusal}"));
-
-    /// <summary>A handshake that fails hides its reason, such as a certificate that the server misses, in an inner exception.</summary>
-    private static string ReasonOf(Exception e) => e is AuthenticationException { InnerException: not null }
-        ? $"{e.Message} {e.GetBaseException().Message}" : e.Message;
 
     private TimeSpan ConnectLimit()
     {
