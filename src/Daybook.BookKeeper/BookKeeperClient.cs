@@ -1,9 +1,9 @@
+using Daybook.BookKeeper.Clients;
 using Daybook.BookKeeper.Metadata;
 using Daybook.BookKeeper.Reading;
 using Daybook.BookKeeper.Recovering;
 using Daybook.BookKeeper.Replication;
 using Daybook.BookKeeper.Writing;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.BookKeeper;
 
@@ -26,6 +26,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
     {
         _parts = parts;
         _reading = new ReadServices(parts.Services, _writers.LastAddConfirmedOf, _closing.Token);
+        Copies = new CopyAuditor(parts.Services);
     }
 
     /// <summary>The largest entry that can be appended, in bytes; follows from <see cref="BookKeeperOptions.MaxFrameBytes"/>.</summary>
@@ -34,7 +35,9 @@ public sealed class BookKeeperClient : IAsyncDisposable
     /// <summary>The bookies that are registered now, in ordinal order of their names.</summary>
     public IReadOnlyList<BookieInfo> Bookies => _parts.Directory.List();
 
-    internal ILogger Log => _parts.Services.Log;
+    internal ClientConditions Conditions => _parts.Services.Conditions;
+
+    internal CopyAuditor Copies { get; }
 
     /// <summary>Connects to a cluster: a session with its ZooKeeper, the list of its bookies.
     /// Connections to bookies are made when they are needed.</summary>
@@ -167,6 +170,26 @@ public sealed class BookKeeperClient : IAsyncDisposable
         var replicator = new LedgerReplicator(_parts.Services, options ?? new ReplicationOptions());
         return await replicator.ReplicateAsync(lost, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>
+    /// Restores missing copies in all ledgers of the cluster. A running bookie gets the entries that it missed while it was down, or has
+    /// lost with its data. A ledger that a book created on too few bookies gets further ones. Writers and readers are not disturbed.
+    /// </summary>
+    /// <param name="bookie">The only bookie to check; null for all. For one that is gone, use <see cref="ReplicateAsync"/>.</param>
+    /// <param name="options">How; null for the defaults.</param>
+    /// <param name="cancellationToken">Stops it; what was copied stays.</param>
+    /// <returns>What was copied, and what is still missing.</returns>
+    public async Task<RepairReport> RepairAsync(BookieId? bookie = null, ReplicationOptions? options = null,
+        CancellationToken cancellationToken = default)
+    {
+        ExpectOpen();
+        var repair = new LedgerRepair(_parts.Services, Copies, bookie, options ?? new ReplicationOptions());
+        return await repair.RunAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Whether a bookie is registered and answers. One that was killed stays registered until its session expires.</summary>
+    internal async Task<bool> IsRunningAsync(BookieId bookie) => Bookies.Any(each => each.Id == bookie)
+        && (await _parts.Services.Bookies.InfoAsync(bookie).ConfigureAwait(false)).Status >= 0;
 
     /// <summary>Ends waiting and reading, lets go of connections and session. Writers that are open fail; their ledgers stay open,
     /// to be recovered.</summary>

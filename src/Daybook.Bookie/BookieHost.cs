@@ -93,10 +93,15 @@ internal sealed class BookieHost : IAsyncDisposable
             MaxBatchBytes = _arguments.MaxFrame, Disk = _disk.Read, Doubt = isInLimbo ? BookieStatus.UnknownLedgerState : null,
         };
         await _service.StartAsync(_store, cancellationToken).ConfigureAwait(false);
+        if (isInLimbo && _arguments.ClearLimbo)
+        {
+            await LeaveLimboAsync(_service, cancellationToken).ConfigureAwait(false);
+            isInLimbo = false;
+        }
         if (_service.Failure is { } damage)
             _log($"part of the log cannot be read, so the bookie is read-only and never reports an entry as missing: {damage.Message}");
         _service.IsReadOnly = isInLimbo || _service.Failure is not null || _disk.IsLow();
-        var gate = _arguments.Security.ForClients is { } tls ? new TlsGate(tls, _log) : null;
+        var gate = _arguments.Security.ForClients is { } tls ? new TlsGate(tls, _log, s_time) : null;
         _server = new BookieServer(new IPEndPoint(_arguments.Host, _arguments.Port), _service, _arguments.MaxFrame, gate);
         if (paths is not null)
         {
@@ -116,9 +121,17 @@ internal sealed class BookieHost : IAsyncDisposable
         var (paths, instanceId) = await LayoutAsync(_calls, cancellationToken).ConfigureAwait(false);
         var identity = new BookieIdentity(_arguments.Data, Bookie);
         await identity.CheckAsync(_calls, paths, instanceId, _arguments.ReplaceLostData, cancellationToken).ConfigureAwait(false);
-        if (_arguments.ClearLimbo)
-            identity.ClearLimbo();
         return (paths, identity.IsInLimbo);
+    }
+
+    private async Task LeaveLimboAsync(LedgerService service, CancellationToken cancellationToken)
+    {
+        var options = new BookKeeperOptions(_sessions!.Options) { LedgersRoot = _arguments.LedgersRoot };
+        var ledgers = await ZooKeeperMetadataStore.OpenAsync(_sessions, options, cancellationToken).ConfigureAwait(false);
+        await new LimboCheck(ledgers, service, Bookie).ExpectCompleteAsync(cancellationToken).ConfigureAwait(false);
+        new BookieIdentity(_arguments.Data, Bookie).ClearLimbo();
+        if (service.Doubt == BookieStatus.UnknownLedgerState)
+            service.Doubt = null;
     }
 
     private async Task<ClusterLayout> LayoutAsync(MetadataCalls calls, CancellationToken cancellationToken)

@@ -8,7 +8,7 @@ namespace Daybook.Bookie;
 internal static class ReplicateCommand
 {
     /// <summary>Runs once over all ledgers; another run continues where this one stopped.</summary>
-    /// <returns>True when no ledger names the lost bookie any more.</returns>
+    /// <returns>True when no ledger names the lost bookie any more, or when it is running again and has all its entries.</returns>
     /// <exception cref="BookKeeperException">The cluster cannot be reached, or its ledgers cannot be listed.</exception>
     public static async Task<bool> RunAsync(ReplicateArguments arguments, TextWriter output)
     {
@@ -17,13 +17,30 @@ internal static class ReplicateCommand
         var client = await BookKeeperClient.ConnectAsync(options).ConfigureAwait(false);
         await using (client.ConfigureAwait(false))
         {
-            var report = await client.ReplicateAsync(arguments.Lost, new ReplicationOptions { RecoverOpenLedgers = arguments.RecoverOpen })
-                .ConfigureAwait(false);
-            foreach (var line in Lines(report))
+            var how = new ReplicationOptions { RecoverOpenLedgers = arguments.RecoverOpen };
+            var report = await client.ReplicateAsync(arguments.Lost, how).ConfigureAwait(false);
+            // What no other bookie can take goes back to the bookie itself, if it has returned.
+            var repair = !report.IsComplete && await client.IsRunningAsync(arguments.Lost).ConfigureAwait(false)
+                ? await client.RepairAsync(arguments.Lost, how).ConfigureAwait(false) : null;
+            foreach (var line in repair is null ? Lines(report) : Lines(report).Take(1).Concat(Lines(repair, arguments.Lost)))
                 await output.WriteLineAsync(line).ConfigureAwait(false);
-            return report.IsComplete;
+            return repair?.IsComplete ?? report.IsComplete;
         }
     }
+
+    private static IEnumerable<string> Lines(RepairReport report, BookieId bookie)
+    {
+        yield return string.Create(CultureInfo.InvariantCulture,
+            $"{bookie} is running and keeps its other ledgers: {report.Entries} missing entries in {report.Ledgers} ledgers were copied");
+        foreach (var ledger in report.LeftOpen)
+            yield return $"ledger {ledger} must be closed before it can be completed; use --recover-open";
+        foreach (var failure in report.Failures)
+            yield return Line(failure);
+        yield return report.IsComplete ? $"{bookie} has all its entries" : "copies are still missing; run this again";
+    }
+
+    private static string Line(ReplicationFailure failure) =>
+        $"ledger {failure.Ledger}{(failure.FirstEntry is { } first ? $", from entry {first}" : "")}: {failure.Error.Message}";
 
     private static IEnumerable<string> Lines(ReplicationReport report)
     {
@@ -34,8 +51,7 @@ internal static class ReplicateCommand
             yield return $"ledger {ledger} is open on it: its writer replaces it with its next append; if the writer is gone too, use " +
                 "--recover-open";
         foreach (var failure in report.Failures)
-            yield return $"ledger {failure.Ledger}{(failure.FirstEntry is { } first ? $", from entry {first}" : "")}: " +
-                failure.Error.Message;
+            yield return Line(failure);
         yield return report.IsComplete
             ? $"no ledger names {report.Lost} any more"
             : $"{report.Lost} is still named; run this again";

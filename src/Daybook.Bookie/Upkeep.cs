@@ -1,5 +1,6 @@
 using Daybook.Bookie.Cluster;
 using Daybook.Bookie.Serving;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Daybook.ZooKeeper;
 
@@ -18,6 +19,7 @@ internal sealed class Upkeep : IAsyncDisposable
     private readonly Action<string> _log;
     private readonly CancellationTokenSource _stop = new();
     private readonly Signal _failed;
+    private readonly ConditionLog<string> _failing;
     private readonly Task _running;
 
     public Upkeep(
@@ -27,6 +29,7 @@ internal sealed class Upkeep : IAsyncDisposable
     {
         (_service, _disk, _registration, _garbage, _isInLimbo, _log) = (service, disk, registration, garbage, isInLimbo, log);
         _failed = new Signal(service.Scheduler);
+        _failing = new ConditionLog<string>(service.Time);
         service.Failed = _failed.Raise;
         _running = Task.WhenAll(WatchDiskAsync(),
             garbage is null || garbageInterval == default ? Task.CompletedTask : CollectAsync(garbageInterval));
@@ -43,7 +46,7 @@ internal sealed class Upkeep : IAsyncDisposable
         while (!_stop.IsCancellationRequested)
         {
             var before = _service.Failure;
-            await RepeatAsync(UpdateAsync).ConfigureAwait(false);
+            await RepeatAsync("updating the registration", UpdateAsync).ConfigureAwait(false);
             using var interval = new CancellationTokenSource(s_diskInterval, _service.Time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(interval.Token, _stop.Token);
             await _failed.WaitForAsync(() => _service.Failure != before, either.Token).AsTask()
@@ -65,18 +68,20 @@ internal sealed class Upkeep : IAsyncDisposable
     {
         while (!_stop.IsCancellationRequested)
         {
-            await RepeatAsync(() => _garbage!.RunAsync(_stop.Token)).ConfigureAwait(false);
+            await RepeatAsync("garbage collection", () => _garbage!.RunAsync(_stop.Token)).ConfigureAwait(false);
             await _service.Scheduler.DelayAsync(interval, _service.Time,
                 _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
     /// <summary>Runs work that is repeated later, so that a failure does not stop the bookie.</summary>
-    private async Task RepeatAsync(Func<Task> work)
+    private async Task RepeatAsync(string what, Func<Task> work)
     {
         try
         {
             await work().ConfigureAwait(false);
+            if (_failing.End(what, out var episode))
+                _log($"{what} works again, after {episode.Count} failures");
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
@@ -85,7 +90,8 @@ internal sealed class Upkeep : IAsyncDisposable
         catch (Exception e) when (e is ZooKeeperException or DaybookException or IOException or ObjectDisposedException
             or UnauthorizedAccessException)
         {
-            _log($"background work failed and will be retried: {e.Message}");
+            if (_failing.Observe(what, out _))
+                _log($"{what} failed and will be retried: {e.Message}");
         }
     }
 }

@@ -53,9 +53,9 @@ internal sealed class DaybookProgressCheck(HostedBook hosted, ProgressWatch watc
         {
             var book = hosted.Opened;
             var stuck = watch.Look(book.Partitions, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToDictionary();
-            return Task.FromResult(stuck.Count == 0
-                ? HealthCheckResult.Healthy("All is well.")
-                : HealthCheckResult.Unhealthy($"{stuck.Count} parts of the book do not get on.", data: stuck));
+            if (stuck.Count == 0)
+                return hosted.Copies.CheckAsync(book, cancellationToken);
+            return Task.FromResult(HealthCheckResult.Unhealthy($"{stuck.Count} parts of the book do not get on.", data: stuck));
         }
         catch (DaybookException e)
         {

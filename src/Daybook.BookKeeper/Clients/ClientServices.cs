@@ -1,3 +1,4 @@
+using Daybook.BookKeeper.Clients;
 using Daybook.BookKeeper.Connections;
 using Daybook.BookKeeper.Metadata;
 using Daybook.BookKeeper.Placement;
@@ -16,6 +17,9 @@ internal sealed record ClientServices(BookKeeperOptions Options, IBookies Bookie
 {
     /// <summary>Where writers, readers and recoveries log.</summary>
     public ILogger Log { get; } = Options.Logging.CreateLogger("Daybook.BookKeeper");
+
+    /// <summary>Where they report problems that last.</summary>
+    public ClientConditions Conditions { get; } = new(Options.Logging.CreateLogger("Daybook.BookKeeper"), Options.Time);
 
     /// <summary>The clock.</summary>
     public TimeProvider Time => Options.Time;

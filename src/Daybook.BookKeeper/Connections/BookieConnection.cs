@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Authentication;
 using Daybook.BookKeeper.Wire;
 using Daybook.Scheduling;
+using Daybook.ZooKeeper.Connecting;
 
 namespace Daybook.BookKeeper.Connections;
 
@@ -40,6 +41,7 @@ internal sealed class BookieConnection
     private readonly BookieId _bookie;
     private readonly IDialect _dialect;
     private readonly ConnectionContext _context;
+    private readonly BookieLog _log;
     private readonly Action<BookieConnection> _over;
     private readonly ITimer _sweep;
     private readonly List<PendingRequest> _expired = [];
@@ -50,10 +52,11 @@ internal sealed class BookieConnection
     /// <param name="bookie">Whose connection it is.</param>
     /// <param name="dialect">What is spoken; for this connection alone.</param>
     /// <param name="context">What connections share.</param>
+    /// <param name="log">The log of all connections to this bookie.</param>
     /// <param name="over">Called once, before what waits fails, and from no call of <see cref="TrySend"/>.</param>
-    public BookieConnection(BookieId bookie, IDialect dialect, ConnectionContext context, Action<BookieConnection> over)
+    public BookieConnection(BookieId bookie, IDialect dialect, ConnectionContext context, BookieLog log, Action<BookieConnection> over)
     {
-        (_bookie, _dialect, _context, _over) = (bookie, dialect, context, over);
+        (_bookie, _dialect, _context, _log, _over) = (bookie, dialect, context, log, over);
         _gathered = new Signal(context.Scheduler);
         _heard = context.Time.GetTimestamp();
         var least = TimeSpan.FromTicks(Math.Min(context.Options.AddTimeout.Ticks, context.Options.ReadTimeout.Ticks));
@@ -63,6 +66,9 @@ internal sealed class BookieConnection
 
     /// <summary>True once the bookie answered as it should, and nothing else since.</summary>
     public bool IsSound { get; private set; }
+
+    /// <summary>Why TLS could not be established; null when that was not the end of this connection.</summary>
+    public BookieStatus? TlsFailure { get; private set; }
 
     /// <summary>What waits.</summary>
     public (long Requests, long Bytes) Pending
@@ -106,7 +112,7 @@ internal sealed class BookieConnection
         try
         {
             using var stream = await OpenAsync(host, port).ConfigureAwait(false);
-            BookieLog.Connected(_context.Log, _bookie, host, port);
+            _log.Connected(host, port);
             var sending = GuardAsync(SendAllAsync(stream));
             await GuardAsync(ReceiveAllAsync(stream)).ConfigureAwait(false);
             await sending.ConfigureAwait(false);
@@ -129,7 +135,7 @@ internal sealed class BookieConnection
         {
             if (_isOver)
                 return;
-            _isOver = true;
+            (_isOver, TlsFailure) = (true, (reason as TlsFailedException)?.Status);
             pending = _pending.TakeAll();
         }
         var isMalformed = reason is MalformedFrameException;
@@ -137,9 +143,10 @@ internal sealed class BookieConnection
         _sweep.Dispose();
         _end.Cancel();
         _over(this);
-        Log(reason, pending.Count);
+        if (isMalformed || !_context.Closing.IsCancellationRequested)
+            _log.Lost(reason, pending.Count);
         foreach (var request in pending)
-            _context.Fail(_bookie, request, isMalformed ? BookieStatus.Malformed : BookieStatus.Unreachable);
+            _context.Fail(_bookie, request, isMalformed ? BookieStatus.Malformed : TlsFailure ?? BookieStatus.Unreachable);
     }
 
     private async Task<Stream> OpenAsync(string host, int port)
@@ -166,6 +173,12 @@ internal sealed class BookieConnection
         try
         {
             await loop.ConfigureAwait(false);
+        }
+        catch (Exception e) when (_context.Options.Tls is not null && !IsSound
+            && e is (IOException and not TlsFailedException) or AuthenticationException)
+        {
+            // In TLS 1.3 the client's handshake is complete before the bookie has checked the client's certificate.
+            End(new TlsFailedException(BookieStatus.TlsRejected, TlsStreams.ReasonOf(e), e));
         }
         catch (Exception e) when (IsEndOfConnection(e))
         {
@@ -210,6 +223,8 @@ internal sealed class BookieConnection
             received.Decode(receiver, _dialect);
             lock (_lock)
                 received.Match(_pending);
+            if (received.Any && !IsSound)
+                _log.Answered();
             if (received.Any)
                 (_heard, IsSound) = (_context.Time.GetTimestamp(), true);
             received.HandOver();
@@ -241,14 +256,6 @@ internal sealed class BookieConnection
     /// half of it may be gone.</summary>
     private TimeSpan LongestSilence =>
         2 * (_context.Options.AddTimeout > _context.Options.ReadTimeout ? _context.Options.AddTimeout : _context.Options.ReadTimeout);
-
-    private void Log(Exception reason, int pending)
-    {
-        if (reason is MalformedFrameException)
-            BookieLog.Malformed(_context.Log, _bookie, pending, reason.Message);
-        else if (!_context.Closing.IsCancellationRequested)
-            BookieLog.Lost(_context.Log, _bookie, pending, reason.Message);
-    }
 
     private static bool IsEndOfConnection(Exception e) =>
         e is IOException or System.Net.Sockets.SocketException or ObjectDisposedException or OperationCanceledException

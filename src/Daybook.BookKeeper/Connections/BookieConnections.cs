@@ -27,7 +27,7 @@ internal sealed class BookieConnections : IBookies, IAsyncDisposable
         _telemetry = new BookieTelemetry(options.Time, Pending);
         _context = new ConnectionContext(options, options.Logging.CreateLogger("Daybook.BookKeeper.Connections"), _telemetry,
             _closing.Token);
-        _newPeer = bookie => new BookiePeer(bookie, directory, _context);
+        _newPeer = bookie => new BookiePeer(bookie, directory, _context, new BookieLog(bookie, _context.Log, options.Time));
     }
 
     private BookKeeperOptions Options => _context.Options;

@@ -7,8 +7,8 @@ namespace Daybook.BookKeeper.Connections;
 /// Connections to one bookie that speak one protocol, one after the other: opened on use, opened again on use after the last one ended.
 /// When one ended without a sound answer, a pause follows in which requests fail immediately, so that a dead bookie costs little.
 /// </summary>
-internal sealed class BookieLink(BookieId bookie, Func<IDialect> dialects, IBookieDirectory directory, ConnectionContext context)
-    : IAsyncDisposable
+internal sealed class BookieLink(
+    BookieId bookie, Func<IDialect> dialects, IBookieDirectory directory, ConnectionContext context, BookieLog log) : IAsyncDisposable
 {
     private static readonly TimeSpan s_leastPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(2);
@@ -17,6 +17,7 @@ internal sealed class BookieLink(BookieId bookie, Func<IDialect> dialects, IBook
     private BookieConnection? _current;
     private Task _running = Task.CompletedTask;
     private int _failures;
+    private volatile BookieStatus _refusal = BookieStatus.Unreachable;
     private bool _wasOpened;
     private long _notBefore = long.MinValue;
 
@@ -43,7 +44,7 @@ internal sealed class BookieLink(BookieId bookie, Func<IDialect> dialects, IBook
                     break;
             }
         }
-        context.FailLater(bookie, request.Pending, BookieStatus.Unreachable);
+        context.FailLater(bookie, request.Pending, _refusal);
         return true;
     }
 
@@ -68,7 +69,7 @@ internal sealed class BookieLink(BookieId bookie, Func<IDialect> dialects, IBook
             if (_wasOpened)
                 BookieTelemetry.Reconnected();
             _wasOpened = true;
-            var connection = new BookieConnection(bookie, dialects(), context, Forget);
+            var connection = new BookieConnection(bookie, dialects(), context, log, Forget);
             _running = connection.RunAsync(host, port);
             Volatile.Write(ref _current, connection);
             return connection;
@@ -81,7 +82,7 @@ internal sealed class BookieLink(BookieId bookie, Func<IDialect> dialects, IBook
         {
             if (_current != connection)
                 return;
-            _current = null;
+            (_current, _refusal) = (null, connection.TlsFailure ?? BookieStatus.Unreachable);
             _failures = connection.IsSound ? 0 : Math.Min(_failures + 1, 10);
             if (_failures > 0)
                 _notBefore = context.Time.GetTimestamp() + context.Timestamps(Pause(_failures));

@@ -7,11 +7,11 @@ namespace Daybook.BookKeeper.Connections;
 /// answer over v2 could not be distinguished from that to an equal one in flight, for instance a plain read beside a fencing one: taking
 /// one answer for the other would be taking a ledger for fenced that is not.
 /// </summary>
-internal sealed class BookiePeer(BookieId bookie, IBookieDirectory directory, ConnectionContext context) : IAsyncDisposable
+internal sealed class BookiePeer(BookieId bookie, IBookieDirectory directory, ConnectionContext context, BookieLog log) : IAsyncDisposable
 {
     private readonly BookieLink? _v2 = context.Options.Protocol == BookieProtocol.V2
-        ? new(bookie, () => new V2Dialect(), directory, context) : null;
-    private readonly BookieLink _v3 = new(bookie, () => new V3Dialect(), directory, context);
+        ? new(bookie, () => new V2Dialect(), directory, context, log) : null;
+    private readonly BookieLink _v3 = new(bookie, () => new V3Dialect(), directory, context, log);
     private long _batches;
 
     /// <summary>True when batches can be read in one request.</summary>

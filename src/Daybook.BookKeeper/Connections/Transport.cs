@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 using Daybook.BookKeeper.Wire;
 using Daybook.BookKeeper.Wire.Proto;
 using Daybook.BookKeeper.Wire.V3;
@@ -10,7 +11,8 @@ namespace Daybook.BookKeeper.Connections;
 /// <summary>Opens a stream of bytes to a bookie, encrypted if so configured.</summary>
 internal static class Transport
 {
-    /// <exception cref="MalformedFrameException">The bookie refuses to encrypt, or answers something else.</exception>
+    /// <exception cref="TlsFailedException">The bookie does not offer TLS, or the handshake failed.</exception>
+    /// <exception cref="MalformedFrameException">It answers something else.</exception>
     public static async Task<Stream> OpenAsync(string host, int port, BookKeeperOptions options, CancellationToken cancellationToken)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -46,9 +48,25 @@ internal static class Transport
         var frame = new byte[Frames.ReadLength(prefix, maxFrameBytes)];
         await plain.ReadExactlyAsync(frame, cancellationToken).ConfigureAwait(false);
         var response = V3Response.Decode(frame);
-        if (response.Header.Operation != OperationType.StartTls || response.Status != BookieStatus.Ok)
-            throw new MalformedFrameException(
-                $"The bookie answers START_TLS with {response.Header.Operation} {response.Status}; has it TLS switched on?");
-        return await TlsStreams.EncryptAsync(plain, host, tls, cancellationToken).ConfigureAwait(false);
+        if (response.Header.Operation != OperationType.StartTls)
+            throw new MalformedFrameException($"The bookie answers START_TLS with {response.Header.Operation} {response.Status}.");
+        if (response.Status != BookieStatus.Ok)
+            throw new TlsFailedException(BookieStatus.TlsNotOffered, $"It answers START_TLS with {response.Status}.");
+        return await HandshakeAsync(plain, host, tls, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<Stream> HandshakeAsync(
+        Stream plain, string host, SslClientAuthenticationOptions tls, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TlsStreams.EncryptAsync(plain, host, tls, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is AuthenticationException or IOException)
+        {
+            // An alert from the peer is an inner exception; this client's own verdict on the certificate has none.
+            var status = e is AuthenticationException { InnerException: null } ? BookieStatus.TlsUntrusted : BookieStatus.TlsRejected;
+            throw new TlsFailedException(status, TlsStreams.ReasonOf(e), e);
+        }
     }
 }

@@ -41,6 +41,9 @@ internal sealed class V3Dialect : IDialect
     {
         var response = V3Response.Decode(frame);
         var status = Known(response.Status);
+        // Apache's bookie answers START_TLS a second time, with an error, when it does not authorize the client's certificate.
+        if (response.Header.Operation == OperationType.StartTls && status != BookieStatus.Ok)
+            throw new TlsFailedException(BookieStatus.TlsRejected, $"It answered {status} after the handshake.");
         var key = new RequestKey(OfWire(response.Header.Operation), (long)response.Header.Transaction, 0);
         return key.Operation switch
         {

@@ -15,8 +15,8 @@ public sealed class BookKeeperException : DaybookException
     public BookKeeperException(
         BookKeeperError error, string problem, LedgerId? ledger = null, EntryId? entry = null, BookieId? bookie = null,
         Exception? inner = null)
-        : base(CodeOf(error), Sentence(error, problem, ledger, entry, bookie), inner) =>
-        (Error, Ledger, Entry, Bookie) = (error, ledger, entry, bookie);
+        : base(CodeOf(error), Sentence(error, WithCause(problem, inner), ledger, entry, bookie), inner) =>
+        (Error, Ledger, Entry, Bookie, TlsProblem) = (error, ledger, entry, bookie, (inner as BookKeeperException)?.TlsProblem);
 
     /// <summary>The code; <see cref="DaybookException.Code"/> is the same in the words of the ledger contract.</summary>
     public BookKeeperError Error { get; }
@@ -29,6 +29,13 @@ public sealed class BookKeeperException : DaybookException
 
     /// <summary>The bookie concerned, or null when it is not one bookie's doing.</summary>
     public BookieId? Bookie { get; }
+
+    /// <summary>The TLS failure behind this error, if any. Every wrapping error repeats it, or it would read like an outage.</summary>
+    internal string? TlsProblem { get; init; }
+
+    private static string WithCause(string problem, Exception? inner) =>
+        inner is BookKeeperException { TlsProblem: { } cause } && problem?.Contains(cause, StringComparison.Ordinal) != true
+            ? $"{problem}; {cause}" : problem;
 
     private static ErrorCode CodeOf(BookKeeperError error) => error switch
     {

@@ -64,7 +64,7 @@ internal sealed class MetadataCalls(SessionKeeper sessions, BookKeeperOptions op
     public BookKeeperException Late(LedgerId? ledger, Exception? last) => new(
         BookKeeperError.MetadataUnavailable,
         $"ZooKeeper at {sessions.Options.ConnectString} did not answer within {options.MetadataTimeout.TotalSeconds} s (option " +
-        "MetadataTimeout)", ledger, inner: last);
+        $"MetadataTimeout){(last is null ? "" : $". {last.Message.TrimEnd('.')}")}", ledger, inner: last);
 
     /// <summary>An error of ZooKeeper's that a repetition would not help.</summary>
     public static BookKeeperException Worded(ZooKeeperException error, LedgerId? ledger) =>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Daybook.BookKeeper.Metadata;
 using Daybook.BookKeeper.Quorums;
+using Daybook.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.BookKeeper.Placement;
@@ -20,6 +21,7 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
     private readonly IEnsemblePlacement _policy = options.Placement ?? new SpreadPlacement(options.NewRandom());
     private readonly ILogger _log = options.Logging.CreateLogger<BookieSelection>();
     private readonly ConcurrentDictionary<BookieId, Failures> _avoided = new();
+    private readonly ConditionLog<BookieId> _failing = new(options.Time);
 
     public ImmutableArray<BookieId> ChooseEnsemble(QuorumSizes sizes)
     {
@@ -53,7 +55,8 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
     {
         var now = options.Time.GetUtcNow();
         _avoided.AddOrUpdate(bookie, _ => new Failures(now, 0), (_, known) => known.Again(now, s_lastResortAfter));
-        PlacementLog.Avoided(_log, bookie, PauseOf(bookie, options.AvoidFor));
+        if (_failing.Observe(bookie, out _))
+            PlacementLog.Avoided(_log, bookie, PauseOf(bookie, options.AvoidFor));
     }
 
     public void Unanswered(BookieId bookie)

@@ -13,6 +13,6 @@ internal static partial class PlacementLog
     [LoggerMessage(7007, LogLevel.Error, "The lists of bookies stay as they are, as ZooKeeper refuses to report changes")]
     public static partial void Ended(ILogger logger, Exception error);
 
-    [LoggerMessage(7008, LogLevel.Information, "{Bookie} failed a write and is not chosen for {Time}")]
+    [LoggerMessage(7008, LogLevel.Warning, "{Bookie} failed a write and is not chosen for {Time}")]
     public static partial void Avoided(ILogger logger, BookieId bookie, TimeSpan time);
 }

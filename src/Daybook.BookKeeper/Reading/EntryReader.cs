@@ -35,10 +35,11 @@ internal sealed class EntryReader(ReadContext context)
         try
         {
             await context.View.RefreshAsync().ConfigureAwait(false);
+            context.Client.Conditions.MetadataAnswered();
         }
         catch (BookKeeperException failure) when (failure.Error != BookKeeperError.NoSuchLedgerMetadata)
         {
-            ReadLog.MetadataFailed(context.Client.Log, context.Ledger.Value, failure);
+            context.Client.Conditions.MetadataFailed(context.Ledger, failure);
         }
     }
 }

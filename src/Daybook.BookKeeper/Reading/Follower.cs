@@ -134,10 +134,11 @@ internal sealed class Follower(ReadContext context, CancellationToken closing)
         try
         {
             await context.View.RefreshAsync().ConfigureAwait(false);
+            context.Client.Conditions.MetadataAnswered();
         }
         catch (BookKeeperException failure) when (failure.Error == BookKeeperError.MetadataUnavailable)
         {
-            ReadLog.MetadataFailed(context.Client.Log, context.Ledger.Value, failure);
+            context.Client.Conditions.MetadataFailed(context.Ledger, failure);
             await Task.Delay(context.Client.Options.LongPollTimeout, context.Client.Time, CancellationToken.None).ConfigureAwait(false);
         }
         catch (BookKeeperException failure)

@@ -11,7 +11,4 @@ internal static partial class ReadLog
 
     [LoggerMessage(7010, LogLevel.Debug, "Bookie {Bookie} did not answer a long poll of ledger {Ledger} ({Status}).")]
     public static partial void PollFailed(ILogger log, long ledger, string bookie, BookieStatus status);
-
-    [LoggerMessage(7011, LogLevel.Warning, "The metadata of ledger {Ledger} could not be read again; what is known of it goes on to hold.")]
-    public static partial void MetadataFailed(ILogger log, long ledger, Exception failure);
 }

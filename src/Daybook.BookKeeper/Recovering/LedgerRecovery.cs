@@ -60,9 +60,10 @@ internal static class LedgerRecovery
         }
         catch (BookKeeperException e)
         {
-            RecoveryLog.Failed(services.Log, begun.Value.Ledger, e.Message);
+            services.Conditions.RecoveryFailed(begun.Value.Ledger, e.Message);
             throw;
         }
+        services.Conditions.Recovered();
         var closed = await metadata.TryWriteAsync(machine.Closed!, begun.Version, cancellationToken).ConfigureAwait(false);
         if (closed is not null)
             RecoveryLog.Recovered(services.Log, closed.Value.Ledger, closed.Value.LastEntry, closed.Value.Length);

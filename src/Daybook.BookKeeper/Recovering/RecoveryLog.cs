@@ -10,7 +10,4 @@ internal static partial class RecoveryLog
     [LoggerMessage(7013, LogLevel.Information,
         "The metadata of ledger {Ledger} were changed by somebody else during its recovery; looking again")]
     public static partial void Overtaken(ILogger logger, LedgerId ledger);
-
-    [LoggerMessage(7014, LogLevel.Warning, "Ledger {Ledger} could not be recovered and stays in recovery: {Reason}")]
-    public static partial void Failed(ILogger logger, LedgerId ledger, string reason);
 }

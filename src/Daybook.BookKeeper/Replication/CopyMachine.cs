@@ -20,10 +20,14 @@ internal sealed class CopyMachine : BookieMachine
     private readonly Dictionary<EntryId, int> _attempts = [];
     private bool _isAtEnd;
 
-    public CopyMachine(Fragment fragment, LedgerCredentials credentials, BookieId target)
+    /// <param name="fragment">What to copy.</param>
+    /// <param name="credentials">The ledger's.</param>
+    /// <param name="target">Takes the copies: another bookie, or the fragment's own when it lacks some.</param>
+    /// <param name="entries">Which entries; null for all that the fragment's bookie should have.</param>
+    public CopyMachine(Fragment fragment, LedgerCredentials credentials, BookieId target, IEnumerable<EntryId>? entries = null)
     {
         (_fragment, _credentials, _target) = (fragment, credentials, target);
-        _entries = fragment.Entries().GetEnumerator();
+        _entries = (entries ?? fragment.Entries()).GetEnumerator();
     }
 
     /// <summary>How many entries the other bookie has.</summary>
@@ -67,8 +71,9 @@ internal sealed class CopyMachine : BookieMachine
         var header = entry.Header with { LastAddConfirmed = _fragment.Metadata.State == Metadata.LedgerState.Closed
             ? _fragment.Metadata.LastEntry : _fragment.Last };
         var body = PackagedEntry.Seal(header, entry.Payload, _credentials.Digest);
-        Send(new SendAdd(_target, _fragment.Position,
-            new AddRequest(header.Ledger, header.Entry, _credentials.MasterKey, body, AddOptions.Recovery)));
+        // A bookie that has lost its data is read-only until it has them back, and takes only adds of high priority.
+        var options = _target == _fragment.Bookie ? AddOptions.Recovery | AddOptions.HighPriority : AddOptions.Recovery;
+        Send(new SendAdd(_target, _fragment.Position, new AddRequest(header.Ledger, header.Entry, _credentials.MasterKey, body, options)));
     }
 
     private void HearAdd(AddAnswered answer)

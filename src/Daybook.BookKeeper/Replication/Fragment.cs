@@ -2,17 +2,32 @@ using Daybook.BookKeeper.Metadata;
 
 namespace Daybook.BookKeeper.Replication;
 
-/// <summary>The entries of a segment that stay as they are for ever, and the position of the lost bookie in it.</summary>
+/// <summary>The entries of a segment that stay as they are for ever, and the position of one bookie in it.</summary>
 /// <param name="Metadata">The ledger's.</param>
 /// <param name="Segment">Its bookies.</param>
 /// <param name="Last">Its last entry; before the first when it has none.</param>
-/// <param name="Position">Where the lost bookie is.</param>
+/// <param name="Position">Where the bookie is that is lost, or whose copies are checked.</param>
 internal sealed record Fragment(LedgerMetadata Metadata, EnsembleSegment Segment, EntryId Last, int Position)
 {
-    /// <summary>The entries that the lost bookie should have, in order.</summary>
-    public IEnumerable<EntryId> Entries()
+    public BookieId Bookie => Segment.Bookies[Position];
+
+    /// <summary>Whether it is the last segment of a ledger that is not closed. <see cref="Last"/> is then only the LAC.</summary>
+    public bool IsOpen => Metadata.State != LedgerState.Closed && Segment.First == Metadata.Current.First;
+
+    /// <summary>How many entries the bookie should have.</summary>
+    public long Count
     {
-        for (var entry = Segment.First; entry <= Last; entry = entry.Next)
+        get
+        {
+            var (rounds, rest) = Math.DivRem(Math.Max(0, Last.Value - Segment.First.Value + 1), Metadata.Sizes.Ensemble);
+            return rounds * Metadata.Sizes.Write + Entries(new EntryId(Last.Value - rest + 1)).Count();
+        }
+    }
+
+    /// <summary>The entries that the bookie should have, in order.</summary>
+    public IEnumerable<EntryId> Entries(EntryId? from = null)
+    {
+        for (var entry = from ?? Segment.First; entry <= Last; entry = entry.Next)
         {
             if (Metadata.Sizes.WriteSetOf(entry).CopyAt(Position) >= 0)
                 yield return entry;
@@ -33,15 +48,19 @@ internal sealed record Fragment(LedgerMetadata Metadata, EnsembleSegment Segment
     }
 
     /// <summary>What of a ledger a bookie had, in order; the last segment of a ledger that is not closed is not among it.</summary>
-    public static IEnumerable<Fragment> Of(LedgerMetadata metadata, BookieId lost)
+    public static IEnumerable<Fragment> Of(LedgerMetadata metadata, BookieId lost) => Of(metadata, lost, lac: null);
+
+    /// <summary>The same, and with a LAC also the acknowledged part of the last segment of a ledger that is not closed.</summary>
+    public static IEnumerable<Fragment> Of(LedgerMetadata metadata, BookieId lost, EntryId? lac)
     {
         for (var i = 0; i < metadata.Segments.Length; i++)
         {
             var segment = metadata.Segments[i];
             var isLast = i == metadata.Segments.Length - 1;
             var position = segment.Bookies.IndexOf(lost);
-            if (position >= 0 && (!isLast || metadata.State == LedgerState.Closed))
-                yield return new Fragment(metadata, segment, isLast ? metadata.LastEntry : LastBefore(metadata, i + 1), position);
+            var last = !isLast ? LastBefore(metadata, i + 1) : metadata.State == LedgerState.Closed ? metadata.LastEntry : lac;
+            if (position >= 0 && last is { } end)
+                yield return new Fragment(metadata, segment, end, position);
         }
     }
 

@@ -76,7 +76,8 @@ internal sealed class LedgerReplicator(ClientServices services, ReplicationOptio
         for (var attempt = 1; ; attempt++)
         {
             var target = services.Selection.ChooseReplacement(fragment.Metadata.Sizes, fragment.Segment.Bookies, fragment.Position)
-                ?? throw new BookKeeperException(BookKeeperError.NotEnoughBookies, "nobody is left to take the copies",
+                ?? throw new BookKeeperException(BookKeeperError.NotEnoughBookies,
+                    "nobody is left to take the copies; start another bookie, or start this one again and repair it",
                     fragment.Metadata.Ledger);
             var copy = new CopyMachine(fragment, credentials, target);
             try

@@ -1,7 +1,8 @@
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Daybook.BookKeeper.Replication;
 using Daybook.Ledgers;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.BookKeeper.Store;
 
@@ -13,7 +14,7 @@ namespace Daybook.BookKeeper.Store;
 /// An append is acknowledged once Qa bookies have it on their device. Errors are those of the contract; their messages name ledger,
 /// entry and bookie.
 /// </remarks>
-public sealed partial class BookKeeperLedgerStore : ILedgerStore, IReplicatedLedgers, IAsyncDisposable
+public sealed partial class BookKeeperLedgerStore : ILedgerStore, IReplicatedLedgers, ICopyChecker, ISharedLedgerIds, IAsyncDisposable
 {
     private const string Application = "application";
     private const string BookName = "book";
@@ -105,6 +106,16 @@ public sealed partial class BookKeeperLedgerStore : ILedgerStore, IReplicatedLed
         static string Text(BookieId bookie) => bookie.ToString();
     }
 
+    ValueTask<CopyCheck> ICopyChecker.CheckCopiesAsync(LedgerId ledger, bool readsAll, CancellationToken cancellationToken) =>
+        _client.Copies.CheckAsync(ledger, readsAll, cancellationToken);
+
+    ValueTask<bool> ISharedLedgerIds.PassAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+        _client.PassIdsAsync(ledger, cancellationToken);
+
+    ValueTask<ILedgerWriter> ISharedLedgerIds.CreateBeyondAsync(
+        LedgerId ledger, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+        CreateAsync(ledger, metadata, cancellationToken);
+
     /// <summary>Closes the client. Writers that are open fail, and their ledgers stay open.</summary>
     public ValueTask DisposeAsync() => _client.DisposeAsync();
 
@@ -113,7 +124,9 @@ public sealed partial class BookKeeperLedgerStore : ILedgerStore, IReplicatedLed
         LedgerErrors.CheckMetadata(metadata);
         try
         {
-            return await CreateAsync(ledger, _options.Ensemble, metadata, cancellationToken).ConfigureAwait(false);
+            var writer = await CreateAsync(ledger, _options.Ensemble, metadata, cancellationToken).ConfigureAwait(false);
+            _client.Conditions.CreatedInFull();
+            return writer;
         }
         catch (BookKeeperException e) when (e.Error == BookKeeperError.NotEnoughBookies && _options.AllowSmallerEnsembles)
         {
@@ -129,7 +142,7 @@ public sealed partial class BookKeeperLedgerStore : ILedgerStore, IReplicatedLed
             try
             {
                 var writer = await CreateAsync(ledger, ensemble, metadata, cancellationToken).ConfigureAwait(false);
-                StoreLog.Smaller(_client.Log, writer.Id.Value, ensemble, _options.Ensemble, why.Message);
+                _client.Conditions.CreatedSmaller(writer.Id, ensemble, _options.Ensemble, why.Message);
                 return writer;
             }
             catch (BookKeeperException e) when (e.Error == BookKeeperError.NotEnoughBookies)
@@ -151,21 +164,17 @@ public sealed partial class BookKeeperLedgerStore : ILedgerStore, IReplicatedLed
                 AckQuorum = _options.AckQuorum,
                 Digest = _options.Digest,
                 Password = _options.Password,
-                CustomMetadata = CustomOf(metadata),
+                CustomMetadata = CustomOf(metadata, ensemble),
             },
             cancellationToken).ConfigureAwait(false);
 
-    private Dictionary<string, ReadOnlyMemory<byte>> CustomOf(ReadOnlyMemory<byte> metadata)
+    private Dictionary<string, ReadOnlyMemory<byte>> CustomOf(ReadOnlyMemory<byte> metadata, int ensemble)
     {
         var custom = new Dictionary<string, ReadOnlyMemory<byte>> { [Application] = "daybook"u8.ToArray(), [BookName] = _name };
         if (!metadata.IsEmpty)
             custom[BookKeeperReader.CreatorMetadata] = metadata.ToArray();
+        if (ensemble < _options.WriteQuorum)
+            custom[SmallLedger.WantedCopies] = Encoding.ASCII.GetBytes(_options.WriteQuorum.ToString(CultureInfo.InvariantCulture));
         return custom;
     }
-}
-
-internal static partial class StoreLog
-{
-    [LoggerMessage(7016, LogLevel.Warning, "Ledger {Ledger} has {Ensemble} bookies instead of {Wanted}: {Reason}")]
-    public static partial void Smaller(ILogger logger, long ledger, int ensemble, int wanted, string reason);
 }

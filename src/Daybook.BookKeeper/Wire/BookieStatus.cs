@@ -16,6 +16,15 @@ internal enum BookieStatus
     /// <summary>More bytes wait for this bookie than are allowed. Nothing was sent.</summary>
     Congested = -4,
 
+    /// <summary>The bookie does not offer TLS. Nothing was sent.</summary>
+    TlsNotOffered = -5,
+
+    /// <summary>This client does not accept the bookie's certificate. Nothing was sent.</summary>
+    TlsUntrusted = -6,
+
+    /// <summary>The bookie ended the TLS handshake, or the encrypted connection before its first answer.</summary>
+    TlsRejected = -7,
+
     Ok = 0,
     NoLedger = 402,
     NoEntry = 403,

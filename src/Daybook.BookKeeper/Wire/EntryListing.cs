@@ -11,6 +11,9 @@ internal sealed class EntryListing
 
     private EntryListing(Group[] groups) => Groups = groups;
 
+    /// <summary>The listing of a bookie that has nothing.</summary>
+    public static EntryListing Empty { get; } = new([]);
+
     /// <summary>The groups, in the order of the bookie.</summary>
     public IReadOnlyList<Group> Groups { get; }
 
@@ -19,6 +22,23 @@ internal sealed class EntryListing
 
     /// <summary>True when the bookie holds the entry.</summary>
     public bool Contains(EntryId entry) => Groups.Any(group => group.Contains(entry.Value));
+
+    /// <summary>Those of the given entries that the bookie does not hold. They must ascend, as the groups do.</summary>
+    public IEnumerable<EntryId> Lacking(IEnumerable<EntryId> entries)
+    {
+        var at = 0;
+        foreach (var entry in entries)
+        {
+            while (at < Groups.Count && entry.Value - Groups[at].Last >= Groups[at].Size)
+                at++;
+            if (at == Groups.Count || !Groups[at].Contains(entry.Value))
+                yield return entry;
+        }
+    }
+
+    /// <summary>True when the bookie holds a whole range in one run, as it usually does.</summary>
+    public bool HasRun(EntryId first, EntryId last) =>
+        Groups.Any(group => group.Period == 0 && group.Contains(first.Value) && group.Contains(last.Value));
 
     /// <exception cref="MalformedFrameException">The version is unknown, or lengths and groups do not make sense.</exception>
     public static EntryListing Decode(ReadOnlySpan<byte> bytes)

@@ -26,7 +26,6 @@ internal sealed class WriterErrands(ClientServices services, LedgerMetadata ledg
 
     public void Avoid(BookieId bookie) => Queue(() =>
     {
-        services.Log.LogWarning("Bookie {Bookie} failed a write of ledger {Ledger}; it is avoided for a while.", bookie, ledger.Ledger);
         services.Selection.Avoid(bookie);
         return Task.CompletedTask;
     });
@@ -129,10 +128,11 @@ internal sealed class WriterErrands(ClientServices services, LedgerMetadata ledg
                 found.Add(new Replacement(position, bookie));
                 ensemble = ensemble.SetItem(position, bookie);
             }
+            services.Conditions.Placed();
         }
         catch (Exception e)
         {
-            services.Log.LogError(e, "Choosing a bookie for ledger {Ledger} failed; it goes on with those that are left.", ledger.Ledger);
+            services.Conditions.PlacementFailed(ledger.Ledger, e);
         }
         return found.ToImmutable();
     }
@@ -203,11 +203,13 @@ internal sealed class WriterErrands(ClientServices services, LedgerMetadata ledg
         {
             try
             {
-                return await call().ConfigureAwait(false);
+                var answer = await call().ConfigureAwait(false);
+                services.Conditions.MetadataAnswered();
+                return answer;
             }
             catch (BookKeeperException e) when (e.Error == BookKeeperError.MetadataUnavailable && tries < MaxTries && goesOn())
             {
-                services.Log.LogWarning(e, "The metadata of ledger {Ledger} could not be reached, try {Tries}.", ledger.Ledger, tries);
+                services.Conditions.MetadataFailed(ledger.Ledger, e);
             }
             catch (Exception e) when (e is not BookKeeperException)
             {

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Daybook.BookKeeper.Writing;
 
 /// <summary>
@@ -35,6 +33,7 @@ internal sealed class WriterWatch(ClientServices services, WriterDriver driver) 
         try
         {
             var read = await services.Metadata.ReadAndWatchAsync(driver.Ledger, _stop.Token).ConfigureAwait(false);
+            services.Conditions.MetadataAnswered();
             driver.Post(machine => machine.Observed(read.Now));
             return read.Changed;
         }
@@ -50,9 +49,7 @@ internal sealed class WriterWatch(ClientServices services, WriterDriver driver) 
         }
         catch (Exception e)
         {
-            services.Log.LogWarning(e,
-                "The metadata of ledger {Ledger} cannot be watched at the moment; its bookies still report fencing to its writer.",
-                driver.Ledger);
+            services.Conditions.MetadataFailed(driver.Ledger, e);
         }
         return Task.Delay(LookAgainAfter, services.Time, CancellationToken.None);
     }

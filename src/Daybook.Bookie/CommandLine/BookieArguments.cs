@@ -59,7 +59,7 @@ internal sealed record BookieArguments
         var frame = Validated.Number("--max-frame", "BYTES", "The longest frame of the protocol: 5 MiB by default.", 1024, 8 * 1024 * 1024);
         var replace = new Option<bool>(
             "--replace-lost-data") { Description = "Start with an empty folder although this bookie once had data; see docs/bookie.md." };
-        var clear = new Option<bool>("--clear-limbo") { Description = "Declare that its ledgers are replicated again." };
+        var clear = new Option<bool>("--clear-limbo") { Description = "Leave limbo; refused while it still lacks entries." };
         foreach (var option in (Option[])[zooKeeper, alone, data, port, host, root, format, minFree, garbage, log, frame, replace, clear])
             command.Add(option);
         var security = new SecurityOptions();

@@ -1,6 +1,7 @@
 using System.CommandLine;
-using System.Security.Cryptography;
+using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Daybook.BookKeeper;
 using Daybook.ZooKeeper;
 
 namespace Daybook.Bookie.CommandLine;
@@ -8,12 +9,11 @@ namespace Daybook.Bookie.CommandLine;
 /// <summary>The options by which the program and its peers know each other; the bookie and <c>replicate</c> both have them.</summary>
 internal sealed class SecurityOptions
 {
-    private readonly Option<X509Certificate2?> _certificate = Validated.File(
-        "--certificate", "Encrypt all connections: a PEM file with this program's certificate and key.",
-        file => X509Certificate2.CreateFromPemFile(file));
+    private readonly Option<SslStreamCertificateContext?> _certificate = Validated.File(
+        "--certificate", "Encrypt all connections: a PEM file with this program's certificate and key.", SecurityFiles.Certificate);
 
     private readonly Option<X509ChainPolicy?> _authority = Validated.File(
-        "--authority", "A PEM file with the authority that has signed the certificates of its peers.", Trust);
+        "--authority", "A PEM file with the authority that has signed the certificates of its peers.", SecurityFiles.Authority);
 
     private readonly Option<ZooKeeperCredentials?> _login = Validated.File(
         "--zk-login", "Log in to ZooKeeper as the file says, user:password. Only that user has access to the nodes made.", Login);
@@ -32,15 +32,9 @@ internal sealed class SecurityOptions
 
     public BookieSecurity Read(ParseResult words) => new(words.GetValue(_certificate), words.GetValue(_authority), words.GetValue(_login));
 
-    private static X509ChainPolicy Trust(string file)
+    private static ZooKeeperCredentials Login(string file)
     {
-        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        trust.CustomTrustStore.ImportFromPemFile(file);
-        return trust.CustomTrustStore.Count > 0 ? trust : throw new CryptographicException("it has no certificate");
+        var (user, password) = SecurityFiles.Login(file);
+        return ZooKeeperCredentials.Sasl(user, password);
     }
-
-    private static ZooKeeperCredentials Login(string file) =>
-        System.IO.File.ReadAllText(file).Trim().Split(':', 2) is [{ Length: > 0 } user, var password]
-        ? ZooKeeperCredentials.Sasl(user, password)
-        : throw new CryptographicException("it must hold user:password");
 }

@@ -78,7 +78,7 @@ internal sealed class BookieServer : IAsyncDisposable
         socket.NoDelay = true;
         Interlocked.Increment(ref _connections);
         var stream = _gate is null ? new NetworkStream(socket)
-            : await _gate.AdmitAsync(socket, _service.Time, _stop.Token).ConfigureAwait(false);
+            : await _gate.AdmitAsync(socket, _stop.Token).ConfigureAwait(false);
         if (stream is null)
         {
             socket.Dispose();

@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using Daybook.BookKeeper.Wire;
 using Daybook.BookKeeper.Wire.Proto;
 using Daybook.BookKeeper.Wire.V3;
+using Daybook.Diagnostics;
 
 namespace Daybook.Bookie.Network;
 
@@ -13,15 +14,18 @@ namespace Daybook.Bookie.Network;
 /// The handshake follows on the same connection.
 /// </summary>
 /// <param name="options">The certificates.</param>
-/// <param name="log">Receives a line for each client that is refused.</param>
-internal sealed class TlsGate(SslServerAuthenticationOptions options, Action<string> log)
+/// <param name="log">Receives a line a minute for each reason for which clients are refused.</param>
+/// <param name="time">The clock.</param>
+internal sealed class TlsGate(SslServerAuthenticationOptions options, Action<string> log, TimeProvider time)
 {
     private const int LongestRequest = 1024;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
 
+    private readonly ConditionLog<int> _refusals = new(time);
+
     /// <summary>Encrypts a new connection.</summary>
     /// <returns>Null when the client is refused.</returns>
-    public async Task<Stream?> AdmitAsync(Socket socket, TimeProvider time, CancellationToken stop)
+    public async Task<Stream?> AdmitAsync(Socket socket, CancellationToken stop)
     {
         using var late = new CancellationTokenSource(s_patience, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stop);
@@ -35,12 +39,17 @@ internal sealed class TlsGate(SslServerAuthenticationOptions options, Action<str
         }
         catch (Exception e) when (e is AuthenticationException or MalformedFrameException or IOException or OperationCanceledException)
         {
-            if (!stop.IsCancellationRequested)
-                log($"a client at {socket.RemoteEndPoint} was refused: {e.Message}");
+            if (!stop.IsCancellationRequested && _refusals.Observe(KindOf(e), out var refusals))
+                log($"a client at {socket.RemoteEndPoint} was refused: {e.Message}" +
+                    (refusals.Count > 1 ? $" ({refusals.Count} such refusals so far)" : ""));
             await encrypted.DisposeAsync().ConfigureAwait(false);
             return null;
         }
     }
+
+    /// <summary>Tells reasons apart by their wording, without the numbers in it. Clients cannot make the set grow without bound.</summary>
+    private static int KindOf(Exception reason) =>
+        string.Concat(reason.Message.Where(char.IsLetter)).GetHashCode(StringComparison.Ordinal) & ushort.MaxValue;
 
     private static async Task StartAsync(Stream plain, CancellationToken cancellationToken)
     {

@@ -15,11 +15,14 @@ internal static class PromoteCommand
             Description = "Where it goes: zookeeper://HOST:PORT,…/ROOT, with the servers and the root that UseBookKeeper takes." };
         var command = new Command("promote", "Move a closed book from its folder to bookies, where it goes on as the same book.") { data,
             under, to };
+        var cluster = new ClusterOptions();
+        cluster.AddTo(command);
         command.SetAction(async (words, token) =>
         {
-            if (BookAddress.Parse(words.GetRequiredValue(to)) is not BookAddress.OnCluster place)
+            if (BookAddress.Parse(words.GetRequiredValue(to)) is not BookAddress.OnCluster)
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     "A book moves to bookies. Name their ZooKeeper servers by --to zookeeper://HOST:PORT.");
+            var place = cluster.Find(words, words.GetRequiredValue(to));
             var folder = new BookAddress.InFolder(Path.GetFullPath(words.GetRequiredValue(data)));
             await using var closed = await LookedAtBook.OpenWritableAsync(folder, token).ConfigureAwait(false);
             var book = await closed.AboveAsync(words.GetValue(under), token).ConfigureAwait(false);

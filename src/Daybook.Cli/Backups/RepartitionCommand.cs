@@ -33,7 +33,7 @@ internal static class RepartitionCommand
         {
             var (place, count, output) = (words.GetRequiredValue(to), words.GetRequiredValue(partitions),
                 words.InvocationConfiguration.Output);
-            var address = BookAddress.ParseStored(place);
+            var address = from.Find(words, place);
             await using var book = await from.OpenAsync(words, token).ConfigureAwait(false);
             var readModels = words.GetValue(postgres) is { Length: > 0 } connection
                 ? new PostgresProjectionOptions { ConnectionString = connection, Schema = words.GetRequiredValue(schema) }

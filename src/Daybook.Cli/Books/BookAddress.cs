@@ -1,5 +1,7 @@
 using Daybook.BookKeeper;
 using Daybook.Embedded;
+using Daybook.ZooKeeper;
+using Daybook.ZooKeeper.Connecting;
 
 namespace Daybook.Cli.Books;
 
@@ -20,10 +22,13 @@ internal abstract record BookAddress
             return new InFolder(Path.GetFullPath(place));
         if (place.StartsWith(ZooKeeper, StringComparison.Ordinal))
         {
+            if (ConnectString.HasServerAfterPath(place[ZooKeeper.Length..]))
+                throw new DaybookException(ErrorCode.InvalidArgument,
+                    $"'{place}' has a server after its root. List all servers first: zookeeper://HOST:PORT,HOST:PORT/ROOT.");
             var (servers, root) = place[ZooKeeper.Length..].Split('/', 2) is [var named, var path] ? (named, $"/{path}")
                 : (place[ZooKeeper.Length..], "/");
             if (servers.Length > 0)
-                return new OnCluster(servers, root == "/" ? DefaultRoot : root);
+                return new OnCluster(new BookKeeperOptions(new ZooKeeperOptions(servers)), root == "/" ? DefaultRoot : root);
         }
         else if (Uri.TryCreate(place, UriKind.Absolute, out var address) && address.Scheme is "http" or "https")
         {
@@ -55,11 +60,11 @@ internal abstract record BookAddress
     }
 
     /// <summary>A book on bookies.</summary>
-    /// <param name="Servers">The ZooKeeper servers.</param>
-    /// <param name="Root">Its node there.</param>
-    public sealed record OnCluster(string Servers, string Root) : Stored
+    /// <param name="Client">How to reach ZooKeeper and the bookies.</param>
+    /// <param name="Root">Its node in ZooKeeper.</param>
+    public sealed record OnCluster(BookKeeperOptions Client, string Root) : Stored
     {
-        public override DaybookBuilder Choose() => new DaybookBuilder().UseBookKeeper(Servers, root: Root);
+        public override DaybookBuilder Choose() => new DaybookBuilder().UseBookKeeper(Client, Root);
     }
 
     /// <summary>A book that a running process shows.</summary>

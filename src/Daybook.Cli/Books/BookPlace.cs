@@ -12,6 +12,7 @@ internal sealed class BookPlace(string? orElse = null)
             Description = $"The book: {BookAddress.Forms}{orElse}. No process may have one in a folder open." };
 
     private readonly Option<string?> _under = UnderPlace.Option();
+    private readonly ClusterOptions _cluster = new();
 
     /// <summary>Whether the book may be left out. Default false.</summary>
     public bool IsOptional
@@ -26,6 +27,7 @@ internal sealed class BookPlace(string? orElse = null)
     {
         command.Options.Add(_book);
         command.Options.Add(_under);
+        _cluster.AddTo(command);
     }
 
     /// <summary>What names the book; null for nothing.</summary>
@@ -33,7 +35,10 @@ internal sealed class BookPlace(string? orElse = null)
 
     /// <summary>Where the book is; null when none is named.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is no place, or has no ledgers to read.</exception>
-    public BookAddress.Stored? Find(ParseResult words) => Name(words) is { } place ? BookAddress.ParseStored(place) : null;
+    public BookAddress.Stored? Find(ParseResult words) => Name(words) is { } place ? Find(words, place) : null;
+
+    /// <summary>Where another place of the same command is. It is reached with the same options.</summary>
+    public BookAddress.Stored Find(ParseResult words, string place) => _cluster.Find(words, place);
 
     /// <summary>Its under-store, as it was named; null for none.</summary>
     public string? Under(ParseResult words) => words.GetValue(_under);

@@ -34,8 +34,8 @@ internal sealed record LookedAtBook(ILedgerStore Ledgers, ILedgerStore Own, ICoo
         BookFolder.ExpectBookIn(folder);
         return new LookedAtBook(await ChosenStores.OpenAsync(
             () => new(ReadOnlyFolder.OpenLedgers(Path.Combine(folder, "ledgers"))),
-            async () => await ReadOnlyFolder.OpenCoordinatorAsync(Path.Combine(folder, "coordination")).ConfigureAwait(false))
-            .ConfigureAwait(false));
+            async () => await ReadOnlyFolder.OpenCoordinatorAsync(Path.Combine(folder, "coordination")).ConfigureAwait(false),
+            cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Opens a book for a command that changes it. One in a folder is recovered and raised to the current format.</summary>

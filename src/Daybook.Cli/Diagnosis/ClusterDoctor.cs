@@ -1,7 +1,9 @@
 using System.Globalization;
 using Daybook.BookKeeper;
 using Daybook.Cli.Books;
+using Daybook.Core.Auditing;
 using Daybook.Core.Journals;
+using Daybook.Ledgers;
 using Daybook.ZooKeeper;
 
 namespace Daybook.Cli.Diagnosis;
@@ -18,9 +20,9 @@ internal static class ClusterDoctor
 
     public static async Task RunAsync(Checkup checkup, BookAddress.OnCluster cluster, CancellationToken cancellationToken)
     {
-        if (!await checkup.RunAsync("ZooKeeper", () => ClockAsync(cluster.Servers, cancellationToken)).ConfigureAwait(false))
+        if (!await checkup.RunAsync("ZooKeeper", () => ClockAsync(cluster.Client.ZooKeeper, cancellationToken)).ConfigureAwait(false))
             return;
-        await checkup.RunAsync("bookies", () => BookiesAsync(cluster.Servers, cancellationToken)).ConfigureAwait(false);
+        await checkup.RunAsync("bookies", () => BookiesAsync(cluster.Client, cancellationToken)).ConfigureAwait(false);
         await checkup.RunAsync("leases, records and ledgers", async () =>
         {
             await using var stores = await ChosenStores.OpenAsync(cluster.Choose(), cancellationToken).ConfigureAwait(false);
@@ -28,9 +30,25 @@ internal static class ClusterDoctor
             await StoreRehearsal.RunAsync(stores.Ledgers, cancellationToken).ConfigureAwait(false);
             return "made, written, taken over and deleted";
         }).ConfigureAwait(false);
+        await checkup.RunAsync("copies", () => CopiesAsync(cluster, cancellationToken)).ConfigureAwait(false);
     }
 
-    private static async Task<string> ClockAsync(string servers, CancellationToken cancellationToken)
+    private static async Task<string> CopiesAsync(BookAddress.OnCluster cluster, CancellationToken cancellationToken)
+    {
+        await using var stores = await ChosenStores.OpenAsync(cluster.Choose(), cancellationToken).ConfigureAwait(false);
+        var audit = await CopyAudit.RunAsync((ICopyChecker)stores.Ledgers, stores.Coordinator, _ => true, cancellationToken)
+            .ConfigureAwait(false);
+        if (audit.Missing.Count > 0)
+            throw new DaybookException(ErrorCode.Unavailable,
+                string.Join(" ", audit.Findings.Select(each => $"{each.Subject} {each.Problem}")));
+        var found = audit.Ledgers == 0 ? $"there is no book with ledgers at {cluster.Root} yet"
+            : string.Create(CultureInfo.InvariantCulture, $"none is missing in {audit.Ledgers:N0} ledgers");
+        return audit.IsSampled
+            ? $"{found}, judging by samples: some bookies cannot list their entries. 'daybook ledgers replicate' checks every entry"
+            : found;
+    }
+
+    private static async Task<string> ClockAsync(ZooKeeperOptions servers, CancellationToken cancellationToken)
     {
         await using var client = await ZooKeeperClient.ConnectAsync(servers, cancellationToken).ConfigureAwait(false);
         var before = TimeProvider.System.GetUtcNow();
@@ -46,7 +64,7 @@ internal static class ClusterDoctor
                 $"that of the server. Set both by NTP."));
     }
 
-    private static async Task<string> BookiesAsync(string servers, CancellationToken cancellationToken)
+    private static async Task<string> BookiesAsync(BookKeeperOptions servers, CancellationToken cancellationToken)
     {
         await using var client = await BookKeeperClient.ConnectAsync(servers, cancellationToken).ConfigureAwait(false);
         var (writable, all) = (client.Bookies.Count(bookie => !bookie.IsReadOnly), client.Bookies.Count);

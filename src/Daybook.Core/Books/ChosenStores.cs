@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Journals;
 using Daybook.Ledgers;
 
 namespace Daybook;
@@ -11,16 +12,18 @@ internal sealed record ChosenStores(ILedgerStore Ledgers, ICoordinator Coordinat
 {
     public static Task<ChosenStores> OpenAsync(DaybookBuilder builder, CancellationToken cancellationToken) => OpenAsync(
         () => DaybookBuilder.Chosen(builder.Ledgers, "ledgers")(cancellationToken),
-        () => DaybookBuilder.Chosen(builder.Coordinator, "coordinator")(cancellationToken));
+        () => DaybookBuilder.Chosen(builder.Coordinator, "coordinator")(cancellationToken), cancellationToken);
 
     /// <summary>Opens both; when one fails, none stays open.</summary>
-    public static async Task<ChosenStores> OpenAsync(Func<ValueTask<ILedgerStore>> ledgers, Func<ValueTask<ICoordinator>> coordinator)
+    public static async Task<ChosenStores> OpenAsync(
+        Func<ValueTask<ILedgerStore>> ledgers, Func<ValueTask<ICoordinator>> coordinator, CancellationToken cancellationToken)
     {
         var parts = new OwnedParts();
         try
         {
-            return new ChosenStores(parts.Own(await ledgers().ConfigureAwait(false)), parts.Own(await coordinator().ConfigureAwait(false)),
-                parts);
+            var (store, records) = (parts.Own(await ledgers().ConfigureAwait(false)), parts.Own(await coordinator().ConfigureAwait(false)));
+            store = await RelocatedLedgers.OfBookAsync(store, records, cancellationToken).ConfigureAwait(false);
+            return new ChosenStores(store, records, parts);
         }
         catch
         {

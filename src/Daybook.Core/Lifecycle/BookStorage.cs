@@ -1,4 +1,3 @@
-using System.Globalization;
 using Daybook.Coordination;
 using Daybook.Core.Auditing;
 using Daybook.Core.Journals;
@@ -16,7 +15,7 @@ namespace Daybook;
 internal sealed record BookStorage(
     ILedgerStore Ledgers, ICoordinator Coordinator, Guid Book, IReadOnlyList<FoundLedger> Unnamed) : IAsyncDisposable
 {
-    internal const string PartitionsKey = "book/partitions";
+    internal const string PartitionsKey = PartitionsRecord.Key;
 
     /// <summary>Under which the coordinator keeps the plugins that all processes serve.</summary>
     internal const string PluginsKey = "plugins";
@@ -44,12 +43,14 @@ internal sealed record BookStorage(
         {
             var store = parts.Own(await ledgers(cancellationToken).ConfigureAwait(false));
             check(store);
-            var replicas = store as IReplicatedLedgers;
             var records = parts.Own(await coordinator(cancellationToken).ConfigureAwait(false));
+            store = await RelocatedLedgers.OfBookAsync(store, records, cancellationToken).ConfigureAwait(false);
+            var replicas = store as IReplicatedLedgers;
+            var layout = new PartitionsRecord(partitions, (store as RelocatedLedgers)?.Relocation);
             if (tiers is not null)
                 store = parts.Own(tiers(store, records));
             var unnamed = await AuditAsync(store, records, tiers is not null, cancellationToken).ConfigureAwait(false);
-            await CheckPartitionsAsync(records, partitions, cancellationToken).ConfigureAwait(false);
+            await CheckPartitionsAsync(records, layout, cancellationToken).ConfigureAwait(false);
             var book = await BookIdentity.EstablishAsync(records, random, cancellationToken).ConfigureAwait(false);
             var former = await FormerPositions.ReadAsync(records, cancellationToken).ConfigureAwait(false);
             var naming = await NamingRecord.EstablishAsync(store, records, choice, cancellationToken).ConfigureAwait(false);
@@ -64,9 +65,7 @@ internal sealed record BookStorage(
 
     /// <summary>The number of partitions of the book that a coordinator has; null when it has none.</summary>
     public static async ValueTask<int?> ReadPartitionsAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
-        await coordinator.ReadAsync(PartitionsKey, cancellationToken).ConfigureAwait(false) is { } record
-            ? int.Parse(record.Value.Span, CultureInfo.InvariantCulture)
-            : null;
+        (await PartitionsRecord.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false))?.Count;
 
     public ValueTask DisposeAsync() => Parts.DisposeAsync();
 
@@ -84,13 +83,16 @@ internal sealed record BookStorage(
         }
     }
 
-    private static async ValueTask CheckPartitionsAsync(ICoordinator coordinator, int wanted, CancellationToken cancellationToken)
+    private static async ValueTask CheckPartitionsAsync(
+        ICoordinator coordinator, PartitionsRecord wanted, CancellationToken cancellationToken)
     {
-        var text = wanted.ToString(CultureInfo.InvariantCulture);
-        var made = await BookIdentity.ReadOrCreateAsync(coordinator, PartitionsKey, text, cancellationToken).ConfigureAwait(false);
-        if (made != text)
+        var made = PartitionsRecord.Parse(
+            await BookIdentity.ReadOrCreateAsync(coordinator, PartitionsKey, $"{wanted}", cancellationToken).ConfigureAwait(false));
+        if (made.Relocation != wanted.Relocation)
+            throw new DaybookException(ErrorCode.Unavailable, "The book was moved here while it was being opened. Open it again.");
+        if (made.Count != wanted.Count)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The option {nameof(DaybookOptions)}.{nameof(DaybookOptions.Partitions)} is {wanted}, but this book was made with " +
-                $"{made}. Set it to {made}, or make a book with another number by 'daybook repartition'.");
+                $"The option {nameof(DaybookOptions)}.{nameof(DaybookOptions.Partitions)} is {wanted.Count}, but this book was made with " +
+                $"{made.Count}. Set it to {made.Count}, or make a book with another number by 'daybook repartition'.");
     }
 }

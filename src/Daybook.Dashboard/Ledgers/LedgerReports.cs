@@ -18,6 +18,9 @@ internal sealed record ReplicaReport(int? Ledgers, IReadOnlyList<FragmentRow> Mi
 /// <param name="Gone">Those of them that are not running.</param>
 internal sealed record FragmentRow(int Partition, long Ledger, long First, IReadOnlyList<string> Ensemble, IReadOnlyList<string> Gone)
 {
+    /// <summary>Those of them that lack entries or do not answer; empty where that was not checked.</summary>
+    public IReadOnlyList<string> Lacking { get; init; } = [];
+
     public static FragmentRow Of(int partition, LedgerId ledger, ReplicatedFragment fragment) =>
         new(partition, ledger.Value, fragment.First.Value, fragment.Ensemble, fragment.Gone);
 }

@@ -45,8 +45,12 @@ internal sealed class ReplicaWatch(ShownBook book)
             foreach (var link in manifest.Ledgers)
             {
                 var fragments = await replicas.LocateAsync(link.Stored, cancellationToken).ConfigureAwait(false);
-                missing.AddRange(fragments.Where(fragment => fragment.Gone.Count > 0)
-                    .Select(fragment => FragmentRow.Of(partition, link.Id, fragment)));
+                var copies = replicas is ICopyChecker checker
+                    ? await checker.CheckCopiesAsync(link.Stored, readsAll: false, cancellationToken).ConfigureAwait(false)
+                    : CopyCheck.Complete;
+                var lacking = copies.Missing.ToLookup(each => each.First, each => each.Bookie);
+                missing.AddRange(fragments.Where(fragment => fragment.Gone.Count > 0 || lacking.Contains(fragment.First)).Select(fragment =>
+                    FragmentRow.Of(partition, link.Id, fragment) with { Lacking = [.. lacking[fragment.First].OfType<string>()] }));
                 ledgers++;
             }
         }

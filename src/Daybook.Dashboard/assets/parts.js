@@ -13,7 +13,7 @@ const pluginColumns = [
   { name: 'Quarantined', class: 'n', show: p => el('span.bad', null, Object.keys(p.quarantined).join(', ')), title: p => Object.values(p.quarantined).join('\n') },
 ];
 
-export const ensembleOf = ({ ensemble, gone }) => el('span', null, ensemble.map((bookie, i) => [i ? ', ' : '', gone.includes(bookie) ? el('span.bad', null, `${bookie} is gone`) : bookie]).flat());
+export const ensembleOf = ({ ensemble, gone, lacking }) => el('span', null, ensemble.map((bookie, i) => [i ? ', ' : '', gone.includes(bookie) ? el('span.bad', null, `${bookie} is gone`) : lacking.includes(bookie) ? el('span.bad', null, `${bookie} lacks entries`) : bookie]).flat());
 
 const fragmentColumns = [
   { name: 'Ledger', show: f => el('span', null, String(f.ledger), el('small', null, 'of ', el('a', { href: `#/partitions/${f.partition}` }, `partition ${f.partition}`))) },

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Daybook.Coordination;
 using Daybook.Core.Clients;
@@ -38,10 +37,10 @@ internal sealed class BookRestore(ILedgerStore ledgers, ICoordinator coordinator
         await using var closing = source.ConfigureAwait(false);
         var plan = await RestorePlan.MakeAsync(backup, source, options, cancellationToken).ConfigureAwait(false);
         await ExpectObjectsAsync(backup, plan, cancellationToken).ConfigureAwait(false);
+        var into = await IncomingLedgers.OpenAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
         var version = await BeginAsync(cancellationToken).ConfigureAwait(false);
-        await TakeLedgersAsync(backup, source, plan, options.SharesLedgers, cancellationToken).ConfigureAwait(false);
-        await WriteAsync(BookStorage.PartitionsKey, Encoding.ASCII.GetBytes(plan.Ends.Count.ToString(CultureInfo.InvariantCulture)),
-            cancellationToken).ConfigureAwait(false);
+        await TakeLedgersAsync(backup, source, plan, options.SharesLedgers, into, cancellationToken).ConfigureAwait(false);
+        await into.RecordAsync(plan.Ends.Count, cancellationToken).ConfigureAwait(false);
         if (backup.RecordOf(NamingRecord.Key) is { } naming)
             await WriteAsync(NamingRecord.Key, naming, cancellationToken).ConfigureAwait(false);
         foreach (var (key, _, value) in backup.Under(SubscriptionRecords.Prefix))
@@ -110,9 +109,9 @@ internal sealed class BookRestore(ILedgerStore ledgers, ICoordinator coordinator
         + "Restore into a new folder, or move away what is there.", inner);
 
     private async ValueTask TakeLedgersAsync(BackupManifest backup, TieredLedgerStore source, RestorePlan plan, bool shares,
-        CancellationToken cancellationToken)
+        IncomingLedgers into, CancellationToken cancellationToken)
     {
-        var (copies, into) = (backup.Copies.ToDictionary(copy => copy.Ledger, copy => copy.Copy), new RestoredLedgers(ledgers));
+        var copies = backup.Copies.ToDictionary(copy => copy.Ledger, copy => copy.Copy);
         foreach (var ledger in plan.Ledgers)
         {
             var (copy, metadata) = (copies[ledger], MetadataOf(copies[ledger]));

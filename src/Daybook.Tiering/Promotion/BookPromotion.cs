@@ -1,4 +1,3 @@
-using System.Text;
 using Daybook.Coordination;
 using Daybook.Core.Clients;
 using Daybook.Core.Journals;
@@ -26,13 +25,9 @@ internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoo
     /// <param name="cancellationToken">Stops it; the book stays where it is.</param>
     public async ValueTask RunAsync(Func<Task> prepare, Func<Task> stop, CancellationToken cancellationToken)
     {
-        if (await coordinator.ReadAsync(BookIdentity.Key, cancellationToken).ConfigureAwait(false) is not null)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                "There is a book already where this one shall go, or what an interrupted promotion has left. Nothing was changed. Choose " +
-                "an empty place.");
-        var mark = Encoding.ASCII.GetBytes($"a promotion that has not ended, of {from.Book:D}");
-        var version = await WriteAsync(BookIdentity.Key, mark, null, cancellationToken).ConfigureAwait(false);
-        var mirror = new LedgerMirror(from.Ledgers, ledgers);
+        var target = await PromotionTarget.TakeAsync(ledgers, coordinator, from.Book, cancellationToken).ConfigureAwait(false);
+        await using var releasing = target.ConfigureAwait(false);
+        var mirror = new LedgerMirror(from.Ledgers, target.Ledgers);
         await using var closing = mirror.ConfigureAwait(false);
         await FollowAsync(mirror, cancellationToken).ConfigureAwait(false);
         await prepare().ConfigureAwait(false);
@@ -41,7 +36,7 @@ internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoo
         await using var ending = succession.ConfigureAwait(false);
         await stop().ConfigureAwait(false);
         var journals = await EndAsync(mirror, cancellationToken).ConfigureAwait(false);
-        await CopyAsync(BookStorage.PartitionsKey, cancellationToken).ConfigureAwait(false);
+        await target.RecordAsync(from, cancellationToken).ConfigureAwait(false);
         await CopyAsync(BookStorage.PluginsKey, cancellationToken).ConfigureAwait(false);
         await CopyAsync(NamingRecord.Key, cancellationToken).ConfigureAwait(false);
         foreach (var journal in journals)
@@ -49,7 +44,7 @@ internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoo
         foreach (var key in await from.Coordinator.ListAsync(SubscriptionRecords.Prefix, cancellationToken).ConfigureAwait(false))
             await CopyAsync(key, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
-        await succession.RunAsync(coordinator, from.Book, version).ConfigureAwait(false);
+        await succession.RunAsync(coordinator, from.Book, target.Mark).ConfigureAwait(false);
     }
 
     /// <summary>Copies until little is left, unless more comes than can be copied.</summary>

@@ -1,11 +1,12 @@
 using Daybook.Ledgers;
+using Daybook.Tiering.Backups;
 
 namespace Daybook.Tiering.Promotion;
 
-/// <summary>Makes another store have the same ledgers, under the same ids, while they are written.</summary>
+/// <summary>Makes another store have the same ledgers while they are written.</summary>
 /// <param name="from">The store that is written. It lists a ledger as soon as it gives its id away.</param>
 /// <param name="to">The other store.</param>
-internal sealed class LedgerMirror(ILedgerStore from, ILedgerStore to) : IAsyncDisposable
+internal sealed class LedgerMirror(ILedgerStore from, IncomingLedgers to) : IAsyncDisposable
 {
     private readonly Dictionary<LedgerId, MirroredLedger> _ledgers = [];
 
@@ -28,7 +29,7 @@ internal sealed class LedgerMirror(ILedgerStore from, ILedgerStore to) : IAsyncD
                     : await from.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
                 if (!_ledgers.TryGetValue(ledger, out var mirrored))
                     _ledgers[ledger] = mirrored =
-                        new(await to.CreateAtAsync(ledger, reader.Metadata, cancellationToken).ConfigureAwait(false));
+                        new(await to.CreateAsync(ledger, reader.Metadata, cancellationToken).ConfigureAwait(false));
                 copied += await mirrored.CatchUpAsync(reader, cancellationToken).ConfigureAwait(false);
             }
             catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)

@@ -18,7 +18,8 @@ public static class PromotionExtensions
     /// <param name="target">Chooses the new stores, which have no book yet.</param>
     /// <param name="cancellationToken">Stops it. The book stays where it is.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is a book in the new stores, or this one is on a
-    /// cluster. Any other: a store failed. After every failure the book is where it was; remove what the new stores have got.</exception>
+    /// cluster. Any other: a store failed. After every failure the book is where it was. On a cluster, call this again;
+    /// from other stores, first remove what they have got.</exception>
     public static async ValueTask PromoteAsync(this IDaybook book, DaybookBuilder target, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(target);

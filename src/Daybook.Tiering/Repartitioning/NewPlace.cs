@@ -6,6 +6,7 @@ using Daybook.Core.Clients;
 using Daybook.Core.Journals;
 using Daybook.Core.State;
 using Daybook.Ledgers;
+using Daybook.Tiering.Promotion;
 
 namespace Daybook.Tiering.Repartitioning;
 
@@ -26,7 +27,7 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
     {
         var found = await coordinator.ReadAsync(BookIdentity.Key, cancellationToken).ConfigureAwait(false);
         if (found is not null && IdIn(found) is { } unfinished)
-            await ClearAsync(unfinished, cancellationToken).ConfigureAwait(false);
+            await UnfinishedBook.ClearAsync(ledgers, coordinator, unfinished, cancellationToken).ConfigureAwait(false);
         else if (found is not null
             || await coordinator.ReadAsync(BookStorage.PartitionsKey, cancellationToken).ConfigureAwait(false) is not null
             || (ledgers.ListsLocally && await ledgers.ListAsync(cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false)))
@@ -78,29 +79,6 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
     private static Guid? IdIn(CoordinationRecord record) =>
         Text(record) is var text && text.StartsWith(Unfinished, StringComparison.Ordinal)
             && Guid.TryParseExact(text[Unfinished.Length..], "D", out var id) ? id : null;
-
-    /// <summary>Removes ledgers first: while there are some, the mark shows whose they are.</summary>
-    private async ValueTask ClearAsync(Guid unfinished, CancellationToken cancellationToken)
-    {
-        foreach (var ledger in await FoundLedger.AllAsync(ledgers, cancellationToken).ConfigureAwait(false))
-        {
-            if (ledger.Origin?.Book == unfinished)
-                await ledgers.DeleteAsync(ledger.Id, cancellationToken).ConfigureAwait(false);
-        }
-        foreach (var prefix in new[] { JournalIdentity.Prefix, SubscriptionRecords.Prefix })
-        {
-            foreach (var key in await coordinator.ListAsync(prefix, cancellationToken).ConfigureAwait(false))
-                await DeleteAsync(key, cancellationToken).ConfigureAwait(false);
-        }
-        foreach (var key in new[] { BookStorage.PartitionsKey, FormerPositions.Key, BookStorage.PluginsKey, NamingRecord.Key })
-            await DeleteAsync(key, cancellationToken).ConfigureAwait(false);
-    }
-
-    private async ValueTask DeleteAsync(string key, CancellationToken cancellationToken)
-    {
-        if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
-            await coordinator.DeleteAsync(key, record.Version, cancellationToken).ConfigureAwait(false);
-    }
 
     private ValueTask<long> WriteAsync(string key, byte[] value, long? version, CancellationToken cancellationToken) =>
         SettledWrite.WriteAsync(coordinator, key, value, version, cancellationToken);

@@ -31,7 +31,7 @@ public sealed class EncryptionTests
     }
 
     [Fact]
-    public async Task Certificate_that_is_not_trusted_is_unreachable_and_nothing_is_sent()
+    public async Task Certificate_that_is_not_trusted_is_named_as_the_cause_and_nothing_is_sent()
     {
         using var certificate = Certificate();
         using var another = Certificate();
@@ -39,7 +39,9 @@ public sealed class EncryptionTests
         await using var asker = new Asker(o => o with { Tls = Trusting(another) }, bookie);
         asker.Add(bookie, 0);
 
-        Assert.Equal(BookieStatus.Unreachable, (await asker.NextAsync()).Status);
+        Assert.Equal(BookieStatus.TlsUntrusted, (await asker.NextAsync()).Status);
+        asker.Add(bookie, 1); // during the pause before the next attempt
+        Assert.Equal(BookieStatus.TlsUntrusted, (await asker.NextAsync()).Status);
         Assert.Equal(0, bookie.Unread);
     }
 
@@ -53,9 +55,33 @@ public sealed class EncryptionTests
         Assert.Equal(OperationType.StartTls, request.V3!.Value.Header.Operation);
         await request.AnswerAsync(r => r.Status = StatusCode.Ebadreq);
 
-        Assert.Equal(BookieStatus.Malformed, (await asker.NextAsync()).Status);
+        Assert.Equal(BookieStatus.TlsNotOffered, (await asker.NextAsync()).Status);
         await request.Connection.Closed;
         Assert.Equal(0, bookie.Unread);
+    }
+
+    [Fact]
+    public async Task Second_answer_to_start_tls_by_which_apache_denies_a_role_is_a_rejection()
+    {
+        using var certificate = Certificate();
+        await using var bookie = new FakeBookie(certificate);
+        await using var asker = new Asker(o => o with { Tls = Trusting(certificate) }, bookie);
+        asker.Add(bookie, 0);
+        await (await bookie.NextAsync()).AnswerAsync(r =>
+            (r.Header.Operation, r.Header.TxnId, r.Status) = (OperationType.StartTls, 0, StatusCode.Eio));
+
+        Assert.Equal(BookieStatus.TlsRejected, (await asker.NextAsync()).Status);
+    }
+
+    [Fact]
+    public void Error_that_wraps_a_tls_failure_names_it_once()
+    {
+        var cause = BookieErrors.Of(BookieStatus.TlsRejected, isWrite: true, Asker.Ledger, null, new BookieId("b1"));
+        var wrapped = new BookKeeperException(BookKeeperError.NotEnoughBookies, "too few bookies answered", inner: cause);
+        var again = new BookKeeperException(BookKeeperError.WriterFailed, $"it failed ({wrapped.Message})", inner: wrapped);
+
+        Assert.Equal(BookKeeperError.BookieUnavailable, cause.Error);
+        Assert.All([wrapped, again], error => Assert.Equal(2, error.Message.Split("OU=0:role").Length));
     }
 
     private static X509Certificate2 Certificate()

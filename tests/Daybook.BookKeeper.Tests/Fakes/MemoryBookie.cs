@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Daybook.BookKeeper.Connections;
 using Daybook.BookKeeper.Digests;
 using Daybook.BookKeeper.Wire;
@@ -17,6 +18,9 @@ internal sealed class MemoryBookie
 
     /// <summary>Answers every request with this instead of looking at it.</summary>
     public BookieStatus? Refuses { get; set; }
+
+    /// <summary>Answers requests for its list of entries with this.</summary>
+    public BookieStatus? RefusesLists { get; set; }
 
     /// <summary>The entries of a ledger as stored, for a test to look at and to damage.</summary>
     public SortedDictionary<long, byte[]> EntriesOf(LedgerId ledger) => Of(ledger).Entries;
@@ -86,6 +90,23 @@ internal sealed class MemoryBookie
         return _ledgers.TryGetValue(ledger, out var found)
             ? new(BookieStatus.Ok, found.LacPacket, found.Entries.Count > 0 ? found.Entries.Values.Last() : default)
             : new(BookieStatus.NoEntry, default, default);
+    }
+
+    /// <summary>Lists the entries, each as a group of its own.</summary>
+    public (BookieStatus, EntryListing?) List(LedgerId ledger)
+    {
+        if ((Refuses ?? RefusesLists) is not null || !_ledgers.TryGetValue(ledger, out var found))
+            return (Refuses ?? RefusesLists ?? BookieStatus.NoLedger, null);
+        var bytes = new byte[64 + 24 * found.Entries.Count];
+        BinaryPrimitives.WriteInt32BigEndian(bytes.AsSpan(4), found.Entries.Count);
+        foreach (var (index, entry) in found.Entries.Keys.Index())
+        {
+            var group = bytes.AsSpan(64 + 24 * index);
+            BinaryPrimitives.WriteInt64BigEndian(group, entry);
+            BinaryPrimitives.WriteInt64BigEndian(group[8..], entry);
+            BinaryPrimitives.WriteInt32BigEndian(group[16..], 1);
+        }
+        return (BookieStatus.Ok, EntryListing.Decode(bytes));
     }
 
     /// <summary>True when a long poll has news.</summary>

@@ -92,7 +92,7 @@ internal sealed class MemoryBookies : IBookies
         Ask(bookie, "force", EntryId.None, () => this[bookie].Refuses ?? BookieStatus.Ok, s => s);
 
     public Task<(BookieStatus Status, EntryListing? Entries)> ListEntriesAsync(BookieId bookie, LedgerId ledger) =>
-        throw new NotSupportedException("No test lists entries of a bookie in memory.");
+        Ask(bookie, "list", EntryId.None, () => this[bookie].List(ledger), s => (s, (EntryListing?)null));
 
     public Task<(BookieStatus Status, long TotalBytes, long FreeBytes)> InfoAsync(BookieId bookie) =>
         Ask(bookie, "info", EntryId.None, () => (BookieStatus.Ok, 1000L, 500L), s => (s, 0L, 0L));

@@ -23,9 +23,6 @@ public sealed class BackupOnBookiesTests
             var backup = book.BackUpAsync(under).AsTask();
             await new PassingLoad(seed: 16).SendUntilAsync(book, backup).WaitAsync(s_patience);
             await backup;
-            var refused = await Assert.ThrowsAsync<DaybookException>(async () => await On(cluster, "/second").RestoreAsync(under));
-            Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
-            Assert.Contains("new folder or cluster", refused.Message, StringComparison.Ordinal);
         }
         await using var other = await BookieCluster.StartAsync(1);
         var restores = await Task.WhenAll(
@@ -36,7 +33,7 @@ public sealed class BackupOnBookiesTests
         Assert.Equal(0, await PassingLoad.SumAsync(restored));
     }
 
-    private static DaybookBuilder On(BookieCluster cluster, string root = "/daybook") => new DaybookBuilder()
-        .UseBookKeeper(cluster.ConnectString, ensemble: 1, writeQuorum: 1, ackQuorum: 1, root: root).AddHandlers(typeof(PurseHandlers))
+    private static DaybookBuilder On(BookieCluster cluster) => new DaybookBuilder()
+        .UseBookKeeper(cluster.ConnectString, ensemble: 1, writeQuorum: 1, ackQuorum: 1).AddHandlers(typeof(PurseHandlers))
         .Configure(o => o.Partitions = 4);
 }

@@ -76,7 +76,7 @@ public sealed class ToolOnClusterTests : IDisposable
     {
         await using var cluster = await BookieCluster.StartAsync(3);
         var sound = await ToolAsync("doctor", "--book", cluster.Place);
-        Assert.Equal(3, sound.Split('\n').Count(line => line.StartsWith("ok ", StringComparison.Ordinal)));
+        Assert.Equal(4, sound.Split('\n').Count(line => line.StartsWith("ok ", StringComparison.Ordinal)));
         await cluster.Bookies[0].StopAsync();
         using var output = new StringWriter();
         Assert.Equal(1, await DaybookTool.RunAsync(["doctor", "--book", cluster.Place], _ => null, output, output));

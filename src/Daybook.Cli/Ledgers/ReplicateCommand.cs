@@ -1,0 +1,60 @@
+using System.CommandLine;
+using System.Globalization;
+using Daybook.BookKeeper;
+using Daybook.Cli.Books;
+
+namespace Daybook.Cli.Ledgers;
+
+/// <summary><c>daybook ledgers replicate</c>: restores missing copies, on the bookies that lack them or in place of a lost one.</summary>
+internal static class ReplicateCommand
+{
+    public static Command Create()
+    {
+        var place = new BookPlace();
+        var bookie = new Argument<string?>("bookie")
+        {
+            Arity = ArgumentArity.ZeroOrOne,
+            Description = "One bookie, as 'daybook ledgers list' shows it. If it is not running, other bookies take its place for good.",
+        };
+        var recover = new Option<bool>("--recover-open")
+        {
+            Description = "Close open ledgers that cannot be completed otherwise. Their partitions continue in new ledgers.",
+        };
+        var command = new Command("replicate", "Restore missing copies of entries; return 1 if something is left.") { bookie, recover };
+        place.AddTo(command);
+        command.SetAction(async (words, token) =>
+        {
+            await using var client = await BookKeeperClient.ConnectAsync(LedgerCommands.ClusterOf(place, words).Client, token)
+                .ConfigureAwait(false);
+            var options = new ReplicationOptions { RecoverOpenLedgers = words.GetValue(recover) };
+            BookieId? named = words.GetValue(bookie) is { } name ? new BookieId(name) : null;
+            var (lines, isComplete) = named is { } lost && !client.Bookies.Any(each => each.Id == lost)
+                ? Describe(await client.ReplicateAsync(lost, options, token).ConfigureAwait(false))
+                : Describe(await client.RepairAsync(named, options, token).ConfigureAwait(false));
+            foreach (var line in lines)
+                await words.InvocationConfiguration.Output.WriteLineAsync(line).ConfigureAwait(false);
+            return isComplete ? 0 : 1;
+        });
+        return command;
+    }
+
+    private static (string[] Lines, bool IsComplete) Describe(ReplicationReport done) => (
+    [
+        string.Create(CultureInfo.InvariantCulture, $"{done.Ledgers:N0} ledgers named it. {done.Entries:N0} entries were copied."),
+        .. done.LeftToWriters.Select(ledger =>
+            $"Ledger {ledger} is open. Its writer replaces the bookie with its next entry; --recover-open closes it now."),
+        .. done.Failures.Select(Line),
+    ], done.IsComplete);
+
+    private static (string[] Lines, bool IsComplete) Describe(RepairReport done) => (
+    [
+        string.Create(CultureInfo.InvariantCulture, $"{done.Entries:N0} missing entries were copied, in {done.Ledgers:N0} ledgers."),
+        .. done.LeftOpen.Select(ledger => $"Ledger {ledger} must be closed before it can be completed. Add --recover-open."),
+        .. done.Failures.Select(Line),
+        .. done.Failures.Where(each => each.Error.Error is BookKeeperError.BookieUnavailable or BookKeeperError.Timeout)
+            .Select(each => each.Error.Bookie).OfType<BookieId>().Distinct().Select(bookie =>
+                $"Bookie {bookie} does not answer. Start it; or, if it is lost, name it in this command once its registration is gone."),
+    ], done.IsComplete);
+
+    private static string Line(ReplicationFailure failure) => $"Ledger {failure.Ledger}: {failure.Error.Message}";
+}

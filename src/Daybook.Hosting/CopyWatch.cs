@@ -1,0 +1,87 @@
+using Daybook.Core.Auditing;
+using Daybook.Core.Journals;
+using Daybook.Diagnostics;
+using Daybook.Ledgers;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Hosting;
+
+/// <summary>
+/// Reports copies that are missing among the ledgers of the partitions owned here. Finding them takes requests for every ledger, so a
+/// probe starts an audit only if the last one is old, and gets the last result if the new one takes long.
+/// </summary>
+internal sealed partial class CopyWatch(TimeProvider time, ILogger logger, CancellationToken stopping)
+{
+    /// <summary>The pause after an audit is this many times as long as the audit, plus <see cref="s_fresh"/>.</summary>
+    private const int Rest = 9;
+
+    private static readonly TimeSpan s_fresh = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly ConditionLog _missing = new(time);
+    private HealthCheckResult _last = HealthCheckResult.Healthy("Nothing is stuck. The copies of the ledgers are still being checked.");
+    private Task _auditing = Task.CompletedTask;
+    private (long At, TimeSpan For)? _rest;
+
+    /// <summary>Healthy, or degraded with a line for each bookie that lacks something.</summary>
+    public async Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken)
+    {
+        if (book.Storage.Value is not { Replicas: ICopyChecker store } storage)
+            return Well;
+        var owned = book.Partitions.Where(each => each.IsOwned).Select(each => JournalIdentity.KeyOf(each.Partition)).ToHashSet();
+        if (owned.Count == 0)
+            return Well;
+        Task auditing;
+        lock (_lock)
+        {
+            if (_auditing.IsCompleted && (_rest is not { } rest || time.GetElapsedTime(rest.At) >= rest.For))
+                _auditing = AuditAsync(() => CopyAudit.RunAsync(store, storage.Coordinator, owned.Contains, stopping));
+            auditing = _auditing;
+        }
+        await auditing.WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_lock)
+            return _last;
+    }
+
+    private static HealthCheckResult Well => HealthCheckResult.Healthy("All is well.");
+
+    private async Task AuditAsync(Func<Task<CopyAudit>> audit)
+    {
+        var began = time.GetTimestamp();
+        HealthCheckResult result;
+        try
+        {
+            result = Report(await audit().ConfigureAwait(false));
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            result = HealthCheckResult.Degraded($"The copies of the ledgers cannot be checked: {e.Message}");
+            began = time.GetTimestamp(); // waiting for a server that is down was no load
+        }
+        lock (_lock)
+            (_last, _rest) = (result, (time.GetTimestamp(), s_fresh + Rest * time.GetElapsedTime(began)));
+    }
+
+    private HealthCheckResult Report(CopyAudit audit)
+    {
+        if (audit.Missing.Count == 0)
+        {
+            if (_missing.End(out var episode))
+                LogComplete(logger, episode.Duration);
+            return Well;
+        }
+        var findings = string.Join(" ", audit.Findings.Select(each => $"{each.Subject} {each.Problem}"));
+        if (_missing.Observe(out _))
+            LogMissing(logger, findings);
+        return HealthCheckResult.Degraded($"Copies of entries are missing: {findings}",
+            data: audit.Findings.ToDictionary(each => each.Subject, each => (object)each.Problem));
+    }
+
+    [LoggerMessage(7030, LogLevel.Warning, "Copies of entries are missing: {Findings}")]
+    private static partial void LogMissing(ILogger logger, string findings);
+
+    [LoggerMessage(7031, LogLevel.Information, "All entries have their copies again, after {Duration}")]
+    private static partial void LogComplete(ILogger logger, TimeSpan duration);
+}
