@@ -26,7 +26,7 @@ public sealed class ServerTests
         await lost.StopAsync();
 
         await Wait.UntilAsync(async () => (await shop.GetAsync("api/ledgers")).GetProperty("missing").EnumerateArray()
-            .Any(fragment => fragment.GetProperty("gone")[0].GetString() == lost.Id
+            .Any(fragment => fragment.GetProperty("gone").EnumerateArray().Any(bookie => bookie.GetString() == lost.Id)
                 && fragment.GetProperty("ensemble").GetArrayLength() == 3), "the fragments without a copy");
         Assert.Contains((await shop.GetAsync("api/ledgers/0")).EnumerateArray(),
             fragment => fragment.GetProperty("partition").GetInt32() == 0);
