@@ -27,7 +27,7 @@ public sealed class PurityTests
 
     [Theory]
     [InlineData("new Opened(context.CommandId.Value, context.Time)")]
-    [InlineData("new Opened(Guid.Parse(c.Account), DateTimeOffset.Parse(c.Account, null))")]
+    [InlineData("new Opened(Guid.Parse(c.Account), DateTimeOffset.ParseExact(c.Account, \"O\", null))")]
     [InlineData("new Opened(Guid.Empty, c.At.AddDays(new Random(c.Account.Length).Next()))")]
     [InlineData("new Opened(Guid.Empty, c.At.AddDays(s_rates[c.Account]))")]
     [InlineData("new Opened(Guid.Empty, s_seen.Contains(c.Account) ? c.At : DateTimeOffset.MinValue)")]

@@ -8,8 +8,9 @@ internal static class Cures
     /// <summary>Whether a method may ask for a <c>CommandContext</c>: handlers that are static methods may.</summary>
     public static bool HasContext(IMethodSymbol method) => method is { Name: "Handle", IsStatic: true };
 
-    public static string Of(Impurity impurity, IMethodSymbol method) => method.Name == "Handle" ? OfHandler(impurity.Rule)
-        : OfFold(impurity.Rule);
+    public static string Of(Impurity impurity, IMethodSymbol method) => impurity.IsZone
+        ? "it uses the time zone of the machine, so state the offset or zone, as in new DateTimeOffset(time, TimeSpan.Zero)"
+        : method.Name == "Handle" ? OfHandler(impurity.Rule) : OfFold(impurity.Rule);
 
     private static string OfHandler(DiagnosticDescriptor rule) => rule.Id switch
     {

@@ -21,7 +21,6 @@ internal static class ImpureMembers
         ("System.String", "GetHashCode", Rules.Random),
         ("System.IO.Path", "GetRandomFileName GetTempFileName GetTempPath GetFullPath Exists", Rules.Outside),
         ("System.Environment", All, Rules.Outside),
-        ("System.TimeZoneInfo", "Local", Rules.Outside),
         ("System.Globalization.CultureInfo", "CurrentCulture CurrentUICulture", Rules.Outside),
         ("System.Console", All, Rules.Outside),
         ("System.Diagnostics.Process", All, Rules.Outside),

@@ -16,4 +16,9 @@ internal sealed class Impurity(DiagnosticDescriptor rule, string name, Location 
     public Location Location { get; } = location;
 
     public string? Cure { get; } = cure;
+
+    /// <summary>Whether what it uses is the time zone of the machine.</summary>
+    public bool IsZone { get; private set; }
+
+    public static Impurity OfZone(string name, Location location) => new(Rules.Outside, name, location) { IsZone = true };
 }

@@ -21,7 +21,19 @@ internal static class ImpurityFinder
         IPropertyReferenceOperation property => property.Property,
         IObjectCreationOperation creation => creation.Constructor,
         IMethodReferenceOperation method => method.Method,
+        IConversionOperation conversion => conversion.OperatorMethod,
+        IBinaryOperation binary => binary.OperatorMethod,
         _ => null,
+    };
+
+    /// <summary>The fields and properties whose initializers an operation depends on.</summary>
+    public static IEnumerable<ISymbol> InitializedFor(IOperation operation) => operation switch
+    {
+        IObjectCreationOperation { Type: { DeclaringSyntaxReferences.Length: > 0 } type } =>
+            type.OriginalDefinition.GetMembers().Where(member => member is (IFieldSymbol or IPropertySymbol) and { IsStatic: false }),
+        IMemberReferenceOperation { Member: (IFieldSymbol or IPropertySymbol) and { IsStatic: true } member } =>
+            [member.OriginalDefinition],
+        _ => [],
     };
 
     /// <summary>What an operation does that a pure method may not do; null for nothing.</summary>
@@ -29,6 +41,8 @@ internal static class ImpurityFinder
     {
         if (IsOnlyNamed(operation))
             return null;
+        if (MachineZone.NameOf(operation) is { } zone)
+            return Impurity.OfZone(zone, operation.Syntax.GetLocation());
         if (MemberOf(operation) is { } member && ImpureMembers.RuleOf(member) is { } rule)
             return new(rule, NameOf(member), operation.Syntax.GetLocation(), ImpureMembers.CureOf(member));
         return StaticStateOf(operation) is { } state ? new(Rules.StaticState, NameOf(state), operation.Syntax.GetLocation()) : null;

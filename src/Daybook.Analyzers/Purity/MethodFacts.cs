@@ -12,6 +12,6 @@ internal sealed class MethodFacts(string? role)
     /// <summary>What makes it impure; empty for handlers and folds, which are reported directly.</summary>
     public ConcurrentQueue<Impurity> Impurities { get; } = new();
 
-    /// <summary>The methods that it calls and that have code here.</summary>
+    /// <summary>The methods that it calls and that have code here, and the members whose initializers it depends on.</summary>
     public ConcurrentQueue<ISymbol> Calls { get; } = new();
 }

@@ -15,7 +15,7 @@ internal sealed class PurityAnalyzer : DiagnosticAnalyzer
     private static readonly OperationKind[] s_kinds =
     [
         OperationKind.Invocation, OperationKind.PropertyReference, OperationKind.ObjectCreation, OperationKind.MethodReference,
-        OperationKind.FieldReference,
+        OperationKind.FieldReference, OperationKind.Conversion, OperationKind.Coalesce, OperationKind.Binary,
     ];
 
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
@@ -35,6 +35,8 @@ internal sealed class PurityAnalyzer : DiagnosticAnalyzer
         var methods = new ConcurrentDictionary<ISymbol, MethodFacts>(SymbolEqualityComparer.Default);
         context.RegisterOperationBlockStartAction(block =>
         {
+            if (block.OwningSymbol is IFieldSymbol or IPropertySymbol)
+                ExamineInitializer(block, methods.GetOrAdd(block.OwningSymbol, _ => new MethodFacts(null)));
             if (block.OwningSymbol is not IMethodSymbol method)
                 return;
             var facts = methods.GetOrAdd(method, _ => new MethodFacts(RoleOf(method, conventions)));
@@ -51,8 +53,19 @@ internal sealed class PurityAnalyzer : DiagnosticAnalyzer
             : null;
     }
 
+    /// <summary>An initializer may read the configuration once, but a time that it makes must be the same on every machine.</summary>
+    private static void ExamineInitializer(OperationBlockStartAnalysisContext block, MethodFacts facts) => block.RegisterOperationAction(
+        context =>
+        {
+            if (ImpurityFinder.Find(context.Operation) is { IsZone: true } impurity)
+                facts.Impurities.Enqueue(impurity);
+        },
+        s_kinds);
+
     private static void Examine(OperationAnalysisContext context, IMethodSymbol method, MethodFacts facts)
     {
+        foreach (var initialized in ImpurityFinder.InitializedFor(context.Operation))
+            facts.Calls.Enqueue(initialized);
         if (ImpurityFinder.Find(context.Operation) is { } impurity)
         {
             if (facts.Role is null)
