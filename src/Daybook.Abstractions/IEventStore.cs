@@ -22,7 +22,8 @@ public interface IEventStore
         CommandOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Reads a stream as of now, durable events only.</summary>
+    /// <summary>Reads a stream as of now, durable events only. Setting or cancelling a timer takes a version but is not returned, so the
+    /// stream's version may be higher than that of its last event.</summary>
     /// <param name="stream">The stream; one without events yields nothing.</param>
     /// <param name="from">The first version to yield: forwards from it up, backwards from it down. Null: from the first,
     /// or from the last.</param>
@@ -73,7 +74,7 @@ public interface IEventStore
     /// that event comes again too.
     /// </remarks>
     /// <param name="name">1 to 100 letters, digits, <c>-</c> and <c>_</c>.</param>
-    /// <param name="filter">Which events; null for all. The same for all subscribers of the name, for ever.</param>
+    /// <param name="filter">Which events; null for all. The same for all subscribers of the name; only its types may grow.</param>
     /// <param name="from">Where the first subscriber of the name begins; null for the first event that is kept.
     /// Later it has no effect.</param>
     /// <param name="cancellationToken">Stops reading.</param>

@@ -29,6 +29,8 @@ internal sealed class RecordedDecisions(IDaybook book, BookModel model)
             ? await OfStreamAsync(streams[0], accepted, cancellationToken).ConfigureAwait(false)
             : await OfStreamsAsync(streams, accepted, cancellationToken).ConfigureAwait(false);
         await model.Codec.Personal.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
+        // A tagged event is in the stream of each tag, but was emitted once.
+        events.RemoveAll(e => e.Tags?.FirstOrDefault(tag => streams.Contains(new StreamId(tag))) is { } first && first != e.Stream.Value);
         var known = events.Where(e => !model.Codec.IsIgnored(e.Type)).OrderBy(e => Array.IndexOf(streams, e.Stream))
             .ThenBy(e => e.Version.Value);
         return known.Aggregate(Decision.Nothing, (decision, e) =>

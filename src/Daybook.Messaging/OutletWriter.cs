@@ -15,9 +15,13 @@ internal sealed class OutletWriter(
     : SideEffectWriter(id, start, checkpoints, scheduler)
 {
     private readonly ConcurrentDictionary<PartitionId, Claim> _claims = new();
+    private readonly EventAudience _published = EventAudience.Of(select.Method);
     private Guid _book;
 
     public override int BatchRecords => 1024;
+
+    /// <summary>It publishes no events of the engine, but earlier releases did: the last message at the broker may be one.</summary>
+    internal override EventAudience Audience => _published with { GetsEngineEvents = true, GetsForeignEvents = true };
 
     internal override void Identify(Guid book) => _book = book;
 
@@ -97,7 +101,7 @@ internal sealed class OutletWriter(
     {
         try
         {
-            if (select(projected) is not { } content)
+            if (!_published.Gets(projected.Recorded) || select(projected) is not { } content)
                 return null;
             var id = IdempotencyId.Of(Name, projected.Recorded).Value;
             return new OutgoingMessage(id, content, MessageHeaders.Of(producer, id, projected.Recorded, content.Headers),

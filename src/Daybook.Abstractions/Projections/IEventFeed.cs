@@ -31,4 +31,8 @@ public interface IEventFeed
 /// <param name="First">The offset asked for.</param>
 /// <param name="Next">The offset to ask for next.</param>
 /// <param name="Events">The events made visible by the records from <paramref name="First"/> to before <paramref name="Next"/>.</param>
-public sealed record FeedBatch(JournalOffset First, JournalOffset Next, IReadOnlyList<RecordedEvent> Events);
+public sealed record FeedBatch(JournalOffset First, JournalOffset Next, IReadOnlyList<RecordedEvent> Events)
+{
+    /// <summary>The events, and between them the copies that readers of a category need; null when there is no such copy.</summary>
+    internal IReadOnlyList<RecordedEvent>? WithCopies { get; init; }
+}

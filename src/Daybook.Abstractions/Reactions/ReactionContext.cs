@@ -45,6 +45,8 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
                 $"The reaction to {Recorded.Position} sends two commands as step '{step}'; they would share one command id, and the " +
                 "second would do nothing. Name the steps.");
         var outcome = await SendAsync(command, id.ToCommandId(step), options ?? FromEvent, cancellationToken).ConfigureAwait(false);
+        if (outcome is Outcome.Rejected rejected)
+            (Rejections ??= []).Add((command.GetType(), id.ToCommandId(step), rejected.Reason));
         return outcome is Outcome.InDoubt doubt
             ? throw new InDoubtException(ErrorCode.NotOwner,
                 $"It is not known whether command {doubt.CommandId} took effect: {doubt.Cause}")
@@ -67,6 +69,11 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
                 ?? throw new InDoubtException(ErrorCode.NotOwner, $"The outcome of command {commandId} is not known at the moment.", e);
         }
     }
+
+    internal List<(Type Command, CommandId Id, string Reason)>? Rejections { get; private set; }
+
+    /// <summary>Whether the reaction was parked at this event and was told to try again.</summary>
+    internal bool IsResumed { get; init; }
 
     internal CommandOptions FromEvent
     {

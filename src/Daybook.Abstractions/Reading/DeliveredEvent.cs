@@ -4,13 +4,16 @@ namespace Daybook;
 public sealed class DeliveredEvent
 {
     private readonly BookEvent _event;
+    private readonly Lock _lock = new();
+    private bool _isClosed;
+    private bool _isAcknowledged;
 
     internal DeliveredEvent(BookEvent next, int attempt) => (_event, Attempt) = (next, attempt);
 
     /// <inheritdoc cref="BookEvent.Recorded"/>
     public RecordedEvent Recorded => _event.Recorded;
 
-    /// <summary>1 at first, and one more after each refusal. It begins anew when the partition moves to another subscriber.</summary>
+    /// <summary>1 at first, and one more after each refusal and each loop that ended with the event in hand, as by an exception.</summary>
     public int Attempt { get; }
 
     internal ReadPlace After => _event.After;
@@ -27,19 +30,34 @@ public sealed class DeliveredEvent
     /// events after it in its partition wait; other partitions go on. Takes effect when the next event is asked for.
     /// </summary>
     /// <param name="reason">Is kept with a parked event; up to 200 characters of it.</param>
-    public void Nack(string reason)
-    {
-        ArgumentNullException.ThrowIfNull(reason);
-        Refusal = reason;
-    }
+    /// <exception cref="InvalidOperationException">It is too late: the next event was asked for already.</exception>
+    public void Nack(string reason) => Refuse(reason, parks: false);
 
     /// <summary>Sets the event aside without further attempts; the events after it go on. See
     /// <see cref="IEventStore.ParkedAsync"/>.</summary>
     /// <inheritdoc cref="Nack"/>
-    public void Park(string reason)
+    public void Park(string reason) => Refuse(reason, parks: true);
+
+    /// <summary>The loop has asked for the next event, or has ended.</summary>
+    internal void Close(bool asksForNext)
     {
-        Nack(reason);
-        IsToBeParked = true;
+        lock (_lock)
+            (_isClosed, _isAcknowledged) = (true, asksForNext && Refusal is null);
+    }
+
+    private void Refuse(string reason, bool parks)
+    {
+        ArgumentNullException.ThrowIfNull(reason);
+        lock (_lock)
+        {
+            if (!_isClosed)
+                (Refusal, IsToBeParked) = (reason, IsToBeParked || parks);
+            else if (_isAcknowledged || (parks && !IsToBeParked))
+                throw new InvalidOperationException(
+                    $"It is too late to refuse version {Recorded.Version} of '{Recorded.Stream}': the loop has moved on, and the event " +
+                    $"{(_isAcknowledged ? "was acknowledged" : "will be delivered again")}. Finish each event before asking for the " +
+                    "next. Parallel.ForEachAsync, Chunk and channels read ahead; to work in parallel, run several loops under one name.");
+        }
     }
 }
 

@@ -3,14 +3,16 @@ namespace Daybook;
 /// <summary>Which events a reader of all streams wants: those that fulfil every condition given.</summary>
 public sealed record EventFilter
 {
-    /// <summary>Streams of this category: the part of their name before the first <c>/</c>, see <see cref="StreamId.For"/>. Default:
-    /// all streams.</summary>
+    /// <summary>Streams of this category: the part of their name before the first <c>/</c>, see <see cref="StreamId.For"/>. A tagged event
+    /// comes once, with the first of its streams that has the category. Default: all streams.</summary>
     public string? Category { get; init; }
 
-    /// <summary>Stored type names (<see cref="EventTypeAttribute.Name"/>); name the old ones too where types are upcast. Default:
-    /// all types.</summary>
+    /// <summary>Stored type names (<see cref="EventTypeAttribute.Name"/>). A name also selects the earlier and later versions that
+    /// upcasts connect it with. Default: all of the application's types.</summary>
     public IReadOnlyCollection<string>? Types { get; init; }
 
     /// <summary>One partition. Default: all of them.</summary>
     public PartitionId? Partition { get; init; }
+
+    internal bool IncludesEngineEvents { get; init; }
 }

@@ -32,7 +32,7 @@ internal sealed class EventQuery
     {
         var conditions = new List<Func<RecordedEvent, bool>>();
         if (words.GetValue(_stream) is { } prefix)
-            conditions.Add(each => each.Stream.Value.StartsWith(prefix, StringComparison.Ordinal));
+            conditions.Add(each => (each.Tags ?? [each.Stream.Value]).Any(stream => stream.StartsWith(prefix, StringComparison.Ordinal)));
         if (words.GetValue(_type) is { } type)
             conditions.Add(each => each.Type == type);
         if (words.GetValue(_command) is { } command)

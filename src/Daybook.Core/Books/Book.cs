@@ -123,7 +123,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IAsyncD
     {
         foreach (var partition in Partitions)
         {
-            var filter = new EventFilter { Partition = partition.Partition };
+            var filter = new EventFilter { Partition = partition.Partition, IncludesEngineEvents = true };
             await foreach (var stored in Streams.ReadAllAsync(filter: filter, cancellationToken: cancellationToken).ConfigureAwait(false))
                 yield return stored.Recorded;
         }

@@ -9,6 +9,7 @@ using Daybook.Core.Reading;
 using Daybook.Core.Remote;
 using Daybook.Core.State;
 using Daybook.Core.Subjects;
+using Daybook.Core.Timers;
 using Daybook.Core.Truncation;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
@@ -79,7 +80,8 @@ internal static partial class BookFactory
             Transport = plan.Seams.Transport(codec),
             Logging = logging,
         };
-        var router = parts.Own(new PartitionRouter(services, owner => projections.Attach(owner.Feed)));
+        projections.Unsent = plan.ReadModels.SendsTimers ? null : new UnsentTimers(services, logger);
+        var router = parts.Own(new PartitionRouter(services, projections.Attach));
         var local = new LocalPartitionClient(
             router, new AdmissionLimit(options.MaxRequestsInFlight, plan.Scheduler, time), projections,
             new JournalTruncation(router, services, projections.SettleAsync), agreement, new SubscriptionRecords(storage, closing));

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Daybook.Core.Inputs;
+using Daybook.Core.Partitions;
+using Daybook.Core.Timers;
 using Daybook.Projections;
 using Daybook.Reactions;
 
@@ -18,7 +20,10 @@ internal sealed class BookProjections(ProjectionSet own, int partitions, BookClo
 
     public IReadOnlyList<ProjectionId> Registered => [.. _sets.SelectMany(set => set.Host?.Registered ?? [])];
 
-    public IReadOnlyList<ProjectionStatus> Status => [.. _sets.SelectMany(set => set.Host?.Status ?? [])];
+    public IReadOnlyList<ProjectionStatus> Status => [.. _sets.SelectMany(set => set.Host?.Status ?? []), .. Unsent?.Status ?? []];
+
+    /// <summary>Reports pending timers in a book that sends none; null in one that does.</summary>
+    public UnsentTimers? Unsent { get; set; }
 
     /// <summary>Why some read models cannot be read; null when all can.</summary>
     public string? Error => _sets.Select(set => set.Models.Opening.Why?.Message).FirstOrDefault(why => why is not null);
@@ -45,12 +50,13 @@ internal sealed class BookProjections(ProjectionSet own, int partitions, BookClo
     }
 
     /// <summary>Starts every projection on a partition, now or when its sink is open. A later feed of the partition replaces it.</summary>
-    public void Attach(IEventFeed feed)
+    public void Attach(PartitionOwner owner)
     {
+        Unsent?.Watch(owner);
         lock (_lock)
         {
             foreach (var set in _sets)
-                set.Attach(feed);
+                set.Attach(owner.Feed);
         }
     }
 

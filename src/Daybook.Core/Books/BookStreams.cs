@@ -3,6 +3,7 @@ using Daybook.Core.Inputs;
 using Daybook.Core.Modeling;
 using Daybook.Core.Clients;
 using Daybook.Core.Reading;
+using Daybook.Core.Serialization;
 using Daybook.Core.Subjects;
 using Daybook.Core.Subscriptions;
 using Daybook.Core.Telemetry;
@@ -73,7 +74,10 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         if (!Enum.IsDefined(direction))
             throw new DaybookException(ErrorCode.InvalidArgument, $"A stream is read forwards or backwards; {direction} is neither.");
         await foreach (var recorded in partitions.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
-            yield return recorded;
+        {
+            if (EngineEvents.IsShownInStream(recorded))
+                yield return recorded;
+        }
     }
 
     public IAsyncEnumerable<BookEvent> ReadAllAsync(BookPosition? from = null, EventFilter? filter = null,

@@ -16,4 +16,7 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
         models.Now.Codec.Personal.PrepareAsync(events, cancellationToken);
 
     public bool Ignores(RecordedEvent recorded) => models.Now.Codec.IsIgnored(recorded.Type);
+
+    bool IEventDecoder.IsForeign(RecordedEvent recorded) =>
+        !models.Now.Codec.IsKnown(recorded.Type) && models.Now.AggregateOf(recorded.Stream) is null;
 }

@@ -109,6 +109,7 @@ public sealed partial class DaybookBuilder
             Projections = (sink, time) => [.. projections.Open(sink, new ProjectionParts(services, scheduler, time))],
             Options = _projectionOptions,
             Documents = projections.Documents,
+            SendsTimers = projections.SendsTimers,
             Decoder = decoder,
             Scheduler = scheduler,
         };

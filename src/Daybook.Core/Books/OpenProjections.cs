@@ -9,7 +9,11 @@ namespace Daybook;
 /// <param name="Writer">What its runner writes.</param>
 /// <param name="Document">The document type; null when it has no documents.</param>
 /// <param name="ReadModel">An <see cref="IReadModel{TDocument}"/>; null when it has no documents.</param>
-internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, object? ReadModel);
+internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, object? ReadModel)
+{
+    /// <summary>Which events it gets.</summary>
+    public EventAudience Audience { get; init; } = (Writer as SideEffectWriter)?.Audience ?? EventAudience.Default;
+}
 
 /// <summary>The projections of a book on their open sink, and what runs them.</summary>
 internal sealed record OpenProjections(
@@ -42,9 +46,13 @@ internal sealed record OpenProjections(
         {
             var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
             var projections = plan.Projections(sink, time);
+            foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffectWriter>())
+                reaction.Logger = logging.CreateLogger<ProjectionHost>();
+            var audiences = projections.DistinctBy(p => p.Writer.Projection.Name)
+                .ToDictionary(p => p.Writer.Projection.Name, p => p.Audience);
             var host = parts.Own(new ProjectionHost(
                 projections.Select(p => p.Writer), plan.Decoder, plan.Options, time, plan.Scheduler.NewRandom(),
-                logging.CreateLogger<ProjectionHost>(), plan.Scheduler));
+                logging.CreateLogger<ProjectionHost>(), plan.Scheduler) { Audiences = audiences });
             if (sink is ISupervisedSink supervised)
                 parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));
             return new OpenProjections(sink, projections, host, parts, time);

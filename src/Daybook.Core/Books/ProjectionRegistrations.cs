@@ -26,8 +26,12 @@ internal sealed partial class ProjectionRegistrations
     /// <summary>Register the read models in a container, given the key of the book.</summary>
     internal List<Action<IServiceCollection, string?>> Services { get; } = [];
 
-    /// <summary>What implements them.</summary>
-    internal IReadOnlyList<Type> Classes => _all.ConvertAll(r => r.Class);
+    /// <summary>What implements those that read the application's events.</summary>
+    internal IReadOnlyList<Type> Classes =>
+        [.. _all.Select(r => r.Class).Except([typeof(TimerTable), typeof(FailedTimers), typeof(TimerWriter)])];
+
+    /// <summary>Whether the commands of timers are sent.</summary>
+    internal bool SendsTimers => _all.Exists(r => r.Class == typeof(TimerWriter));
 
     /// <summary>The names of all whose class is known, each with its class.</summary>
     internal IEnumerable<(string Name, Type Class)> Names =>
@@ -43,15 +47,20 @@ internal sealed partial class ProjectionRegistrations
         _all.Add(new Registration(typeof(TProjection), typeof(TDocument), ProjectionId.Of, (sink, parts) =>
         {
             var projection = Make<TProjection>(parts.Services);
-            return new OpenProjection(sink.Writer(projection), typeof(TDocument), sink.ReadModel(projection));
+            return new OpenProjection(sink.Writer(projection), typeof(TDocument), sink.ReadModel(projection))
+            {
+                Audience = AudienceOf(projection.GetType()),
+            };
         }));
     }
 
     internal void AddWriter<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection>(
         Func<IProjectionSink, TProjection, IProjectionWriter> open)
-        where TProjection : class => _all.Add(new Registration(
-            typeof(TProjection), null, ProjectionId.Of,
-            (sink, parts) => new OpenProjection(open(sink, Make<TProjection>(parts.Services)), null, null)));
+        where TProjection : class => _all.Add(new Registration(typeof(TProjection), null, ProjectionId.Of, (sink, parts) =>
+        {
+            var projection = Make<TProjection>(parts.Services);
+            return new OpenProjection(open(sink, projection), null, null) { Audience = AudienceOf(projection.GetType()) };
+        }));
 
     /// <summary>Adds what keeps the timers of the book, and what sends their commands.</summary>
     internal void AddTimers()
@@ -65,7 +74,10 @@ internal sealed partial class ProjectionRegistrations
     internal void AddReaction<[DynamicallyAccessedMembers(InjectedClass.Needed)] TReaction>(bool isScoped = false)
         where TReaction : class, IReaction => _all.Add(new Registration(
             typeof(TReaction), null, ProjectionId.OfReaction,
-            (sink, parts) => new OpenProjection(ReactionOn<TReaction>(sink, parts, isScoped), null, null)));
+            (sink, parts) => new OpenProjection(ReactionOn<TReaction>(sink, parts, isScoped), null, null)
+            {
+                Audience = AudienceOf(typeof(TReaction)) with { GetsForeignEvents = true },
+            }));
 
     /// <summary>Adds side effects that no class of the application names.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is taken.</exception>
@@ -92,6 +104,9 @@ internal sealed partial class ProjectionRegistrations
     }
 
     internal IEnumerable<OpenProjection> Open(IProjectionSink sink, ProjectionParts parts) => _all.Select(r => r.Open(sink, parts));
+
+    private static EventAudience AudienceOf(Type reader) =>
+        reader == typeof(TimerTable) || reader == typeof(FailedTimers) ? EventAudience.Timers : EventAudience.Of(reader);
 
     private static DaybookException Refused(Type first, Type second, string why) => new(ErrorCode.InvalidArgument, first == second
         ? $"The class {first.FullName} was added twice."

@@ -16,6 +16,9 @@ internal sealed record ReadModelPlan
 
     public required IReadOnlyCollection<Type> Documents { get; init; }
 
+    /// <summary>Whether the commands of timers are sent.</summary>
+    public bool SendsTimers { get; init; }
+
     /// <summary>Reads events for them.</summary>
     public required IEventDecoder Decoder { get; init; }
 

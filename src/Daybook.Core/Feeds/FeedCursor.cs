@@ -5,8 +5,8 @@ using Daybook.Projections;
 
 namespace Daybook.Core.Feeds;
 
-/// <summary>Reads the committed events of a partition on from the place that it keeps, each in its own stream only, and passes over those
-/// that have expired. One user at a time.</summary>
+/// <summary>Reads the committed events of a partition on from the place that it keeps, and passes over those that have expired.
+/// <see cref="TagCopies"/> decides in which streams a tagged event appears. One user at a time.</summary>
 internal sealed class FeedCursor(PartitionId partition, JournalReader journal, JournalOffset from) : IAsyncDisposable
 {
     // What one batch may hold in memory; at least one entry is returned however large it is.
@@ -35,7 +35,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
             await ReadEntryAsync(entry, first, events, cancellationToken).ConfigureAwait(false);
             bytes += entry.Data.Length;
         }
-        return Next > first ? new FeedBatch(first, Next, events) : null;
+        return Next > first ? TagCopies.Batch(first, Next, events) : null;
     }
 
     /// <inheritdoc cref="JournalCursor.WaitAsync"/>
@@ -66,7 +66,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     {
         foreach (var recorded in slice)
         {
-            if (!recorded.IsCopy)
+            if (TagCopies.IsFirstOfCategory(recorded))
                 events.Add(recorded);
         }
     }

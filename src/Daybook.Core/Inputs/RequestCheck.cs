@@ -107,8 +107,8 @@ internal static class RequestCheck
             WellFormed.Check(value, $"The value of '{name}' in {Option}");
             if (name == CommandChain.Header && CommandChain.IsEndless(value))
                 throw Bad($"Reactions and timers have sent {CommandChain.Longest} commands in a row, each because of the one before. A " +
-                    "process that sends to itself without end is stopped here. If this one has an end, let it pause by a timer of a " +
-                    "second or more, or send with options of its own.");
+                    "process that sends to itself without end is stopped here. If this one has an end, let it pause by a timer, " +
+                    "or send with options of its own. A retry allows as many commands again.");
         }
     }
 

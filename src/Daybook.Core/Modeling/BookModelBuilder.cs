@@ -220,6 +220,7 @@ internal sealed class BookModelBuilder
             aggregate.HoldsPersonalData = personal.Any(type => aggregate.Knows(ReadAs(type.Type)));
         return new EventCodec(Serializer!, [.. types], _upcasts, _ignored)
         {
+            Versions = EventVersions.Of(_upcastTypes),
             Personal = new PersonalEvents(personal, Keys),
             Schedule = HasTimers ? new Scheduling([.. _commands.Keys], Serializer!).Store : Scheduling.Refuse,
         };

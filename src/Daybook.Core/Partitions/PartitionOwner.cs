@@ -55,6 +55,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         (_services, _send, _failed) = (services, send, failed);
         Reads = new OwnerReads(id, journal, services, _ended.Token);
         (Feed, Progress) = (new PartitionFeed(id, journal, next, services.Scheduler), new CommandProgress(services.Time));
+        if (state.Streams.Find(OwnStream.In(id, services.Map).Value) is { Version: > 0 } own)
+            OwnStreamAtTakeover = new StreamView(own.Version, own.Last, own.Snapshot, own.SnapshotVersion, null);
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
             _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers);
         _watch = new HandlerWatch();
@@ -78,6 +80,9 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     public PartitionFeed Feed { get; }
 
     public CommandProgress Progress { get; }
+
+    /// <summary>The partition's own stream as this owner found it; null when it had no events.</summary>
+    public StreamView? OwnStreamAtTakeover { get; }
 
     /// <summary>How long the oldest append has been waiting for the ledger, or the present turn for its end;
     /// zero when neither is.</summary>

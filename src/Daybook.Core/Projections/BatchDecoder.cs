@@ -6,9 +6,9 @@ namespace Daybook.Projections;
 internal static class BatchDecoder
 {
     /// <summary>Decodes every event up to the first that cannot be decoded; that one is the poison.
-    /// What is to be skipped is set apart.</summary>
+    /// What is to be skipped is set apart. An event that is to stay undecoded has itself as its body.</summary>
     internal static DecodedBatch Decode(FeedBatch batch, JournalOffset head, string projection, IEventDecoder decoder,
-        Func<RecordedEvent, bool> skips)
+        Func<RecordedEvent, bool> skips, Func<RecordedEvent, bool> staysUndecoded)
     {
         var decoded = new DecodedBatch(batch.Next, head, new List<ProjectedEvent>(batch.Events.Count));
         foreach (var recorded in batch.Events)
@@ -22,7 +22,8 @@ internal static class BatchDecoder
                 continue;
             try
             {
-                decoded.Events.Add(new ProjectedEvent(decoder.Decode(recorded) ?? throw Unknown(recorded), recorded));
+                var body = decoder.Decode(recorded) ?? (staysUndecoded(recorded) ? recorded : throw Unknown(recorded));
+                decoded.Events.Add(new ProjectedEvent(body, recorded));
             }
             catch (Exception error)
             {

@@ -32,6 +32,12 @@ public sealed partial class ProjectionHost(
     private readonly Dictionary<PartitionId, AttachedPartition> _attached = [];
     private volatile bool _stopped;
 
+    /// <inheritdoc cref="ProjectionRunnerContext.Audiences"/>
+    internal IReadOnlyDictionary<string, EventAudience> Audiences
+    {
+        init => _context = _context with { Audiences = value };
+    }
+
     /// <summary>Whether a projection that did not stop may still use its sink.</summary>
     internal bool HasLeftBehind => _context.HasLeftBehind;
 

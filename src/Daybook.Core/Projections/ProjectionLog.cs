@@ -35,6 +35,10 @@ internal static partial class ProjectionLog
     [LoggerMessage(1104, LogLevel.Error, "{Projection} on partition {Partition} is stopped: {Reason}")]
     private static partial void Refused(this ILogger logger, string projection, PartitionId partition, string? reason);
 
+    [LoggerMessage(1116, LogLevel.Warning,
+        "{Projection} gets events of type '{Type}' undecoded, because the type is not registered; the first is at {Position}")]
+    internal static partial void Undecoded(this ILogger logger, string projection, string type, Position position);
+
     [LoggerMessage(1105, LogLevel.Information, "{Projection} on partition {Partition} is {State} at offset {Checkpoint}")]
     private static partial void Became(this ILogger logger, string projection, PartitionId partition, ProjectionState state,
         JournalOffset checkpoint);

@@ -9,7 +9,11 @@ namespace Daybook.Projections;
 /// </summary>
 internal sealed class ProjectionRunner
 {
+    private const int MostLoggedTypes = 100;
+
     private readonly IProjectionWriter _writer;
+    private readonly EventAudience _audience;
+    private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
     private readonly ProjectionPace? _pace;
     private readonly IEventFeed _feed;
     private readonly TailReader? _tail;
@@ -37,6 +41,7 @@ internal sealed class ProjectionRunner
         if (build.Writer is ISideEffectWriter effects)
             context = context with { Options = context.Options.InBatchesOf(effects.BatchRecords) };
         (_writer, _pace, _feed, _tail, _context, _random) = (build.Writer, build.Pace, feed, tail, context, random);
+        _audience = context.Audiences.GetValueOrDefault(_writer.Projection.Name, EventAudience.Default);
         _waiters = new CheckpointWaiters(context.Scheduler);
         _machine = new RunnerMachine(_writer.Projection, feed.Partition, context.Options);
         _status = Snapshot();
@@ -52,6 +57,9 @@ internal sealed class ProjectionRunner
             var status = Volatile.Read(ref _status);
             var overdue = IsTroubled(status.State)
                 && _context.Time.GetElapsedTime(Volatile.Read(ref _troubledSince)) > _context.Options.OverdueAfter;
+            if (status.State is ProjectionState.Running or ProjectionState.CatchingUp
+                && (_writer as ISideEffectWriter)?.TroubleIn(_feed.Partition) is { } trouble)
+                status = status with { State = ProjectionState.Retrying, Error = trouble, Code = ErrorCode.Unavailable };
             return status with { Head = _feed.Head, IsOverdue = overdue };
         }
     }
@@ -164,13 +172,28 @@ internal sealed class ProjectionRunner
         var records = PaceNow is null ? _context.Options.RecordsOf(head.Value - from.Value) : _context.Options.BatchRecords;
         if (_tail is not null && PaceNow is null && !_machine.SkipsAny
             && await _tail.ReadAsync(from, records, stop).ConfigureAwait(false) is { } shared)
+        {
+            shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded));
             return shared;
-        var batch = await _feed.ReadAsync(from, records, stop).ConfigureAwait(false);
+        }
+        var batch = _audience.Narrow(await _feed.ReadAsync(from, records, stop).ConfigureAwait(false));
         if (batch.First != from || batch.Next <= from)
             throw new InvalidOperationException(
                 $"The feed of partition {_feed.Partition} was asked for {from} on and returned {batch.First} to {batch.Next}.");
         await _context.Decoder.PrepareAsync(batch.Events, stop).ConfigureAwait(false);
-        return BatchDecoder.Decode(batch, head, _writer.Projection.Name, _context.Decoder, skips);
+        return BatchDecoder.Decode(batch, head, _writer.Projection.Name, _context.Decoder, skips, StaysUndecoded);
+    }
+
+    private bool StaysUndecoded(RecordedEvent recorded)
+    {
+        if (!_audience.GetsUndecoded(recorded, _context.Decoder))
+            return false;
+        bool isFirst;
+        lock (_lock)
+            isFirst = _undecoded.Count < MostLoggedTypes && _undecoded.Add(recorded.Type);
+        if (isFirst)
+            _context.Logger.Undecoded(_writer.Projection.Label, recorded.Type, recorded.Position);
+        return true;
     }
 
     private async ValueTask<RunnerInput> ApplyAsync(JournalOffset limit, CancellationToken stop)

@@ -9,6 +9,9 @@ internal sealed record ProjectionRunnerContext(
 {
     private readonly LeftBehind _leftBehind = new();
 
+    /// <summary>Which events the projections get, by name. One that is not listed gets those of the application.</summary>
+    internal IReadOnlyDictionary<string, EventAudience> Audiences { get; init; } = new Dictionary<string, EventAudience>();
+
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
     internal bool HasLeftBehind => _leftBehind.Any;
 

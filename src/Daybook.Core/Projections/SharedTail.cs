@@ -109,7 +109,7 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
             var head = feed.Head;
             var batch = await feed.ReadAsync(from, options.RecordsOf(head.Value - from.Value), _stop.Token).ConfigureAwait(false);
             await decoder.PrepareAsync(batch.Events, _stop.Token).ConfigureAwait(false);
-            decoded = BatchDecoder.Decode(batch, head, "", decoder, static _ => false);
+            decoded = BatchDecoder.Decode(batch, head, "", decoder, static _ => false, static _ => false);
         }
         catch (Exception)
         {

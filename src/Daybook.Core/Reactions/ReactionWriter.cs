@@ -1,17 +1,20 @@
+using System.Collections.Concurrent;
 using Daybook.Core.Inputs;
 using Daybook.Core.Telemetry;
 using Daybook.Projections;
 using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Reactions;
 
 /// <summary>Runs a reaction. Its progress is recorded record by record: what was reacted to is not delivered again because something after
 /// it failed.</summary>
-internal sealed class ReactionWriter(ProjectionId id, IReaction reaction, ReactionStart start, ICheckpoints checkpoints, TimeProvider time,
-    Scheduler scheduler)
+internal sealed partial class ReactionWriter(ProjectionId id, IReaction reaction, ReactionStart start, ICheckpoints checkpoints,
+    TimeProvider time, Scheduler scheduler)
     : SideEffectWriter(id, start, checkpoints, scheduler)
 {
     private readonly Promise<IDaybook> _book = new(scheduler);
+    private readonly ConcurrentDictionary<PartitionId, Position> _parkedAt = new();
 
     /// <summary>Few, since the progress that people and waiters see moves with each batch.</summary>
     public override int BatchRecords => 128;
@@ -48,17 +51,52 @@ internal sealed class ReactionWriter(ProjectionId id, IReaction reaction, Reacti
                 any = true;
                 cancellationToken.ThrowIfCancellationRequested();
                 var book = await _book.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-                var context = new ReactionContext(projected, IdempotencyId.Of(Name, projected.Recorded), book);
+                var context = ContextOf(projected, book);
                 using var activity = BookTelemetry.React(Name, projected.Recorded);
-                context.FromEvent = context.FromEvent with { Headers = CommandChain.After(projected.Recorded.Metadata) };
                 await ReactAsync(context, cancellationToken).ConfigureAwait(false);
+                await LogUnrecordedAsync(context, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception error) when (!(error is OperationCanceledException && cancellationToken.IsCancellationRequested))
             {
-                throw Meaning(projected.Recorded, error);
+                var meaning = Meaning(projected.Recorded, error);
+                if (meaning is PoisonEventException)
+                    _parkedAt[projected.Recorded.Position.Partition] = projected.Recorded.Position;
+                throw meaning;
             }
         }
         return any;
+    }
+
+    /// <summary>An operator's retry begins a new chain of commands: otherwise one that was stopped as endless could only be
+    /// skipped.</summary>
+    private ReactionContext ContextOf(ProjectedEvent projected, IDaybook book)
+    {
+        var recorded = projected.Recorded;
+        var context = new ReactionContext(projected, IdempotencyId.Of(Name, recorded), book)
+        {
+            IsResumed = _parkedAt.TryGetValue(recorded.Position.Partition, out var parked) && parked == recorded.Position,
+        };
+        if (!context.IsResumed)
+            context.FromEvent = context.FromEvent with { Headers = CommandChain.After(recorded.Metadata) };
+        return context;
+    }
+
+    /// <summary>The book does not record a rejection by a behavior, so the log is its only trace.</summary>
+    private async ValueTask LogUnrecordedAsync(ReactionContext context, CancellationToken cancellationToken)
+    {
+        foreach (var (command, commandId, reason) in context.Rejections?.ToArray() ?? [])
+        {
+            try
+            {
+                if (Logger.IsEnabled(LogLevel.Warning)
+                    && await context.Book.OutcomeOfAsync(commandId, cancellationToken: cancellationToken).ConfigureAwait(false) is null)
+                    LogUnrecorded(Logger, command.Name, Name, context.Recorded.Position, reason);
+            }
+            catch (Exception e) when (e is DaybookException or OperationCanceledException)
+            {
+                // The reaction has done its work, which must not be repeated for the sake of a log line.
+            }
+        }
     }
 
     /// <exception cref="TimeoutException">The deadline has passed.</exception>
@@ -86,4 +124,8 @@ internal sealed class ReactionWriter(ProjectionId id, IReaction reaction, Reacti
             $"Reaction '{Name}' did not get through with event '{recorded.Type}' at {recorded.Position} of stream " +
             $"'{recorded.Stream}': {ExceptionText.Of(error)}", error)
         : new PoisonEventException(Projection.Name, recorded, error);
+
+    [LoggerMessage(1117, LogLevel.Warning,
+        "A behavior rejected the command {Command} that reaction '{Reaction}' sent for the event at {Position}: {Reason}")]
+    private static partial void LogUnrecorded(ILogger logger, string command, string reaction, Position position, string reason);
 }

@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using Daybook.Core.State;
 using Daybook.Projections;
 using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Reactions;
 
@@ -22,6 +24,11 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
 
     /// <summary>What the book has of a former one, where the reaction may have run before.</summary>
     internal FormerPositions? Former { get; set; }
+
+    internal ILogger Logger { get; set; } = NullLogger.Instance;
+
+    /// <summary>Which events it gets, unless its registration knows better.</summary>
+    internal virtual EventAudience Audience => EventAudience.Default;
 
     /// <summary>The name without its prefix.</summary>
     protected string Name { get; } = id.Name[ProjectionId.ReactionPrefix.Length..];
@@ -55,6 +62,7 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
         {
             var next = await checkpoints.StartAsync(partition, epoch, first, cancellationToken).ConfigureAwait(false);
             _progress[partition] = new Progress(epoch, next);
+            await PrepareAsync(feed, cancellationToken).ConfigureAwait(false);
             Started(partition);
             await ClaimAsync(feed, cancellationToken).ConfigureAwait(false);
             return next;
@@ -65,6 +73,8 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
             throw;
         }
     }
+
+    public virtual string? TroubleIn(PartitionId partition) => null;
 
     public virtual ValueTask EndAsync(PartitionId partition, Epoch epoch) => ValueTask.CompletedTask;
 
@@ -92,6 +102,9 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
         ValueTask.CompletedTask;
 
     public ValueTask FlushAsync(CancellationToken cancellationToken = default) => checkpoints.FlushAsync(cancellationToken);
+
+    /// <summary>Does what must be done on a partition before the book counts as open.</summary>
+    protected virtual ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     /// <summary>Claims the partition where the effects go, after the sink has accepted the epoch.</summary>
     protected virtual ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken) => ValueTask.CompletedTask;

@@ -62,7 +62,7 @@ internal sealed class BookFeeds(
             cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>A feed whose reads end when the book is closed.</summary>
+    /// <summary>A feed of the application's events, whose reads end when the book is closed.</summary>
     private sealed class EndingFeed(LedgerFeed feed, BookClosing closing) : IEventFeed
     {
         public PartitionId Partition => feed.Partition;
@@ -77,7 +77,9 @@ internal sealed class BookFeeds(
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"{maxRecords} records from offset {from} cannot be read; offsets begin at 0, and a read asks for one record at " +
                     "least.");
-            return closing.EndsAsync((start, token) => feed.ReadAsync(start, maxRecords, token), from, cancellationToken);
+            return closing.EndsAsync(
+                async (start, token) => EventAudience.Default.Narrow(await feed.ReadAsync(start, maxRecords, token).ConfigureAwait(false)),
+                from, cancellationToken);
         }
     }
 }

@@ -11,10 +11,13 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
     /// <summary>About the most records that all partitions together read ahead.</summary>
     private const int RecordsAhead = 65_536;
 
+    /// <summary>Checks a filter.</summary>
+    public EventSelection SelectionOf(EventFilter? filter) => new(filter, feeds.Partitions, models);
+
     /// <summary>The position after the last event of each partition.</summary>
     public async ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken)
     {
-        var all = new EventSelection(null, feeds.Partitions);
+        var all = SelectionOf(null);
         var (book, opened) = (await feeds.BookAsync(cancellationToken).ConfigureAwait(false),
             await OpenAsync(all, null, cancellationToken).ConfigureAwait(false));
         return new BookPosition(book, Array.ConvertAll(opened, feed => new ReadPlace(feed.End)));
@@ -45,7 +48,7 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         BookPosition? from, EventFilter? filter, bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var selection = new EventSelection(filter, feeds.Partitions);
+        var selection = SelectionOf(filter);
         var (position, opened) = await BeginAsync(from, selection, cancellationToken).ConfigureAwait(false);
         var merged = new MergedFeeds(Math.Clamp(RecordsAhead / opened.Length, 16, 512), retries, feeds.Closing, scheduler);
         await using var disposing = merged.ConfigureAwait(false);
@@ -53,9 +56,10 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
             merged.Add(feed, position.Places[feed.Partition.Value].Next, isEndless ? new JournalOffset(long.MaxValue) : feed.End);
         while (await merged.NextAsync(cancellationToken).ConfigureAwait(false) is { } next)
         {
-            await models.Now.Codec.Personal.PrepareAsync(next.Batch.Events, cancellationToken).ConfigureAwait(false);
+            var events = selection.CountedIn(next.Batch);
+            await models.Now.Codec.Personal.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
             var after = new ReadPlace(next.Batch.Next);
-            yield return new EventBatch(Select(next, selection, position), after);
+            yield return new EventBatch(Select(events, next.Partition, selection, position), after);
             position = position.With(next.Partition, after);
         }
     }
@@ -63,7 +67,7 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
     /// <summary>Checks a position from which somebody will read, or finds the first event that is kept.</summary>
     /// <exception cref="DaybookException">It is no position of this book, or cannot be read from.</exception>
     public async ValueTask<BookPosition> BeginAsync(BookPosition? from, CancellationToken cancellationToken) =>
-        (await BeginAsync(from, new EventSelection(null, feeds.Partitions), cancellationToken).ConfigureAwait(false)).Position;
+        (await BeginAsync(from, SelectionOf(null), cancellationToken).ConfigureAwait(false)).Position;
 
     private async ValueTask<(BookPosition Position, MeasuredFeed[] Opened)> BeginAsync(BookPosition? from, EventSelection selection,
         CancellationToken cancellationToken)
@@ -95,9 +99,10 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
 
     /// <summary>The events of a batch that were not seen and are wanted. A record may have several:
     /// the place after each counts them.</summary>
-    private IEnumerable<BookEvent> Select(MergedBatch next, EventSelection selection, BookPosition before)
+    private IEnumerable<BookEvent> Select(IReadOnlyList<RecordedEvent> events, PartitionId partition, EventSelection selection,
+        BookPosition before)
     {
-        var (events, begun, seen) = (next.Batch.Events, before.Places[next.Partition.Value], 0);
+        var (begun, seen) = (before.Places[partition.Value], 0);
         for (var i = 0; i < events.Count; i++)
         {
             var (recorded, offset) = (events[i], events[i].Position.Offset);

@@ -25,6 +25,9 @@ internal sealed class EventCodec(
     /// <summary>Encrypts and decrypts personal data.</summary>
     public PersonalEvents Personal { get; init; } = new([], null);
 
+    /// <summary>Which stored names are versions of one event.</summary>
+    public EventVersions Versions { get; init; } = EventVersions.None;
+
     public bool IsKnown(string type) => _byName.ContainsKey(type);
 
     /// <summary>Whether events of a stored name are skipped by states and projections, as no code knows them any more.</summary>

@@ -28,6 +28,16 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
         }
     }
 
+    /// <summary>The run whose event the loop has; null between two events.</summary>
+    public Run? InHand
+    {
+        get
+        {
+            lock (_lock)
+                return _inHand;
+        }
+    }
+
     /// <summary>Offers events to the loop. It takes them in turn with those of other partitions, and completes the run.</summary>
     /// <exception cref="OperationCanceledException">The partition is no longer held.</exception>
     public void Offer(Run run)

@@ -4,9 +4,9 @@ namespace Daybook.Core.Subscriptions;
 /// and parks those that are refused too often.</summary>
 internal sealed class HeldPartition : IAsyncDisposable
 {
-    private const int MaxAttempts = 5;
-    private const int LongestPause = 6; // 2^6 seconds
+    private const string Abandoned = "The loop ended while it had the event, by an exception or a break.";
     private static readonly TimeSpan s_measuring = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(1);
 
     private readonly SubscriptionContext _context;
     private readonly PartitionId _partition;
@@ -20,8 +20,9 @@ internal sealed class HeldPartition : IAsyncDisposable
     private ReadPlace _place;
 
     /// <summary>Goes on after what is done.</summary>
-    public HeldPartition(SubscriptionContext context, PartitionId partition, BookPosition start)
+    public HeldPartition(SubscriptionContext context, PartitionId partition, BookPosition start, IEnumerable<AttemptRecord> attempts)
     {
+        Attempts = new FailedAttempts(partition, attempts, context.Time);
         (_context, _partition, _start, _place) = (context, partition, start, start.Places[partition.Value]);
         _filter = context.Filter with { Partition = partition };
         Lost = _lost.Token;
@@ -33,6 +34,9 @@ internal sealed class HeldPartition : IAsyncDisposable
 
     /// <summary>Cancelled when the subscriber has lost it, or has let go of it.</summary>
     public CancellationToken Lost { get; }
+
+    /// <summary>The events that are neither done nor parked, although they were attempted.</summary>
+    public FailedAttempts Attempts { get; }
 
     /// <summary>True while its events are held back. Belongs to <see cref="Handover"/>.</summary>
     public bool IsPaused { get; set; }
@@ -63,6 +67,10 @@ internal sealed class HeldPartition : IAsyncDisposable
             _replays.Add(parked, InsistAsync(() => ReplayAsync(parked)));
     }
 
+    /// <summary>Counts an event that the loop had when it ended as a failed attempt, and parks it after the last.</summary>
+    public async ValueTask AbandonAsync(DeliveredEvent delivery, bool isReplay) =>
+        await FailAsync(delivery, isReplay).ConfigureAwait(false);
+
     /// <summary>Takes its events back, and waits for what was begun.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -86,7 +94,7 @@ internal sealed class HeldPartition : IAsyncDisposable
             }
             catch (DaybookException e) when (e.IsTransient)
             {
-                await PauseAsync(1).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await PauseAsync(s_retry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             catch (Exception e)
             {
@@ -125,7 +133,8 @@ internal sealed class HeldPartition : IAsyncDisposable
         Func<SubscriptionState, SubscriptionState> settle = state => state.Without(parked); // one that was parked again is another record
         try
         {
-            var found = await _context.Reader.ReadAsync(from, new EventFilter { Partition = _partition }, isEndless: false, Lost)
+            var filter = _filter with { Types = null, IncludesEngineEvents = true }; // it may have been parked under other types
+            var found = await _context.Reader.ReadAsync(from, filter, isEndless: false, Lost)
                 .FirstAsync(next => next.Recorded.Stream.Value == parked.Stream && next.Recorded.Version.Value == parked.Version,
                     Lost).ConfigureAwait(false);
             await HandleAsync([found], isReplay: true).ConfigureAwait(false);
@@ -137,27 +146,39 @@ internal sealed class HeldPartition : IAsyncDisposable
             settle = state => state.Parked.Contains(parked) ? state.With(unread) : state;
         }
         while (await _context.TryChangeAsync(settle).ConfigureAwait(false) is null)
-            await PauseAsync(1).ConfigureAwait(false);
+            await PauseAsync(s_retry).ConfigureAwait(false);
     }
 
     /// <summary>Offers events until each is acknowledged or parked.</summary>
     private async Task HandleAsync(IReadOnlyList<BookEvent> events, bool isReplay)
     {
-        for (var (next, attempt) = (0, 1); next < events.Count;)
+        var (failed, pause) = events.Count > 0 ? Attempts.Of(events[0].Recorded) : default;
+        if (pause > TimeSpan.Zero)
+            await PauseAsync(pause).ConfigureAwait(false);
+        for (var (next, attempt) = (0, failed + 1); next < events.Count;)
         {
             var run = new Run(this, events, next, attempt, isReplay, _context.Scheduler);
             _context.Handover.Offer(run);
             if (await run.Task.ConfigureAwait(false) is not { } refused)
                 return;
             attempt = refused.Attempt;
-            if ((refused.IsToBeParked || attempt >= MaxAttempts) && await ParkAsync(refused, isReplay).ConfigureAwait(false))
+            if (await FailAsync(refused, isReplay).ConfigureAwait(false))
             {
                 (next, attempt) = (run.Next + 1, 1);
                 continue;
             }
-            await PauseAsync(1 << Math.Min(attempt - 1, LongestPause)).ConfigureAwait(false);
+            await PauseAsync(FailedAttempts.PauseAfter(attempt)).ConfigureAwait(false);
             (next, attempt) = (run.Next, attempt + 1);
         }
+    }
+
+    /// <summary>Counts a failed attempt.</summary>
+    /// <returns>Whether the event was parked.</returns>
+    private async ValueTask<bool> FailAsync(DeliveredEvent delivery, bool isReplay)
+    {
+        Attempts.Note(delivery);
+        return (delivery.IsToBeParked || delivery.Attempt >= FailedAttempts.Most)
+            && await ParkAsync(delivery, isReplay).ConfigureAwait(false);
     }
 
     /// <summary>Parks an event and passes it, both in one step.</summary>
@@ -165,17 +186,18 @@ internal sealed class HeldPartition : IAsyncDisposable
     /// or has given the partition to another subscriber.</returns>
     private async ValueTask<bool> ParkAsync(DeliveredEvent delivery, bool isReplay)
     {
-        var parked = ParkedRecord.Of(delivery.Recorded, delivery.Refusal!, _context.Time.GetUtcNow());
+        var parked = ParkedRecord.Of(delivery.Recorded, delivery.Refusal ?? Abandoned, _context.Time.GetUtcNow());
         var passed = KeyValuePair.Create(_partition, isReplay ? default : delivery.After);
         var state = await _context.TryChangeAsync(found =>
             found.Holds(_context.Member, _partition) && found.With(parked).Passed([passed]) is var after && after.HasRoom() ? after : found)
             .ConfigureAwait(false);
         if (state?.Parked.Contains(parked) != true)
             return false;
+        Attempts.Forget(delivery.Recorded);
         if (!isReplay)
             Pass(delivery.After);
         return true;
     }
 
-    private Task PauseAsync(int seconds) => _context.Scheduler.DelayAsync(TimeSpan.FromSeconds(seconds), _context.Time, Lost);
+    private Task PauseAsync(TimeSpan pause) => _context.Scheduler.DelayAsync(pause, _context.Time, Lost);
 }

@@ -14,7 +14,7 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         string name, EventFilter? filter, BookPosition? from, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var selection = new EventSelection(filter, feeds.Partitions);
+        var selection = reader.SelectionOf(filter);
         var record = new SubscriptionRecord(records, name);
         var position = await record.ReadAsync(cancellationToken).ConfigureAwait(false) is { } found
             ? found.Position
@@ -23,7 +23,7 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         var context = new SubscriptionContext(scheduler.NewId().ToString("N"), record, reader, filter ?? new EventFilter(), handover,
             scheduler, time);
         var first = new SubscriptionState { Filter = selection.ToString(), Position = position };
-        var subscriber = await Subscriber.JoinAsync(context, selection.Partitions, first, cancellationToken).ConfigureAwait(false);
+        var subscriber = await Subscriber.JoinAsync(context, selection, first, cancellationToken).ConfigureAwait(false);
         await using var disposing = subscriber.ConfigureAwait(false);
         while (true)
         {

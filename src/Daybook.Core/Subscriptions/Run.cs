@@ -30,16 +30,26 @@ internal sealed class Run(HeldPartition held, IReadOnlyList<BookEvent> events, i
     /// <returns>Whether there is more to give.</returns>
     public bool Settle()
     {
-        SubscriptionTelemetry.Count(held.Subscription, _given!);
-        if (_given!.Refusal is not null)
+        _given!.Close(asksForNext: true);
+        SubscriptionTelemetry.Count(held.Subscription, _given);
+        if (_given.Refusal is not null)
             TrySetResult(_given);
         else
             Acknowledge(_given);
         return !IsSettled; // it is settled also when the partition was lost meanwhile
     }
 
+    /// <summary>The loop has ended while it had an event.</summary>
+    /// <param name="isStopped">True when it was told to stop: unless it refused the event, that is no failed attempt.</param>
+    public ValueTask AbandonAsync(bool isStopped)
+    {
+        _given!.Close(asksForNext: false);
+        return isStopped && _given.Refusal is null ? default : held.AbandonAsync(_given, isReplay);
+    }
+
     private void Acknowledge(DeliveredEvent done)
     {
+        held.Attempts.Forget(done.Recorded);
         if (!isReplay)
             held.Pass(done.After);
         _attempt = 1;

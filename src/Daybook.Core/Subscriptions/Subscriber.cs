@@ -1,3 +1,5 @@
+using Daybook.Core.Reading;
+
 namespace Daybook.Core.Subscriptions;
 
 /// <summary>
@@ -12,38 +14,35 @@ internal sealed class Subscriber : IAsyncDisposable
     private static readonly TimeSpan s_beat = TimeSpan.FromSeconds(3);
 
     private readonly SubscriptionContext _context;
-    private readonly IReadOnlyList<PartitionId> _partitions;
+    private readonly EventSelection _selection;
+    private readonly CancellationToken _stopping;
     private readonly Dictionary<PartitionId, HeldPartition> _held = [];
     private readonly Dictionary<string, (long Beat, long Since)> _seen = [];
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
-    private Subscriber(SubscriptionContext context, IReadOnlyList<PartitionId> partitions) =>
-        (_context, _partitions) = (context, partitions);
+    private Subscriber(SubscriptionContext context, EventSelection selection, CancellationToken stopping) =>
+        (_context, _selection, _stopping) = (context, selection, stopping);
 
     /// <summary>Begins to share a subscription.</summary>
     /// <param name="context">Which.</param>
-    /// <param name="partitions">The partitions of its filter.</param>
+    /// <param name="selection">Its filter.</param>
     /// <param name="first">What the record holds if there is none.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <param name="cancellationToken">Stops waiting; later it tells the loop to stop.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the others have another filter.</exception>
     public static async ValueTask<Subscriber> JoinAsync(
-        SubscriptionContext context, IReadOnlyList<PartitionId> partitions, SubscriptionState first, CancellationToken cancellationToken)
+        SubscriptionContext context, EventSelection selection, SubscriptionState first, CancellationToken cancellationToken)
     {
-        var subscriber = new Subscriber(context, partitions);
+        var subscriber = new Subscriber(context, selection, cancellationToken);
         var joined = await context.Record.ChangeAsync(
-            found => found is null || found.Filter == first.Filter
-                ? subscriber.Renew(found ?? first)
-                : throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"The subscription '{context.Record.Name}' is of {found.Filter}, not of {first.Filter}; use the same filter, or " +
-                    "another name."),
+            found => subscriber.Renew(found is null ? first : subscriber.Checked(found) with { Filter = first.Filter }),
             cancellationToken).ConfigureAwait(false);
         subscriber.Keep(joined!);
         subscriber._running = subscriber.RunAsync();
         return subscriber;
     }
 
-    /// <summary>Lets go of all partitions; what is done is noted.</summary>
+    /// <summary>Lets go of all partitions; what is done is noted, and so is an attempt that the loop did not finish.</summary>
     public async ValueTask DisposeAsync()
     {
         await _context.Scheduler.CancelAsync(_stop).ConfigureAwait(false);
@@ -53,8 +52,10 @@ internal sealed class Subscriber : IAsyncDisposable
         _stop.Dispose();
         try
         {
-            await _context.TryChangeAsync(found => found.Passed(PlacesIn(found)).Without(member => member.Id == _context.Member))
-                .ConfigureAwait(false);
+            if (_context.Handover.InHand is { } run)
+                await run.AbandonAsync(isStopped: _stopping.IsCancellationRequested).ConfigureAwait(false);
+            await _context.TryChangeAsync(found => (_selection.CanContinue(found.Filter) ? WithProgress(found, found) : found)
+                .Without(member => member.Id == _context.Member)).ConfigureAwait(false);
         }
         catch (DaybookException)
         {
@@ -84,9 +85,15 @@ internal sealed class Subscriber : IAsyncDisposable
 
     private SubscriptionState Look(SubscriptionState found)
     {
-        Keep(found);
+        Keep(Checked(found));
         return Renew(found);
     }
+
+    /// <summary>A subscriber that lacks a type of the subscription must not take part: it would mark those events as done.</summary>
+    private SubscriptionState Checked(SubscriptionState found) => _selection.CanContinue(found.Filter) ? found
+        : throw new DaybookException(ErrorCode.InvalidArgument,
+            $"The subscription '{_context.Record.Name}' is of {found.Filter}, not of {_selection}; use the same filter, or " +
+            "another name. A filter may gain types. It may lose a type only if that is upcast to one of the others, or is ignored.");
 
     /// <summary>Begins with the partitions that it holds now, and ends with those that it has lost.</summary>
     private void Keep(SubscriptionState state)
@@ -99,7 +106,7 @@ internal sealed class Subscriber : IAsyncDisposable
         }
         var position = BookPosition.Parse(state.Position);
         foreach (var taken in mine.Except(_held.Keys).ToArray())
-            _held.Add(taken, new HeldPartition(_context, taken, position));
+            _held.Add(taken, new HeldPartition(_context, taken, position, state.Attempts ?? []));
         foreach (var (partition, held) in _held)
             held.Replay([.. state.Parked.Where(parked => parked.IsReplaying && parked.Partition == partition.Value)]);
         if (state.Find(_context.Member) is { } me)
@@ -113,15 +120,15 @@ internal sealed class Subscriber : IAsyncDisposable
         var before = living.Find(_context.Member);
         var me = new SubscriptionMember(_context.Member, _context.Time.GetTimestamp(), before?.Partitions ?? []);
         me = me with { Partitions = Share(living.With(me)) };
-        var next = living.With(me).Passed(PlacesIn(found));
-        var isSame = before is not null && living == found && next.Position == found.Position
+        var next = WithProgress(living.With(me), found);
+        var isSame = before is not null && living == found && next.Position == found.Position && next.Attempts == found.Attempts
             && me.Partitions.SequenceEqual(before.Partitions);
         return isSame && _context.Time.GetElapsedTime(before!.Beat) < s_beat ? found : next;
     }
 
     private int[] Share(SubscriptionState state)
     {
-        var share = state.ShareOf(_context.Member, _partitions.Count);
+        var share = state.ShareOf(_context.Member, _selection.Partitions.Count);
         var (kept, surplus) = (new List<int>(), _held.Count - share);
         foreach (var (partition, held) in _held)
         {
@@ -130,12 +137,19 @@ internal sealed class Subscriber : IAsyncDisposable
             else
                 kept.Add(partition.Value);
         }
-        var free = _partitions.Select(partition => partition.Value).Except(state.Members.SelectMany(member => member.Partitions));
+        var free = _selection.Partitions.Select(partition => partition.Value)
+            .Except(state.Members.SelectMany(member => member.Partitions));
         return [.. kept, .. free.Take(share - kept.Count)];
     }
 
-    private IEnumerable<KeyValuePair<PartitionId, ReadPlace>> PlacesIn(SubscriptionState state) =>
-        from held in _held where state.Holds(_context.Member, held.Key) select KeyValuePair.Create(held.Key, held.Value.Place);
+    /// <summary>Adds what is done and what has failed in the partitions that it holds according to the record that was found.</summary>
+    private SubscriptionState WithProgress(SubscriptionState state, SubscriptionState found)
+    {
+        var mine = _held.Where(held => found.Holds(_context.Member, held.Key)).ToArray();
+        return mine.Aggregate(
+            state.Passed(mine.Select(held => KeyValuePair.Create(held.Key, held.Value.Place))),
+            (next, held) => next.Attempted(held.Key, held.Value.Attempts.All));
+    }
 
     /// <summary>Measured by its own clock, from when it first saw the last sign of life.</summary>
     private bool IsGone(SubscriptionMember member)

@@ -11,7 +11,10 @@ internal sealed record SubscriptionState
     /// <summary>Left free for offsets that get longer, and for subscribers that join.</summary>
     private const int Reserve = 8 * 1024;
 
-    /// <summary>The filter in words; all subscribers have the same.</summary>
+    /// <summary>The counts of so many events are kept; about 3 KB of the reserve.</summary>
+    private const int MostAttempts = 32;
+
+    /// <summary>The filter in words, of the subscriber that joined last.</summary>
     public required string Filter { get; init; }
 
     /// <summary>What is done, for each partition; the text of a <see cref="BookPosition"/>. No partition goes back.</summary>
@@ -21,6 +24,10 @@ internal sealed record SubscriptionState
     public IReadOnlyList<SubscriptionMember> Members { get; init; } = [];
 
     public IReadOnlyList<ParkedRecord> Parked { get; init; } = [];
+
+    /// <summary>The latest events whose last attempt failed; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AttemptRecord>? Attempts { get; init; }
 
     public SubscriptionMember? Find(string member) => Members.FirstOrDefault(one => one.Id == member);
 
@@ -50,6 +57,16 @@ internal sealed record SubscriptionState
                 position = position.With(partition, place);
         }
         return this with { Position = position.ToString() };
+    }
+
+    /// <summary>Replaces the failed attempts of a partition.</summary>
+    public SubscriptionState Attempted(PartitionId partition, IReadOnlyList<AttemptRecord> attempts)
+    {
+        if (Attempts is null && attempts.Count == 0)
+            return this;
+        AttemptRecord[] all = [.. (Attempts ?? []).Where(one => one.Partition != partition.Value).Concat(attempts)
+            .OrderBy(one => (one.At, one.Partition)).TakeLast(MostAttempts)];
+        return all.SequenceEqual(Attempts ?? []) ? this : this with { Attempts = all.Length == 0 ? null : all };
     }
 
     /// <summary>Parks an event, or replaces what is known of one that is parked.</summary>

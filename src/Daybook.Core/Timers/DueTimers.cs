@@ -1,47 +1,31 @@
-using System.Collections.Immutable;
-using System.Globalization;
-using Daybook.Core.Serialization;
-using Daybook.Projections;
-using Daybook.Reactions;
-
 namespace Daybook.Core.Timers;
 
-/// <summary>Sends the commands of a partition whose time has come, and records that they were sent.</summary>
-/// <param name="feed">The events of the partition.</param>
-/// <param name="table">The pending timers.</param>
-/// <param name="book">Where the commands go.</param>
-/// <param name="time">The clock.</param>
-internal sealed class DueTimers(IEventFeed feed, IReadModel<TimerRow> table, IReactingBook book, TimeProvider time)
+/// <summary>Reads the timers of a partition whose time has come, and has their commands sent.</summary>
+/// <param name="sends">The timers that were taken before.</param>
+/// <param name="sender">Sends the commands.</param>
+/// <param name="context">What the timers of the partition share.</param>
+internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerContext context)
 {
-    /// <summary>How many commands are on their way at a time.</summary>
-    private const int Most = 1000;
+    private readonly string _queue = TimerTable.QueueOf(context.Feed.Partition);
 
-    /// <summary>Takes over what does not pass, and so decides what does.</summary>
-    private static readonly IReaction s_failed = new FailedTimers();
-
-    private readonly string _queue = TimerTable.QueueOf(feed.Partition);
-
-    private enum Sending
+    /// <returns>When to come again.</returns>
+    public async ValueTask<DateTimeOffset> SendAsync(CancellationToken cancellationToken)
     {
-        Done,
-        Failed,
-        Open,
-    }
-
-    /// <returns>When to come again, and whether every command that was due has an outcome.</returns>
-    public async ValueTask<(DateTimeOffset Next, bool IsComplete)> SendAsync(CancellationToken cancellationToken)
-    {
-        // What was cancelled by now must not be sent, and what was sent before must be gone. So the clock comes first.
-        var now = time.GetUtcNow();
-        if (feed.Head.Value > 0)
-            await book.Projections.WaitForAsync(TimerTable.Name, new Position(feed.Partition, feed.Head.Plus(-1)),
-                cancellationToken).ConfigureAwait(false);
-        for (var (from, isComplete) = (_queue, true); ;)
+        // What was cancelled by now must not be sent, and what was recorded as ended must be gone. So the table is waited for last.
+        var now = context.Time.GetUtcNow();
+        sends.ForgetRecorded();
+        if (context.Feed is { Head: { Value: > 0 } head, Partition: var partition })
+            await context.Book.Projections.WaitForAsync(TimerTable.Name, new Position(partition, head.Plus(-1)), cancellationToken)
+                .ConfigureAwait(false);
+        for (var (from, again) = (_queue, DateTimeOffset.MaxValue); ; sends.ForgetRecorded())
         {
             var (due, last, next) = await ReadAsync(from, now, cancellationToken).ConfigureAwait(false);
-            isComplete &= await SendAsync(due, cancellationToken).ConfigureAwait(false);
-            if (due.Count < Most)
-                return (next, isComplete);
+            again = Earlier(again, await SendAsync(due, now, cancellationToken).ConfigureAwait(false));
+            if (due.Count < TimerSends.Page)
+            {
+                sends.EndRound();
+                return Earlier(again, next);
+            }
             from = last + '/';
         }
     }
@@ -51,7 +35,8 @@ internal sealed class DueTimers(IEventFeed feed, IReadModel<TimerRow> table, IRe
         CancellationToken cancellationToken)
     {
         var due = new List<TimerRow>();
-        await foreach (var (key, row) in table.QueryAsync(from, limit: Most, cancellationToken: cancellationToken).ConfigureAwait(false))
+        await foreach (var (key, row) in context.Table.QueryAsync(from, limit: TimerSends.Page, cancellationToken: cancellationToken)
+            .ConfigureAwait(false))
         {
             if (!key.StartsWith(_queue, StringComparison.Ordinal))
                 break;
@@ -63,63 +48,20 @@ internal sealed class DueTimers(IEventFeed feed, IReadModel<TimerRow> table, IRe
         return (due, from, DateTimeOffset.MaxValue);
     }
 
-    /// <returns>Whether each command has an outcome.</returns>
-    private async ValueTask<bool> SendAsync(List<TimerRow> due, CancellationToken cancellationToken)
+    /// <returns>When those that were not sent want another look.</returns>
+    private async ValueTask<DateTimeOffset> SendAsync(List<TimerRow> due, DateTimeOffset now, CancellationToken cancellationToken)
     {
         if (due.Count == 0)
-            return true;
-        var named = await table.GetManyAsync([.. due.Select(row => TimerTable.KeyOf(row.Timer))], cancellationToken).ConfigureAwait(false);
-        var sent = await Task.WhenAll(due.Select(row =>
-            named.GetValueOrDefault(TimerTable.KeyOf(row.Timer))?.Version == row.Version ? SendAsync(row.Command!, cancellationToken)
-                : Task.FromResult(Sending.Done)))
+            return DateTimeOffset.MaxValue;
+        var named = await context.Table.GetManyAsync([.. due.Select(row => TimerTable.KeyOf(row.Timer))], cancellationToken)
             .ConfigureAwait(false);
-        var isRecorded = await RecordAsync([.. due.Where((_, i) => sent[i] == Sending.Done).Select(row => row.Ended).Order()],
-            cancellationToken).ConfigureAwait(false);
-        foreach (var failed in due.Where((_, i) => sent[i] == Sending.Failed))
-            isRecorded &= await RecordAsync(new TimersEnded([failed.Ended], failed.Command), cancellationToken).ConfigureAwait(false);
-        return isRecorded && !sent.Contains(Sending.Open);
+        var (started, before, again) = sends.Take(
+            due, row => named.GetValueOrDefault(TimerTable.KeyOf(row.Timer))?.Version == row.Version, now);
+        sender.Send(started, cancellationToken);
+        if (due.Count == TimerSends.Page)
+            await sends.DrainAsync(before, cancellationToken).ConfigureAwait(false);
+        return again;
     }
 
-    private async Task<Sending> SendAsync(StoredCommand command, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await command.SendAsync(book, cancellationToken).ConfigureAwait(false) is Outcome.InDoubt ? Sending.Open : Sending.Done;
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.CommandIdReused)
-        {
-            return Sending.Done; // the command was sent before, and is written otherwise since its type was changed
-        }
-        catch (Exception e) when (!s_failed.IsTransient(e))
-        {
-            return Sending.Failed;
-        }
-        catch (Exception) when (!cancellationToken.IsCancellationRequested)
-        {
-            return Sending.Open;
-        }
-    }
-
-    /// <summary>Records the ends of timers together, or in parts where they exceed the size of a record.</summary>
-    private async ValueTask<bool> RecordAsync(ImmutableArray<EndedTimer> ended, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return ended.IsEmpty || await RecordAsync(new TimersEnded(ended), cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.TooLarge && ended.Length > 1)
-        {
-            var half = ended.Length / 2;
-            return await RecordAsync(ended[..half], cancellationToken).ConfigureAwait(false) & await RecordAsync(ended[half..],
-                cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    private async ValueTask<bool> RecordAsync(TimersEnded ended, CancellationToken cancellationToken)
-    {
-        string[] names = ["daybook.timers.ended",
-            .. ended.Timers.Select(timer => string.Create(CultureInfo.InvariantCulture, $"{timer.Timer}/{timer.Version}"))];
-        return await book.RecordAsync(feed.Partition, ended, new CommandId(NameBasedId.Of(names)),
-            cancellationToken).ConfigureAwait(false) is Outcome.Accepted;
-    }
+    private static DateTimeOffset Earlier(DateTimeOffset one, DateTimeOffset other) => one < other ? one : other;
 }

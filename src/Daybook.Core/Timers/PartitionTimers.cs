@@ -1,41 +1,49 @@
-using Daybook.Projections;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Timers;
 
-/// <summary>Waits for the next timer of a partition, and has those sent that are due.</summary>
+/// <summary>Waits for the next timer of a partition, has those sent that are due, and records their ends. Neither waits for a slow
+/// command.</summary>
 internal sealed class PartitionTimers : IAsyncDisposable
 {
     /// <summary>How often the clock is looked at while it is not time yet: it may have been set.</summary>
     private static readonly TimeSpan s_look = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(30);
-
     private readonly Lock _lock = new();
-    private readonly DueTimers _due;
+    private readonly TimerSends _sends;
+    private readonly TimerTrouble _trouble;
     private readonly TimeProvider _time;
     private readonly Scheduler _scheduler;
     private readonly Signal _changed;
     private readonly ITimer _timer;
     private readonly CancellationTokenSource _stop = new();
-    private readonly Task _running;
+    private readonly Task _sending;
+    private readonly Task _ending;
     private DateTimeOffset _next = DateTimeOffset.MinValue;
+    private volatile string? _readError;
+    private volatile string? _recordError;
 
-    public PartitionTimers(IEventFeed feed, DueTimers due, TimeProvider time, Scheduler scheduler)
+    public PartitionTimers(TimerContext context)
     {
-        (Epoch, _due, _time, _scheduler, _changed) = (feed.Epoch, due, time, scheduler, new Signal(scheduler));
-        _timer = time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _running = RunAsync(_stop.Token);
+        (Epoch, _time, _scheduler, _changed) = (context.Feed.Epoch, context.Time, context.Scheduler, new Signal(context.Scheduler));
+        (_sends, _trouble) = (new TimerSends(_time, _scheduler), new TimerTrouble(context));
+        _timer = _time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        var sender = new TimerSender(_sends, context, Expect);
+        _sending = SendAsync(new DueTimers(_sends, sender, context), _stop.Token);
+        _ending = EndAsync(sender, new TimerEnds(_sends, context), _stop.Token);
     }
 
     public Epoch Epoch { get; }
+
+    /// <summary>Why timers are late; null when none is known to be.</summary>
+    public string? Trouble => _readError ?? _recordError ?? _sends.Trouble;
 
     /// <summary>Has the queue read at a time, if nothing is expected earlier.</summary>
     public void Expect(DateTimeOffset at)
     {
         lock (_lock)
         {
-            if (at >= _next)
+            if (at >= _next || _stop.IsCancellationRequested)
                 return;
             _next = at;
         }
@@ -45,13 +53,14 @@ internal sealed class PartitionTimers : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _scheduler.CancelAsync(_stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _running.ConfigureAwait(false);
+        await _sending.ConfigureAwait(false);
+        await _ending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _timer.DisposeAsync().ConfigureAwait(false);
         _stop.Dispose();
     }
 
-    /// <summary>Never throws. What fails here is tried again: errors of single commands are dealt with where they are sent.</summary>
-    private async Task RunAsync(CancellationToken stop)
+    /// <summary>Never throws. What fails here is tried again; <see cref="TimerSender"/> deals with the errors of single commands.</summary>
+    private async Task SendAsync(DueTimers due, CancellationToken stop)
     {
         await _scheduler.YieldAsync().ConfigureAwait(false);
         for (var failures = 0; !stop.IsCancellationRequested;)
@@ -61,25 +70,40 @@ internal sealed class PartitionTimers : IAsyncDisposable
                 await _changed.WaitForAsync(() => Left() <= TimeSpan.Zero, stop).ConfigureAwait(false);
                 lock (_lock)
                     _next = DateTimeOffset.MaxValue;
-                var (next, isComplete) = await _due.SendAsync(stop).ConfigureAwait(false);
-                Expect(next);
-                failures = isComplete ? 0 : failures + 1;
+                Expect(await due.SendAsync(stop).ConfigureAwait(false));
+                (failures, _readError) = (0, null);
             }
-            catch (Exception) when (!stop.IsCancellationRequested)
-            {
-                failures++;
-            }
-            catch (Exception)
+            catch (Exception) when (stop.IsCancellationRequested)
             {
                 return;
             }
-            if (failures > 0)
-                Expect(_time.GetUtcNow() + PauseAfter(failures));
+            catch (Exception e)
+            {
+                _readError = TimerTrouble.Of(e, ++failures) is { } why ? $"The pending timers cannot be read: {why}" : null;
+                Expect(_time.GetUtcNow() + TimerSends.PauseAfter(failures));
+            }
+            _trouble.Report(() => Trouble);
         }
     }
 
-    private static TimeSpan PauseAfter(int failures) =>
-        TimeSpan.FromMilliseconds(Math.Min(s_longestPause.TotalMilliseconds, 50 * Math.Pow(2, Math.Min(failures, 20))));
+    /// <summary>Records the ends of timers and watches the commands in flight, until it is cancelled.</summary>
+    private async Task EndAsync(TimerSender sender, TimerEnds ends, CancellationToken stop)
+    {
+        await _scheduler.YieldAsync().ConfigureAwait(false);
+        for (var failures = 0; ;)
+        {
+            var finished = await _sends.NextFinishedAsync(stop).ConfigureAwait(false);
+            sender.KeepGoing(stop);
+            var error = await ends.RecordAsync(finished, stop).ConfigureAwait(false);
+            stop.ThrowIfCancellationRequested();
+            failures = error is null ? 0 : failures + 1;
+            _recordError = error is not null && TimerTrouble.Of(error, failures) is { } why
+                ? $"The ends of timers cannot be recorded: {why}" : null;
+            _trouble.Report(() => Trouble);
+            if (failures > 0)
+                await _scheduler.DelayAsync(TimerSends.PauseAfter(Math.Min(failures, 4)), _time, stop).ConfigureAwait(false);
+        }
+    }
 
     private TimeSpan Left()
     {

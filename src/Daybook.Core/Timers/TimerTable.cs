@@ -17,9 +17,6 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
 
     private const char Queue = 'q';
 
-    /// <summary>The shortest wait that ends a chain of commands.</summary>
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
-
     public IEnumerable<string> KeysOf(ProjectedEvent projected)
     {
         var recorded = projected.Recorded;
@@ -53,13 +50,13 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
     private static string PlaceOf(RecordedEvent recorded, Guid timer, DateTimeOffset at, long version) =>
         string.Create(CultureInfo.InvariantCulture, $"{QueueOf(recorded.Position.Partition)}{at.UtcTicks:D19}/{timer:N}/{version}");
 
-    private static Guid TimerOf(RecordedEvent recorded, string name) => NameBasedId.Of("daybook.timer", recorded.Stream.Value, name);
+    /// <summary>The timer that has a name in the stream of an event.</summary>
+    public static Guid TimerOf(RecordedEvent recorded, string name) => NameBasedId.Of("daybook.timer", recorded.Stream.Value, name);
 
     private static StoredCommand CommandOf(CommandScheduled scheduled, RecordedEvent recorded)
     {
         var (id, from) = (IdempotencyId.Of(Name, recorded).ToCommandId(), recorded.Metadata);
-        var headers = scheduled.At - from.Time < s_pause ? CommandChain.After(from) : null;
         return new StoredCommand(id.Value, scheduled.Command, scheduled.Body, from.CommandId.ToString(), from.CorrelationId, from.Tenant,
-            headers);
+            CommandChain.AfterTimer(from, scheduled.At));
     }
 }

@@ -11,6 +11,8 @@ namespace Daybook.Core.Timers;
 internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time, Scheduler scheduler)
     : SideEffectWriter(Id, ReactionStart.Now, new OwnerProgress(), scheduler)
 {
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
+
     private readonly ConcurrentDictionary<PartitionId, PartitionTimers> _partitions = new();
     private readonly Promise<IReactingBook> _book = new(scheduler);
     private readonly Scheduler _scheduler = scheduler;
@@ -18,6 +20,10 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
     public static ProjectionId Id { get; } = ProjectionId.OfReaction("timers");
 
     public override int BatchRecords => 1024;
+
+    internal override EventAudience Audience => EventAudience.Timers;
+
+    public override string? TroubleIn(PartitionId partition) => _partitions.GetValueOrDefault(partition)?.Trouble;
 
     public override async ValueTask EndAsync(PartitionId partition, Epoch epoch)
     {
@@ -27,11 +33,21 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
 
     internal override void Bind(IReactingBook book) => _book.TrySetResult(book);
 
+    /// <summary>Records that the partition runs timers, as an end of none, so that <see cref="UnsentTimers"/> knows where to look. If the
+    /// journal does not take it now, the first timer that ends or the next owner makes up for that.</summary>
+    protected override async ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken)
+    {
+        var book = await _book.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var id = new CommandId(NameBasedId.Of("daybook.timers.started", feed.Partition.ToString()));
+        Task recording = book.RecordAsync(feed.Partition, new TimersEnded([]), id, cancellationToken).AsTask();
+        await recording.WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     protected override async ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken)
     {
         var book = await _book.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         await EndAsync(feed.Partition, feed.Epoch).ConfigureAwait(false);
-        _partitions[feed.Partition] = new PartitionTimers(feed, new DueTimers(feed, table, book, time), time, _scheduler);
+        _partitions[feed.Partition] = new PartitionTimers(new TimerContext(feed, table, book, time, _scheduler, Logger));
     }
 
     protected override ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken)

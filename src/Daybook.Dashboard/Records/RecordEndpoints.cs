@@ -32,8 +32,8 @@ internal sealed class RecordEndpoints(ShownBook book)
     {
         var client = await book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
         var (events, bytes) = (new List<RecordedEvent>(), 0L);
-        await foreach (var recorded in client.Streams.ReadAsync(new StreamId(stream), new StreamVersion(from),
-            cancellationToken: cancellationToken).ConfigureAwait(false))
+        await foreach (var recorded in client.Partitions.ReadEventsAsync(new StreamId(stream), new StreamVersion(from),
+            ReadDirection.Forwards, cancellationToken).ConfigureAwait(false))
         {
             if (events.Count == MostEvents || bytes >= EnoughBytes)
                 return Page(events, ("next", recorded.Version.Value));

@@ -46,7 +46,7 @@ internal sealed class StreamEndpoints(ShownBook book)
         try
         {
             var from = before is { } version ? new StreamVersion(Math.Max(0, version - 1)) : default(StreamVersion?);
-            await foreach (var recorded in client.Streams.ReadAsync(new StreamId(stream), from, ReadDirection.Backwards,
+            await foreach (var recorded in client.Partitions.ReadEventsAsync(new StreamId(stream), from, ReadDirection.Backwards,
                 cancellationToken).ConfigureAwait(false))
             {
                 events.Add(EventRow.Of(recorded));

@@ -49,7 +49,7 @@ internal sealed class StreamSearch(BookClient book, TimeProvider time)
     {
         try
         {
-            return await book.Streams.ReadAsync(stream, direction: ReadDirection.Backwards, cancellationToken: cancellationToken)
+            return await book.Partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken)
                 .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Truncated)

@@ -43,7 +43,8 @@ internal sealed class StoredFold(BookModel model, bool isProjected)
             _unfolded.Remove(stream);
             try
             {
-                await foreach (var recorded in book.Streams.ReadAsync(stream, cancellationToken: cancellationToken).ConfigureAwait(false))
+                await foreach (var recorded in book.Client.Partitions
+                    .ReadEventsAsync(stream, null, ReadDirection.Forwards, cancellationToken).ConfigureAwait(false))
                     TryFold(recorded);
             }
             catch (DaybookException e) when (e.Code == ErrorCode.Truncated)

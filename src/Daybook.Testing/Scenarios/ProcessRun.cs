@@ -89,8 +89,7 @@ internal sealed class ProcessRun
             await HandledAsync(head);
             var next = await NextTimerAsync();
             if (next <= _clock.GetUtcNow())
-                await PatientlyAsync(
-                    _book.Streams.SubscribeAsync().SkipWhile(e => e.Recorded.Position.Offset < head).FirstAsync().AsTask());
+                await PatientlyAsync(_book.Client.Partitions.ReadFeedAsync(default, head, 1, CancellationToken.None).AsTask());
             else if (_book.Partitions[0].Head == head)
                 return next;
         }

@@ -65,7 +65,7 @@ internal sealed class ReactionRun(IReaction reaction, Action<DaybookBuilder> con
     private async Task DeliverAgainAsync(Book book)
     {
         var (name, head) = (reaction.GetType().GetCustomAttribute<ReactionAttribute>()!.Name, HeadOf(book));
-        await foreach (var recorded in book.StoredEventsAsync())
+        await foreach (var recorded in book.StoredEventsAsync().Where(EventAudience.Of(reaction.GetType()).Gets))
         {
             if (recorded.Position.Offset >= head)
                 break; // that one follows from this delivery

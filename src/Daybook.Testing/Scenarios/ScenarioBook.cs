@@ -30,13 +30,16 @@ internal sealed class ScenarioBook(ScenarioScript script, Book book, ScenarioClo
             await GiveAsync(step.Givens[i], new CommandId(new Guid(i + 1, (short)step.Number, 0, new byte[8])), settle);
     }
 
+    /// <summary>Reads a stream with the events that set and cancel timers, which scenarios compare too.</summary>
+    public IAsyncEnumerable<RecordedEvent> ReadAsync(StreamId stream, StreamVersion? from, ReadDirection direction) =>
+        Book.Client.Partitions.ReadEventsAsync(stream, from, direction, CancellationToken.None);
+
     /// <summary>What is there now is what the next command finds.</summary>
     public async Task GoOnAsync()
     {
         var versions = new SortedDictionary<StreamId, long>();
         foreach (var stream in _versions.Keys)
-            versions[stream] = (await Book.Streams.ReadAsync(stream, direction: ReadDirection.Backwards)
-                .FirstOrDefaultAsync())?.Version.Value ?? 0;
+            versions[stream] = (await ReadAsync(stream, null, ReadDirection.Backwards).FirstOrDefaultAsync())?.Version.Value ?? 0;
         _versions = versions;
     }
 

@@ -27,7 +27,7 @@ internal static class ScenarioResult
             return [AnyEvents, .. lines[1..]];
         foreach (var (stream, given) in run.Versions)
         {
-            await foreach (var e in run.Book.Streams.ReadAsync(stream, new StreamVersion(given + 1)))
+            await foreach (var e in run.ReadAsync(stream, new StreamVersion(given + 1), ReadDirection.Forwards))
                 lines.Add(EventText.Line(stream, e.Version.Value, e.Type,
                     (await run.Book.Model.Codec.RevealAsync(e, CancellationToken.None)).Span));
         }

@@ -149,7 +149,7 @@ public sealed class TimerTests : IAsyncLifetime
                 if (ended.Sum(record => record.Timers.Length) == 100)
                     break;
             }
-            Assert.Equal(records, ended.Count);
+            Assert.Equal(records, ended.Count(record => record.Timers.Length > 0));
         }
     }
 

@@ -1,4 +1,5 @@
 using Daybook.Core.Clients;
+using Daybook.Core.Feeds;
 using Daybook.Core.Records;
 using Daybook.Projections;
 
@@ -47,7 +48,7 @@ internal sealed class FeedQuestion(PartitionId partition, JournalOffset from, in
             var stream = decoder.ReadStream();
             events[i] = SentEvent.Read(ref decoder, partition, stream);
         }
-        return new FeedBatch(from, next, events);
+        return SentCopies.Read(ref decoder, partition, new FeedBatch(from, next, events));
     }
 
     protected override void WriteAnswer(RecordEncoder encoder, FeedBatch answer)
@@ -59,16 +60,17 @@ internal sealed class FeedQuestion(PartitionId partition, JournalOffset from, in
             encoder.WriteText(recorded.Stream.Value);
             SentEvent.Write(encoder, recorded);
         }
+        SentCopies.Write(encoder, answer);
     }
 
     /// <summary>The first records of a batch that is too large for one answer; records are never split.</summary>
     private static FeedBatch Enough(FeedBatch batch)
     {
-        var (events, bytes) = (batch.Events, 0L);
+        var (events, bytes) = (batch.WithCopies ?? batch.Events, 0L);
         for (var i = 0; i < events.Count; i++)
         {
             if (bytes >= EnoughBytes && events[i].Position.Offset > events[i - 1].Position.Offset)
-                return new FeedBatch(batch.First, events[i].Position.Offset, [.. events.Take(i)]);
+                return TagCopies.Batch(batch.First, events[i].Position.Offset, [.. events.Take(i)]);
             bytes += events[i].Data.Length;
         }
         return batch;

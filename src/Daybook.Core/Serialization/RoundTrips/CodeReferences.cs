@@ -19,13 +19,19 @@ internal static class CodeReferences
         .OfType<OpCode>().ToDictionary(code => code.Value, code => code.OperandType);
 
     /// <summary>The members in the order of their use; none for a method without code.</summary>
-    public static IEnumerable<MemberInfo> Of(MethodBase method)
+    public static IEnumerable<MemberInfo> Of(MethodBase method) => Read(method, withTypes: false);
+
+    /// <summary>The same, and the types of its casts, patterns and <c>typeof</c> expressions.</summary>
+    public static IEnumerable<MemberInfo> WithTypes(MethodBase method) => Read(method, withTypes: true);
+
+    private static IEnumerable<MemberInfo> Read(MethodBase method, bool withTypes)
     {
         var code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
         for (var at = 0; at < code.Length;)
         {
             var operand = s_operands[code[at] == TwoByteCode ? (short)((code[at++] << 8) | code[at++]) : code[at++]];
-            if (operand is OperandType.InlineMethod or OperandType.InlineField)
+            if (operand is OperandType.InlineMethod or OperandType.InlineField
+                || (withTypes && operand is OperandType.InlineType or OperandType.InlineTok))
                 yield return method.Module.ResolveMember(Int32At(code, at), method.DeclaringType?.GetGenericArguments(),
                     method.IsGenericMethod ? method.GetGenericArguments() : null)!;
             at += operand switch
