@@ -94,6 +94,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
         {
             var finished = await _sends.NextFinishedAsync(stop).ConfigureAwait(false);
             sender.KeepGoing(stop);
+            Look(); // the clock may have been set while the commands ran
             var error = await ends.RecordAsync(finished, stop).ConfigureAwait(false);
             stop.ThrowIfCancellationRequested();
             failures = error is null ? 0 : failures + 1;
