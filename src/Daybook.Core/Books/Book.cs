@@ -194,6 +194,8 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IAsyncD
         }
     }
 
+    StreamId IReactingBook.OwnStreamIn(PartitionId partition) => OwnStreamIn(partition);
+
     private StreamId OwnStreamIn(PartitionId partition) => OwnStream.In(partition, _router.Map);
 
     internal void Start(BookStart start)

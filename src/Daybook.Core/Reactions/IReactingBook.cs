@@ -8,6 +8,9 @@ internal interface IReactingBook : IDaybook
     /// <summary>What runs beside them.</summary>
     IProjections Projections { get; }
 
+    /// <summary>The stream that <see cref="RecordAsync"/> writes to in a partition.</summary>
+    StreamId OwnStreamIn(PartitionId partition);
+
     /// <summary>Records an event in a partition, in a stream that belongs to no aggregate.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="event">A value of a registered event type.</param>

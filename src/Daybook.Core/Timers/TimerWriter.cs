@@ -33,14 +33,12 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
 
     internal override void Bind(IReactingBook book) => _book.TrySetResult(book);
 
-    /// <summary>Records that the partition runs timers, as an end of none, so that <see cref="UnsentTimers"/> knows where to look. If the
-    /// journal does not take it now, the first timer that ends or the next owner makes up for that.</summary>
+    /// <summary>If the journal does not take the mark now, the first timer that ends or the next owner makes up for that.</summary>
     protected override async ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken)
     {
         var book = await _book.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        var id = new CommandId(NameBasedId.Of("daybook.timers.started", feed.Partition.ToString()));
-        Task recording = book.RecordAsync(feed.Partition, new TimersEnded([]), id, cancellationToken).AsTask();
-        await recording.WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await TimerMark.SetAsync(book, feed.Partition, cancellationToken).WaitAsync(s_patience, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     protected override async ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken)

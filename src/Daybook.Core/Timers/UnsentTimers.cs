@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Core.Timers;
 
 /// <summary>
-/// Finds pending timers in a book that is opened without <c>AddTimers</c>. A partition that has ever run timers has an event of theirs in
-/// its own stream; only then is its journal read, in the background.
+/// Finds pending timers in a book that is opened without <c>AddTimers</c>. It reads a journal in the background, and only if that
+/// may have the <see cref="TimerMark"/>.
 /// </summary>
 internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
 {
@@ -34,9 +34,12 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
         await services.Scheduler.YieldAsync().ConfigureAwait(false);
         try
         {
-            if (!await HadTimersAsync(owner, own, closing).ConfigureAwait(false))
+            var events = owner.Reads.Streams.BackwardsAsync(OwnStream.In(owner.Id, services.Map).Value, own, own.Version, closing);
+            var isMarked = await TimerMark.IsInAsync(events, closing).ConfigureAwait(false);
+            if (isMarked == false)
                 return;
-            if (owner.Journal.Manifest.Start.Value > 0)
+            // The only other events of that stream are erasures of personal data.
+            if (owner.Journal.Manifest.Start.Value > 0 && (isMarked ?? Codec.Personal.IsEmpty))
                 logger.TimersUnknown(owner.Id, "the records that may have set them were truncated");
             await FollowAsync(owner, closing).ConfigureAwait(false);
         }
@@ -48,19 +51,6 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
         finally
         {
             _found.TryRemove(owner, out _);
-        }
-    }
-
-    private async Task<bool> HadTimersAsync(PartitionOwner owner, StreamView own, CancellationToken closing)
-    {
-        try
-        {
-            return await owner.Reads.Streams.BackwardsAsync(OwnStream.In(owner.Id, services.Map).Value, own, own.Version, closing)
-                .AnyAsync(recorded => recorded.Type == EngineEvents.Ended, closing).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-        {
-            return Codec.Personal.IsEmpty; // the only other events of the stream are erasures
         }
     }
 
