@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Daybook.Core.Serialization.Shapes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -28,7 +29,8 @@ public static class JsonBody
         body.Position = 0;
         try
         {
-            return JsonSerializer.Deserialize<T>(body, json) ?? throw Malformed("The body is null.", "$");
+            var value = JsonSerializer.Deserialize<T>(body, json) ?? throw Malformed("The body is null.", "$");
+            return UnsettableMembers.Loss(value, body, json.GetTypeInfo(typeof(T))) is { } loss ? throw Malformed(loss, null) : value;
         }
         catch (JsonException e)
         {

@@ -1,5 +1,6 @@
 using Daybook.Core.Modeling;
 using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Plugins;
 
@@ -45,7 +46,7 @@ internal sealed class ServingPlugins(PluginSurroundings host) : IAsyncDisposable
         if (next == _now)
             return;
         var (added, replaced) = (next.Loaded.Except(_now.Loaded).ToArray(), _now.Loaded.Except(next.Loaded).ToArray());
-        var model = await MadeAsync(next, added).ConfigureAwait(false);
+        var model = await MadeAsync(next, added, recordsShapes: true, cancellationToken).ConfigureAwait(false);
         Note(next, model);
         _now = next;
         host.Book.Adopt(model);
@@ -65,7 +66,7 @@ internal sealed class ServingPlugins(PluginSurroundings host) : IAsyncDisposable
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         var next = await change(_now).ConfigureAwait(false);
         var added = next.Loaded.Except(_now.Loaded).ToArray();
-        await MadeAsync(next, added).ConfigureAwait(false);
+        await MadeAsync(next, added, recordsShapes: false, cancellationToken).ConfigureAwait(false);
         foreach (var plugin in added)
             await plugin.DiscardAsync().ConfigureAwait(false);
     }
@@ -79,13 +80,18 @@ internal sealed class ServingPlugins(PluginSurroundings host) : IAsyncDisposable
     }
 
     /// <summary>Makes all that may fail.</summary>
-    private async ValueTask<BookModel> MadeAsync(PluginSet next, IReadOnlyList<LoadedPlugin> added)
+    private async ValueTask<BookModel> MadeAsync(
+        PluginSet next, IReadOnlyList<LoadedPlugin> added, bool recordsShapes, CancellationToken cancellationToken)
     {
         try
         {
             var model = next.Model(host.Builder);
             foreach (var plugin in added)
                 plugin.Make(model);
+            await host.Book.Storage.TriedAsync(cancellationToken).ConfigureAwait(false);
+            if (host.Book.Storage.Value is { } storage) // else the model is checked when the store opens
+                await new ShapeCheck(storage, model.Shapes) { IsWriting = true, SendsCommands = !host.Book.Beginning.IsWhole }
+                    .AdmitAsync(host.Logging.CreateLogger<Book>(), recordsShapes, cancellationToken).ConfigureAwait(false);
             return model;
         }
         catch

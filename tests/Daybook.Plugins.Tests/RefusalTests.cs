@@ -23,6 +23,22 @@ public sealed class RefusalTests : IDisposable
             .Replace("public sealed [Aggregate(\"thing\")]", "[Aggregate(\"thing\")] public sealed", StringComparison.Ordinal)));
 
     [Fact]
+    public async Task Version_that_would_misread_stored_events()
+    {
+        _folder.Write("stock", PluginFolder.Manifest("stock"), s_stock);
+        await using var book = await new DaybookBuilder().UseMemory().AddPlugins(_folder.Root).OpenAsync();
+        await book.AddAsync("nail", 3);
+        _folder.Write("stock", "2", Stock.First.Replace("Added(int Count)", "Added(int Pieces)", StringComparison.Ordinal)
+            .Replace("e.Count", "e.Pieces", StringComparison.Ordinal));
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await book.GetPlugins().LoadAsync("stock"));
+
+        Assert.Contains("'Pieces' is read from", refused.Message, StringComparison.Ordinal);
+        await book.AddAsync("nail", 4);
+        Assert.Equal("""stock.added {"count":4}""", await book.LastOfAsync("nail"));
+    }
+
+    [Fact]
     public Task Lacking_assembly() => IsRefusedAsync("lacks the assembly 'Shelf'", () =>
     {
         var shelf = MetadataReference.CreateFromImage(

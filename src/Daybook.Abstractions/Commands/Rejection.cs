@@ -7,14 +7,33 @@ namespace Daybook;
 public sealed class Rejection : Decision
 {
     internal Rejection(string reason, string? detail) =>
-        (Reason, Detail) = (WellFormed(reason), detail is null ? null : WellFormed(detail));
+        (Reason, Detail) = (WholeText.Of(reason, "reason of a rejection"),
+            detail is null ? null : WholeText.Of(detail, "detail of a rejection"));
 
     /// <inheritdoc/>
     public override string Reason { get; }
 
     /// <inheritdoc/>
     public override string? Detail { get; }
+}
 
-    /// <summary>Replaces half surrogate pairs, which no stored text can hold: the first answer is then the one that a retry gets.</summary>
-    private static string WellFormed(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text));
+/// <summary>Guards the reasons that are stored as UTF-8.</summary>
+internal static class WholeText
+{
+    private static readonly UTF8Encoding s_strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+
+    /// <exception cref="DaybookException">The text holds half a surrogate pair (<see cref="ErrorCode.InvalidArgument"/>).</exception>
+    public static string Of(string text, string what)
+    {
+        try
+        {
+            _ = s_strict.GetByteCount(text);
+            return text;
+        }
+        catch (EncoderFallbackException e)
+        {
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The {what} holds half a surrogate pair at index {e.Index}, which cannot be stored as UTF-8.", e);
+        }
+    }
 }

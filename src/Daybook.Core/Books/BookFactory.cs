@@ -122,6 +122,16 @@ internal static partial class BookFactory
                 : null,
             ledgers => Check(limits, ledgers), plan.Options.Partitions, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken)
             .ConfigureAwait(false);
+        try
+        {
+            await new ShapeCheck(storage, plan.Models.Now.Shapes) { SendsCommands = plan.Seams.Network is not null }
+                .AdmitAsync(logging.CreateLogger<Book>(), records: true, cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            await storage.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
         plan.Models.Naming = storage.Naming;
         if (storage.Naming.Chosen is null)
             LogMixedNaming(logging.CreateLogger<Book>());

@@ -11,9 +11,18 @@ internal sealed record CommandBody(ReadOnlyMemory<byte> Body, IEventSerializer S
     public SentCommand Visit<TCommand>(CommandBinding<TCommand> binding)
         where TCommand : notnull
     {
+        var body = binding.Form.Open(Body.Span, out var isChecked);
+        var command = Read<TCommand>(body);
+        if (!isChecked)
+            binding.Form.Check(body, command);
+        return new SentCommand<TCommand>(binding, command);
+    }
+
+    private TCommand Read<TCommand>(ReadOnlySpan<byte> body)
+    {
         try
         {
-            return new SentCommand<TCommand>(binding, (TCommand)Serializer.Deserialize(typeof(TCommand), Body.Span));
+            return (TCommand)Serializer.Deserialize(typeof(TCommand), body);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {

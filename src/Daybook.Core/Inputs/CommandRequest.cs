@@ -75,7 +75,7 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
         var place = encoder.BeginLength();
         try
         {
-            codec.Serializer.Serialize(_command!, encoder);
+            _binding.Form.Send(_command, encoder);
             encoder.EndLength(place);
         }
         catch (Exception e) when (e is not OutOfMemoryException)

@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using Daybook.Core.Injection;
 using Daybook.Core.Serialization;
+using Daybook.Core.Serialization.Shapes;
 
 namespace Daybook.Core.Modeling;
 
@@ -9,11 +10,12 @@ namespace Daybook.Core.Modeling;
 /// <param name="aggregates">The aggregates by the type of their state.</param>
 /// <param name="values">Those that the engine keeps for unique values.</param>
 /// <param name="codec">Reads and writes events.</param>
+/// <param name="shapes">See <see cref="Shapes"/>.</param>
 /// <param name="checksFolds">See <see cref="ChecksFolds"/>.</param>
 internal sealed class BookModel(
     IReadOnlyDictionary<Type, CommandBinding> commands, IReadOnlyDictionary<Type, AggregateModel> aggregates,
     IEnumerable<AggregateModel> values,
-    EventCodec codec, bool checksFolds)
+    EventCodec codec, ModelShapes shapes, bool checksFolds)
 {
     private readonly FrozenDictionary<Type, CommandBinding> _commands = commands.ToFrozenDictionary();
     private readonly FrozenDictionary<Type, AggregateModel> _aggregates = aggregates.ToFrozenDictionary();
@@ -44,7 +46,10 @@ internal sealed class BookModel(
             .ToFrozenDictionary(result => result.Name);
 
     /// <summary>The commands by name.</summary>
-    public CommandNames Names { get; } = new(commands.Values);
+    public CommandNames Names { get; } = new(commands.Values, shapes.Known);
+
+    /// <summary>The shapes of the types that it stores.</summary>
+    public ModelShapes Shapes { get; } = shapes;
 
     public EventCodec Codec { get; } = codec;
 

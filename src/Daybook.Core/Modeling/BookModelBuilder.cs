@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 using Daybook.Core.Injection;
 using Daybook.Core.Serialization;
+using Daybook.Core.Serialization.Shapes;
 using Daybook.Core.Subjects;
 using Daybook.Core.Trimming;
 
@@ -68,6 +69,12 @@ internal sealed class BookModelBuilder
 
     /// <summary>Whether handlers may schedule commands.</summary>
     public bool HasTimers { get; set; }
+
+    /// <summary>The changes of shapes that are accepted, and later the shapes that the book has recorded.</summary>
+    public KnownShapes Shapes { get; } = new();
+
+    /// <inheritdoc cref="ModelShapes.IsTrial"/>
+    public bool IsTrial { get; set; }
 
     /// <summary>The keys under which personal data are encrypted; null in a book that keeps none.</summary>
     public SubjectKeyRing? Keys { get; set; }
@@ -207,7 +214,9 @@ internal sealed class BookModelBuilder
         foreach (var command in _commands.Values)
             command.ChecksPurity = ChecksPurity;
         Warnings.AddLeftOut(_commands.ContainsKey);
-        return new(_commands, _aggregates, values, codec, ChecksFolds) { Behaviors = [.. _behaviors], Warnings = Warnings };
+        var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes).Compile(_events, _aggregates.Values, _commands.Values)
+            with { HasTimers = HasTimers, IsTrial = IsTrial };
+        return new(_commands, _aggregates, values, codec, shapes, ChecksFolds) { Behaviors = [.. _behaviors], Warnings = Warnings };
     }
 
     private EventCodec CodecOf(StoredForms forms)
@@ -222,7 +231,7 @@ internal sealed class BookModelBuilder
         {
             Versions = EventVersions.Of(_upcastTypes),
             Personal = new PersonalEvents(personal, Keys),
-            Schedule = HasTimers ? new Scheduling([.. _commands.Keys], Serializer!).Store : Scheduling.Refuse,
+            Schedule = HasTimers ? new Scheduling(_commands).Store : Scheduling.Refuse,
         };
     }
 

@@ -1,4 +1,5 @@
 using Daybook.Core.Injection;
+using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Modeling;
 
@@ -20,6 +21,12 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
 
     /// <summary>Whether each command is decided a second time, to find a handler that is not pure (<see cref="PurityCheck"/>).</summary>
     public bool ChecksPurity { get; set; }
+
+    /// <summary>How its commands are stored and sent; set when the model is built.</summary>
+    public CommandForm Form { get; set; } = null!;
+
+    /// <summary>The fingerprint of one of its commands.</summary>
+    public abstract ulong FingerprintOfAny(object command);
 
     /// <summary>This binding with something that watches over the handler.</summary>
     public abstract CommandBinding GuardedBy(IHandlerGuard guard);
@@ -69,6 +76,8 @@ internal sealed class CommandBinding<TCommand>(
 
     /// <summary>What the handler returned for the command of this binding, as an <see cref="EventData"/>; null for nothing.</summary>
     public object? Returned { get; private set; }
+
+    public override ulong FingerprintOfAny(object command) => FingerprintOf((TCommand)command);
 
     public override CommandBinding GuardedBy(IHandlerGuard guard) => With(binding => binding._guard = guard);
 

@@ -1,18 +1,23 @@
 using System.Collections.Frozen;
+using Daybook.Core.Serialization.Shapes;
 
 namespace Daybook.Core.Modeling;
 
 /// <summary>
 /// Finds commands by the names of their types, for senders that have only bytes.
-/// A name without its namespace is enough where no other command has it.
+/// A name without its namespace is enough where no other command has it. So is a name with another namespace: the class has moved.
 /// </summary>
 internal sealed class CommandNames
 {
     private readonly FrozenDictionary<string, CommandBinding> _bindings;
     private readonly FrozenDictionary<string, string> _shared;
+    private readonly KnownShapes? _known;
 
-    public CommandNames(IEnumerable<CommandBinding> bindings)
+    /// <param name="bindings">The commands.</param>
+    /// <param name="known">What the book has recorded; null if a name with another namespace is unknown.</param>
+    public CommandNames(IEnumerable<CommandBinding> bindings, KnownShapes? known = null)
     {
+        _known = known;
         var byName = bindings.GroupBy(binding => CommandFingerprint.NameOf(binding.CommandType)).ToArray();
         _bindings = byName.Where(same => same.Count() == 1).Select(same => KeyValuePair.Create(same.Key, same.First()))
             .Concat(bindings.Select(binding => KeyValuePair.Create(FullNameOf(binding.CommandType), binding)))
@@ -33,6 +38,10 @@ internal sealed class CommandNames
     public CommandBinding Find(string name)
     {
         if (_bindings.TryGetValue(name, out var binding))
+            return binding;
+        // A command that had a namesake may have been removed, and must not go to the other one.
+        if (_known?.HadNamesake(name) == false
+            && _bindings.TryGetValue(name[(name.AsSpan().LastIndexOfAny('.', '+') + 1)..], out binding))
             return binding;
         if (_shared.TryGetValue(name, out var full))
             throw new DaybookException(ErrorCode.UnknownType, $"Several commands are called '{name}'; send '{full}'.");

@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Daybook.Core.Serialization;
+using Daybook.Core.Serialization.Shapes;
 using Daybook.Core.Trimming;
 
 namespace Daybook.Core.Modeling;
@@ -37,6 +37,8 @@ internal sealed class PreparedSlot<TCommand, TResult>(JsonEventSerializer json) 
     where TCommand : notnull
     where TResult : class
 {
+    private ValueCheck? _check;
+    private Shape? _shape;
     private TResult? _result;
 
     public override Type Interface => typeof(IPrepare<TCommand, TResult>);
@@ -48,9 +50,15 @@ internal sealed class PreparedSlot<TCommand, TResult>(JsonEventSerializer json) 
             cancellationToken).ConfigureAwait(false)
             ?? throw new DaybookException(ErrorCode.HandlerFailed,
                 $"{preparation.GetType().Name} has prepared nothing for '{typeof(TCommand).Name}'; return a value.");
-        var written = new ArrayBufferWriter<byte>();
-        json.Serialize(result, typeof(TResult), written);
-        return Encoding.UTF8.GetString(written.WrittenSpan);
+        try
+        {
+            return Encoding.UTF8.GetString((_check ??= new(typeof(TResult), json)).Write(result));
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw new DaybookException(ErrorCode.HandlerFailed,
+                $"The '{typeof(TResult)}' that was prepared for '{typeof(TCommand).Name}' cannot be serialized: {ExceptionText.Of(e)}", e);
+        }
     }
 
     public override ParameterSlot<TCommand> For(TCommand command, CommandOptions options)
@@ -58,8 +66,12 @@ internal sealed class PreparedSlot<TCommand, TResult>(JsonEventSerializer json) 
         var prepared = options.Headers?.GetValueOrDefault(PreparedAttribute.Header) ?? throw new DaybookException(ErrorCode.InvalidArgument,
             $"Nothing was prepared for the command '{typeof(TCommand).Name}': it came from a process that does not have the same " +
             "handlers.");
-        return new PreparedSlot<TCommand, TResult>(
-            json) { _result = (TResult)json.Deserialize(typeof(TResult), Encoding.UTF8.GetBytes(prepared)) };
+        var body = Encoding.UTF8.GetBytes(prepared);
+        _shape ??= new ContractShapes(json.Options).Of(typeof(TResult));
+        if (BodyCheck.IsSuspect(_shape, body) && BodyCheck.Loss(_shape, body) is { } loss)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"What was prepared for the command '{typeof(TCommand).Name}' does not match '{typeof(TResult)}'. {loss}");
+        return new PreparedSlot<TCommand, TResult>(json) { _result = (TResult)json.Deserialize(typeof(TResult), body) };
     }
 
     public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next) => _result;

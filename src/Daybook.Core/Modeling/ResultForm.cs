@@ -1,5 +1,6 @@
 using System.Buffers;
 using Daybook.Core.Serialization;
+using Daybook.Core.Serialization.Shapes;
 
 namespace Daybook.Core.Modeling;
 
@@ -16,6 +17,9 @@ internal sealed class ResultForm(Type type)
 
     /// <summary>The name that is stored beside a result, to find its type by.</summary>
     public string Name { get; } = type.ToString();
+
+    /// <summary>Its shape; null with a custom serializer.</summary>
+    public TypeShape? Shape { get; set; }
 
     /// <summary>States how its values are written and read.</summary>
     public void Complete(StateForm form) => _form = form;
@@ -41,6 +45,8 @@ internal sealed class ResultForm(Type type)
     {
         if (outcome is not Outcome.Accepted { Result: EventData stored } accepted)
             return outcome;
+        if (stored.Type != Name && Shape is not null && BodyCheck.Loss(Shape.Shape, stored.Data.Span) is not null)
+            return outcome; // an earlier release returned another type, whose shape the book did not compare with this one
         try
         {
             return accepted with { Result = _form.Read(stored.Data.Span) };

@@ -1,12 +1,10 @@
-using System.Buffers;
 using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Modeling;
 
 /// <summary>Makes the events of scheduled commands, in a book that sends them.</summary>
-/// <param name="commands">The types of the commands that have a handler.</param>
-/// <param name="serializer">Writes them.</param>
-internal sealed class Scheduling(IReadOnlyCollection<Type> commands, IEventSerializer serializer)
+/// <param name="commands">The handlers by the type of their command.</param>
+internal sealed class Scheduling(IReadOnlyDictionary<Type, CommandBinding> commands)
 {
     private const int MaxName = 200;
 
@@ -17,22 +15,21 @@ internal sealed class Scheduling(IReadOnlyCollection<Type> commands, IEventSeria
         if (scheduled is not { Command: not null, Name.Length: > 0 and <= MaxName })
             throw new DaybookException(ErrorCode.HandlerFailed,
                 $"A timer needs a command, and a name of 1 to {MaxName} characters; it is '{scheduled.Name}'.");
+        WellFormed.Check(scheduled.Name, "The name of a timer");
         var type = scheduled.Command.GetType();
-        if (!commands.Contains(type))
+        if (!commands.TryGetValue(type, out var binding))
             throw new DaybookException(ErrorCode.UnknownType,
                 $"The timer '{scheduled.Name}' would send a '{type}', for which no handler is registered.");
-        var body = new ArrayBufferWriter<byte>();
         try
         {
-            serializer.Serialize(scheduled.Command, body);
+            var body = binding.Form.Store(scheduled.Command);
+            return new CommandScheduled(scheduled.Name, scheduled.At.ToUniversalTime(), CommandNames.FullNameOf(type), body);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             throw new DaybookException(ErrorCode.HandlerFailed,
                 $"The command '{type}' of the timer '{scheduled.Name}' cannot be serialized: {ExceptionText.Of(e)}", e);
         }
-        return new CommandScheduled(scheduled.Name, scheduled.At.ToUniversalTime(), CommandNames.FullNameOf(type),
-            body.WrittenSpan.ToArray());
     }
 
     /// <summary>Refuses scheduled commands in a book that sends none.</summary>

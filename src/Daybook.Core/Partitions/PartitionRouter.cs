@@ -146,7 +146,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     private void Deliver(TransactionMessage message)
     {
         Post(message.To, message);
-        if (Owns(message.To) || _transport.TrySendAway(message))
+        if (Owns(message.To) || TrySendAway(message))
             return;
         if (message.To != message.Transaction.Coordinator)
             Post(message.Transaction.Coordinator, new PeerDown(message.To, null));
@@ -155,7 +155,32 @@ internal sealed class PartitionRouter : IAsyncDisposable
     }
 
     private PartitionHost NewHost(PartitionId partition) =>
-        new(partition, _services, message => _transport.Send(message, _deliver), Announce, AnnounceDown);
+        new(partition, _services, Send, Announce, AnnounceDown);
+
+    private void Send(TransactionMessage message)
+    {
+        try
+        {
+            _transport.Send(message, _deliver);
+        }
+        catch (Exception e) when (Unsendable.Substitute(message, e) is { } substitute)
+        {
+            Send(substitute);
+        }
+    }
+
+    private bool TrySendAway(TransactionMessage message)
+    {
+        try
+        {
+            return _transport.TrySendAway(message);
+        }
+        catch (Exception e) when (Unsendable.Substitute(message, e) is { } substitute)
+        {
+            Deliver(substitute);
+            return true;
+        }
+    }
 
     private void Announce(PartitionOwner owner)
     {

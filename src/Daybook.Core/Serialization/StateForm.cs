@@ -1,4 +1,5 @@
 using System.Buffers;
+using Daybook.Core.Serialization.Shapes;
 using Daybook.Core.Trimming;
 
 namespace Daybook.Core.Serialization;
@@ -21,6 +22,9 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     /// <summary>Whether states of the type have a stored form.</summary>
     public bool IsStored => WhyUnstored is null;
 
+    /// <summary>The shape of the type, and those of earlier releases; null with a custom serializer.</summary>
+    public (TypeShape Own, KnownShapes Known)? Shapes { get; set; }
+
     private ComparerSearch? Comparers { get; init; }
 
     /// <summary>
@@ -29,7 +33,7 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     /// </summary>
     public StateForm KeepingComparers() => isIdentity || Comparers is not null || !TypeReflection.IsSupported
         ? this
-        : new(type, serializer, isIdentity) { WhyUnstored = WhyUnstored, Comparers = new() };
+        : new(type, serializer, isIdentity) { WhyUnstored = WhyUnstored, Shapes = Shapes, Comparers = new() };
 
     /// <summary>Puts a state into the form in which it is kept.</summary>
     /// <exception cref="DaybookException">It is of a derived type that its stored form loses.</exception>
@@ -83,6 +87,20 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
         return isIdentity && state.GetType() == type ? state : new StoredState(bytes, state);
     }
 
+    /// <summary>Whether a snapshot that another release wrote can replace events that were deleted.</summary>
+    /// <param name="bytes">The stored form.</param>
+    /// <param name="fingerprint">The fingerprint of the type that wrote it.</param>
+    /// <param name="hasSameProperties">See <see cref="IsFaithful"/>.</param>
+    public bool CanReplaceEvents(ReadOnlyMemory<byte> bytes, long fingerprint, bool hasSameProperties) => ChangesSince(fingerprint) switch
+    {
+        [] => true,
+        { } changes when Array.Exists(changes, change => change.Effect == ShapeEffect.Meaning) => false,
+        _ => IsFaithful(bytes, hasSameProperties),
+    };
+
+    /// <summary>How the type has changed since a snapshot was written, for a message; empty if that is not known.</summary>
+    public string Explain(long fingerprint) => ChangesSince(fingerprint) is [_, ..] changes ? $" {Shapes!.Value.Own.Explain(changes)}" : "";
+
     /// <summary>Whether a stored form can be read, and what is read is stored as the same again.</summary>
     /// <param name="bytes">The stored form.</param>
     /// <param name="hasSameProperties">True when the type is known to have had the same properties when the bytes were written.</param>
@@ -110,6 +128,8 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
         Serialize(state, bytes);
         return bytes.WrittenSpan;
     }
+
+    private ShapeChange[]? ChangesSince(long fingerprint) => Shapes is var (own, known) ? known.ChangesSince(fingerprint, own) : null;
 
     private StoredState Store(object state)
     {

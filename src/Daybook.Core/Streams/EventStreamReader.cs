@@ -60,7 +60,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated && snapshot is not null)
         {
             if (ReadFaithful(stream, model, snapshot.Value, watch) is not { } only)
-                throw Unreadable(stream, view, model, e);
+                throw Unreadable(stream, view, model, snapshot.Value.Fingerprint, e);
             return await FoldAsync(stream, view, model, only, view.SnapshotVersion, version, watch,
                 cancellationToken).ConfigureAwait(false);
         }
@@ -138,7 +138,8 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         watch?.Enter(stream);
         try
         {
-            if (!model.Form.IsStored || !model.Form.IsFaithful(snapshot.State, snapshot.Fingerprint == model.PreviewFingerprint))
+            if (!model.Form.IsStored
+                || !model.Form.CanReplaceEvents(snapshot.State, snapshot.Fingerprint, snapshot.Fingerprint == model.PreviewFingerprint))
                 return null;
         }
         finally
@@ -148,13 +149,14 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         return Read(stream, model, snapshot, watch);
     }
 
-    private static DaybookException Unreadable(string stream, StreamView view, AggregateModel model, DaybookException truncated) =>
+    private static DaybookException Unreadable(
+        string stream, StreamView view, AggregateModel model, long fingerprint, DaybookException truncated) =>
         new(ErrorCode.Truncated,
         $"The state of stream '{stream}' cannot be made: its first events were truncated, and its snapshot at " +
         $"version {view.SnapshotVersion} " + (model.Form.WhyUnstored is { } why
             ? $"does not bring back all of '{model.StateType}'. {why}"
             : $"was written of another shape of '{model.StateType}' than the program has now. Give the type back the members it had, or " +
-                "read the book with the program that wrote it."),
+                $"read the book with the program that wrote it.{model.Form.Explain(fingerprint)}"),
         truncated);
 
     /// <summary>The state after one more event, both in the form in which states are kept.</summary>

@@ -109,7 +109,7 @@ internal sealed record ParkedRecord(int Partition, long Offset, string Stream, l
 
     public static ParkedRecord Of(RecordedEvent recorded, string reason, DateTimeOffset at) => new(
         recorded.Position.Partition.Value, recorded.Position.Offset.Value, recorded.Stream.Value, recorded.Version.Value,
-        reason.Length > MaxReason ? reason[..MaxReason] : reason, at);
+        reason.Length > MaxReason ? reason[..(char.IsHighSurrogate(reason[MaxReason - 1]) ? MaxReason - 1 : MaxReason)] : reason, at);
 
     public bool IsSame(ParkedRecord other) => Stream == other.Stream && Version == other.Version;
 }

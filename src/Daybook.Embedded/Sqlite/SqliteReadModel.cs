@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Core.Modeling;
 using Daybook.Projections;
 using Microsoft.Data.Sqlite;
 
@@ -70,7 +71,7 @@ internal sealed class SqliteReadModel<TDocument>(SqliteDatabase database, Sqlite
         foreach (var key in keys)
         {
             ArgumentNullException.ThrowIfNull(key);
-            if (read.Bind(1, key).Step())
+            if (WellFormed.Is(key) && read.Bind(1, key).Step()) // else it would find the key with U+FFFD
                 found[key] = writer.Documents.Parse(read.Utf8(0), read.Int64(1), key);
             read.Reset();
         }

@@ -10,13 +10,15 @@ public static class StoredEvents
 {
     /// <summary>
     /// Reads every stored event of a book with the types and upcasts of the program, and folds it into the state of its aggregate. No
-    /// projection, reaction or plugin runs. The states of one partition are in memory at a time.
+    /// projection, reaction or plugin runs. It also compares the types of events, results and pending timers with the shapes that the book
+    /// has recorded, and records none. The states of one partition are in memory at a time.
     /// </summary>
     /// <param name="configure">What the application registers, and where the book is. Give it a copy: opening a book writes to it.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <returns>The events that fail, partition by partition. After the first one of an aggregate its later events are read, but no longer
     /// folded. An aggregate whose first events were truncated is made of its snapshot, as the book makes it. Events of streams without an
-    /// aggregate matter only if <paramref name="configure"/> adds a projection or reaction.</returns>
+    /// aggregate matter only if <paramref name="configure"/> adds a projection or reaction. Then come the timers that would fail, and the
+    /// changed types of which no event was found; those have the default stream and version.</returns>
     /// <exception cref="DaybookException">The book cannot be opened.</exception>
     public static async Task<IReadOnlyList<StoredEventFailure>> FoldAsync(Action<DaybookBuilder> configure,
         CancellationToken cancellationToken = default)
@@ -25,13 +27,19 @@ public static class StoredEvents
         var builder = new DaybookBuilder();
         configure(builder);
         var isProjected = builder.Projections.Classes.Count > 0;
+        builder.Register(model => model.IsTrial = true);
         var book = await builder.WithoutProjections().OpenAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
         await using var closing = book.ConfigureAwait(false);
-        var fold = new StoredFold(book.Model, isProjected);
+        var (plan, _) = await new ShapeCheck(book.Storage.Value!, book.Model.Shapes).CompareAsync(cancellationToken).ConfigureAwait(false);
+        var (shapes, timers) = (new StoredShapes(book.Model, plan), new StoredTimers(book.Model));
+        var fold = new StoredFold(book.Model, isProjected, shapes.ErrorOf);
         await foreach (var recorded in book.StoredEventsAsync(cancellationToken).ConfigureAwait(false))
+        {
             fold.Add(recorded);
+            timers.Add(recorded);
+        }
         await fold.ReadIncompleteAsync(book, cancellationToken).ConfigureAwait(false);
-        return fold.Failures;
+        return [.. fold.Failures, .. timers.Failures, .. shapes.WithoutEvents];
     }
 }
 

@@ -5,7 +5,8 @@ namespace Daybook.Testing.Releases;
 /// <summary>Folds the events of a book, stream by stream, in the order of their partitions.</summary>
 /// <param name="model">The program's types.</param>
 /// <param name="isProjected">Whether events matter that belong to no aggregate.</param>
-internal sealed class StoredFold(BookModel model, bool isProjected)
+/// <param name="misread">Says why an event would be read with another meaning; null if it would not.</param>
+internal sealed class StoredFold(BookModel model, bool isProjected, Func<RecordedEvent, string?> misread)
 {
     private readonly Dictionary<StreamId, (object? State, long Version)> _states = [];
     private readonly HashSet<StreamId> _unfolded = [];
@@ -84,14 +85,16 @@ internal sealed class StoredFold(BookModel model, bool isProjected)
     {
         try
         {
-            if (model.AggregateOf(recorded.Stream) is { } aggregate)
+            if (misread(recorded) is { } why)
+                Fail(recorded, why);
+            else if (model.AggregateOf(recorded.Stream) is { } aggregate)
                 Fold(aggregate, recorded);
             else if (isProjected)
                 Read(recorded);
         }
         catch (Exception e)
         {
-            Fail(recorded, e);
+            Fail(recorded, e.Message);
         }
     }
 
@@ -104,15 +107,15 @@ internal sealed class StoredFold(BookModel model, bool isProjected)
         }
         catch (DaybookException e)
         {
-            Fail(known, e);
+            Fail(known, e.Message);
         }
     }
 
-    private void Fail(RecordedEvent recorded, Exception e)
+    private void Fail(RecordedEvent recorded, string error)
     {
         _unfolded.Add(recorded.Stream);
         _unfoldable.Add(recorded.Stream);
-        _failures.Add(new StoredEventFailure(recorded.Type, recorded.Stream, recorded.Version, e.Message));
+        _failures.Add(new StoredEventFailure(recorded.Type, recorded.Stream, recorded.Version, error));
     }
 
     private void Fold(AggregateModel aggregate, RecordedEvent recorded)

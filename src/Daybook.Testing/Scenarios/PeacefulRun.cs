@@ -3,7 +3,9 @@ namespace Daybook.Testing.Scenarios;
 /// <summary>Runs a scenario once, with nothing going wrong but what the scenario itself does.</summary>
 internal static class PeacefulRun
 {
-    public static async Task RunAsync(ScenarioScript script)
+    /// <param name="script">The scenario.</param>
+    /// <param name="checksValues">Whether its commands and states must survive being sent to another process.</param>
+    public static async Task RunAsync(ScenarioScript script, bool checksValues = false)
     {
         var clock = new ScenarioClock();
         await using var book = await script.NewBuilder().UseMemory().OpenAsync(time: clock);
@@ -11,8 +13,12 @@ internal static class PeacefulRun
         foreach (var step in script.Steps)
         {
             await run.ArrangeAsync(step, write => write(book));
+            if (checksValues)
+                await SentValues.CheckAsync(book, step.When.Command, run.Versions.Keys);
             await CheckAsync(run, await SendAsync(run));
             await run.GoOnAsync();
+            if (checksValues)
+                await SentValues.CheckStatesAsync(book, run.Versions.Keys);
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 
 namespace Daybook.Testing.Scenarios;
 
@@ -87,7 +86,7 @@ public sealed partial class Scenario
 
     private static CommandOptions? Prepared(CommandOptions? options, object? prepared) => prepared is null ? options
         : (options ?? CommandOptions.None).With(
-        PreparedAttribute.Header, JsonSerializer.Serialize(prepared, prepared.GetType(), JsonSerializerOptions.Web));
+        PreparedAttribute.Header, SentValues.Prepared(prepared));
 
     private Scenario Add(IEnumerable<KeyedEvents> given)
     {

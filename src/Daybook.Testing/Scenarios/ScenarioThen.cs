@@ -54,7 +54,7 @@ public sealed class ScenarioThen
     /// restart and lose their leases, whose store loses, fails and delays appends, and whose messages go astray; with one to four
     /// partitions, on ordered and unordered stores. Each command is sent with one id until its outcome is known. Each run must end as
     /// expected, exactly once, after a restart too, and a retry must get the same outcome. A handler that is not pure is reported as an
-    /// <em>impure handler</em>: it decides each command twice.
+    /// <em>impure handler</em>: it decides each command twice. So is a command or state that could not travel between silos unchanged.
     /// </summary>
     /// <remarks>The seed decides everything. Handlers, upcasts and serializers must not leave the thread that calls them.</remarks>
     /// <param name="seeds">How many runs, from 1; 1,000 take a few seconds.</param>
@@ -65,7 +65,7 @@ public sealed class ScenarioThen
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(seeds, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(firstSeed, int.MaxValue - seeds);
-        await this;
+        await PeacefulRun.RunAsync(_script, checksValues: true);
         await new FaultySuite(_script).RunAsync(firstSeed, seeds);
     }
 

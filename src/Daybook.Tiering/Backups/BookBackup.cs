@@ -85,6 +85,8 @@ internal sealed class BookBackup(
         if (await coordinator.ReadAsync(NamingRecord.Key, cancellationToken).ConfigureAwait(false) is { } naming)
             records[NamingRecord.Key] = BackupManifest.ToElement(naming.Value);
         var (moment, journals, cut) = await ends.CutAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var carried in await CarriedRecords.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false))
+            records[carried.Key] = BackupManifest.ToElement(carried.Value); // after the cut, so that they cover all of it
         var cutLedgers = new List<long>();
         for (var i = 0; i < journals.Length; i++)
         {

@@ -43,6 +43,8 @@ internal sealed class BookRestore(ILedgerStore ledgers, ICoordinator coordinator
         await into.RecordAsync(plan.Ends.Count, cancellationToken).ConfigureAwait(false);
         if (backup.RecordOf(NamingRecord.Key) is { } naming)
             await WriteAsync(NamingRecord.Key, naming, cancellationToken).ConfigureAwait(false);
+        foreach (var (key, _, value) in CarriedRecords.Prefixes.SelectMany(backup.Under))
+            await WriteAsync(key, value, cancellationToken).ConfigureAwait(false);
         foreach (var (key, _, value) in backup.Under(SubscriptionRecords.Prefix))
             await WriteAsync(key, Moved(SubscriptionState.Parse(new CoordinationRecord(key, value, 0)), plan.Ends).ToBytes(),
                 cancellationToken).ConfigureAwait(false);

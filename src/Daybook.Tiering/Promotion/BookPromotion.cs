@@ -39,6 +39,8 @@ internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoo
         await target.RecordAsync(from, cancellationToken).ConfigureAwait(false);
         await CopyAsync(BookStorage.PluginsKey, cancellationToken).ConfigureAwait(false);
         await CopyAsync(NamingRecord.Key, cancellationToken).ConfigureAwait(false);
+        foreach (var carried in await CarriedRecords.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false))
+            await WriteAsync(carried.Key, carried.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
         foreach (var journal in journals)
             await WriteAsync(journal.Key, journal.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
         foreach (var key in await from.Coordinator.ListAsync(SubscriptionRecords.Prefix, cancellationToken).ConfigureAwait(false))

@@ -56,6 +56,8 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
             await WriteAsync(FormerPositions.Key, positions, null, cancellationToken).ConfigureAwait(false);
         if (await from.ReadAsync(BookStorage.PluginsKey, cancellationToken).ConfigureAwait(false) is { } plugins)
             await WriteAsync(BookStorage.PluginsKey, plugins.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
+        foreach (var carried in await CarriedRecords.ReadAsync(from, cancellationToken).ConfigureAwait(false))
+            await WriteAsync(carried.Key, carried.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
         var subscriptions = new MovedSubscriptions(former, book, new PartitionMap(partitions));
         foreach (var key in await from.ListAsync(SubscriptionRecords.Prefix, cancellationToken).ConfigureAwait(false))
         {

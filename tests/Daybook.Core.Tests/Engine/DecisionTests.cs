@@ -53,8 +53,12 @@ public class DecisionTests
     }
 
     [Fact]
-    public void Reason_is_the_one_that_a_retry_reads_back() =>
-        Assert.Equal(("a\ufffd", "b\ufffd"), (Decision.Reject("a\ud800", "b\udc00") is var d ? d.Reason : null, d.Detail));
+    public void Rejection_with_half_a_surrogate_pair_is_an_error()
+    {
+        Assert.Contains("reason of a rejection", Assert.Throws<DaybookException>(() => Decision.Reject("a\ud800")).Message);
+        Assert.Contains("detail of a rejection", Assert.Throws<DaybookException>(() => Decision.Reject("a", "b\udc00")).Message);
+        Assert.Equal("\ud83d\ude00", Decision.Reject("a", "\ud83d\ude00").Detail);
+    }
 
     private static IEnumerable<object> Events(Decision decision) => Enumerable.Range(0, decision.Count).Select(i => decision[i].Event);
 }

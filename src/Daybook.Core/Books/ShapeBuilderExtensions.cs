@@ -1,0 +1,20 @@
+namespace Daybook;
+
+/// <summary>Accepts deliberate changes of the types that a book stores.</summary>
+public static class ShapeBuilderExtensions
+{
+    /// <summary>
+    /// Lets a type read stored values although it has changed incompatibly. Daybook does not convert the values: a member that they lack
+    /// gets its default, and an enum number gets its new meaning. The call covers this one shape, so a later change is found again.
+    /// </summary>
+    /// <param name="builder">The book.</param>
+    /// <param name="name">The stored name of the type, as the error message gives it.</param>
+    /// <param name="shape">The id of the new shape, as the error message gives it.</param>
+    public static DaybookBuilder AcceptShape(this DaybookBuilder builder, string name, string shape)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        ArgumentException.ThrowIfNullOrEmpty(shape);
+        return builder.Register(model => model.Shapes.Accept(name, shape));
+    }
+}

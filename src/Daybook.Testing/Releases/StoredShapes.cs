@@ -1,0 +1,37 @@
+using Daybook.Core.Modeling;
+using Daybook.Core.Serialization.Shapes;
+using Daybook.Core.Subjects;
+
+namespace Daybook.Testing.Releases;
+
+/// <summary>Finds the stored events that a release would read with another meaning.</summary>
+/// <param name="model">The program's types.</param>
+/// <param name="plan">How they compare with the shapes that the book has recorded.</param>
+internal sealed class StoredShapes(BookModel model, ShapePlan plan)
+{
+    private readonly Dictionary<string, TypeShape> _events =
+        model.Shapes.Types.Where(type => type.Kind == StoredKind.Event).ToDictionary(type => type.Name);
+
+    private readonly Dictionary<TypeShape, string> _errors = plan.Mismatches.ToDictionary(found => found.Type, found => found.Message);
+    private readonly HashSet<TypeShape> _reported = [];
+
+    /// <summary>The remaining types that would keep the book from opening.</summary>
+    public IEnumerable<StoredEventFailure> WithoutEvents => _errors.Where(error => !_reported.Contains(error.Key))
+        .Select(error => new StoredEventFailure(error.Key.Name, default, default, error.Value));
+
+    /// <returns>Null if the event keeps its meaning, as far as is known.</returns>
+    public string? ErrorOf(RecordedEvent recorded)
+    {
+        if (!_events.TryGetValue(recorded.Type, out var type))
+            return null;
+        if (_errors.TryGetValue(type, out var error))
+        {
+            _reported.Add(type);
+            return error;
+        }
+        // The event may be older than the book's first record of shapes.
+        var body = recorded.Data.Span;
+        return !plan.Accepted.Contains(type.Name) && !SealedBody.Is(body) && BodyCheck.IsSuspect(type.Shape, body)
+            && BodyCheck.Loss(type.Shape, body) is { } loss ? type.Explain(loss) : null;
+    }
+}
