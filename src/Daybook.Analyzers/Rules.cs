@@ -38,9 +38,8 @@ internal static class Rules
         "Daybook", DiagnosticSeverity.Info, isEnabledByDefault: true, helpLinkUri: Page("DAYBOOK007"));
 
     public static readonly DiagnosticDescriptor Changed = Error(
-        "DAYBOOK008", "The shape of stored events never changes",
-        "Events named '{0}' are stored as '{1}', and would be read as '{2}'; keep this type, and add a new version under another name " +
-        "with an upcast");
+        "DAYBOOK008", "Stored events keep their meaning",
+        "Stored events named '{0}' would be misread. {1} Or keep this type, and add a new version under another name with an upcast.");
 
     public static readonly DiagnosticDescriptor Unlocked = Warning(
         "DAYBOOK009", "The lock file holds all events",

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Daybook.Core.Serialization.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 
@@ -10,6 +11,9 @@ internal sealed class EventLockAnalyzer : DiagnosticAnalyzer
 {
     /// <summary>The property of a diagnostic that holds the line for the lock file.</summary>
     public const string Line = nameof(Line);
+
+    /// <summary>The property of a diagnostic whose line replaces the event's other lines.</summary>
+    public const string Replaces = nameof(Replaces);
 
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [Rules.Changed, Rules.Unlocked];
 
@@ -27,16 +31,28 @@ internal sealed class EventLockAnalyzer : DiagnosticAnalyzer
         });
     }
 
-    private static void Compare(SymbolAnalysisContext context, Conventions conventions, IReadOnlyDictionary<string, string> shapes)
+    private static void Compare(SymbolAnalysisContext context, Conventions conventions, ILookup<string, string> locked)
     {
         var type = (INamedTypeSymbol)context.Symbol;
         if (type.IsAbstract || conventions.NameOf(type) is not { } name)
             return;
-        var shape = EventShape.Of(type);
-        var line = ImmutableDictionary<string, string?>.Empty.Add(Line, $"{name} {shape}");
-        if (!shapes.TryGetValue(name, out var locked))
-            context.ReportDiagnostic(Diagnostic.Create(Rules.Unlocked, type.Locations[0], line, name, line[Line]));
-        else if (locked != shape)
-            context.ReportDiagnostic(Diagnostic.Create(Rules.Changed, type.Locations[0], line, name, locked, shape));
+        var shape = new EventShape().Of(type);
+        var text = ShapeText.Of(shape);
+        if (locked[name].Contains(text))
+            return;
+        var (place, line) = (type.Locations[0], $"{name} {text}");
+        var adds = ImmutableDictionary<string, string?>.Empty.Add(Line, line);
+        var replaces = adds.Add(Replaces, null);
+        if (locked[name].SequenceEqual([FirstEventShape.Of(type)])) // a build that passed with 0.1.0 must still pass
+            context.ReportDiagnostic(Diagnostic.Create(Rules.Unlocked, place, DiagnosticSeverity.Info, null, replaces, name, line));
+        else if (ChangesOf(locked[name], shape) is { Length: > 0 } changes)
+            context.ReportDiagnostic(Diagnostic.Create(Rules.Changed, place, replaces, name, changes));
+        else
+            context.ReportDiagnostic(Diagnostic.Create(Rules.Unlocked, place, adds, name, line));
     }
+
+    private static string ChangesOf(IEnumerable<string> locked, Shape shape) =>
+        locked.FirstOrDefault(text => ShapeParser.TryParse(text) is null) is { } damaged
+            ? $"'{damaged}' in {LockFile.Name} is not a shape. Restore that line from version control."
+            : ShapeChange.Join(ShapeComparison.Of(locked.Select(text => ShapeParser.TryParse(text)!), shape));
 }

@@ -23,15 +23,16 @@ internal sealed class EventLockFix : CodeFixProvider
         {
             var title = diagnostic.Id == Rules.Unlocked.Id ? $"Add the event to {LockFile.Name}"
                 : $"No such event was ever stored: write the new shape to {LockFile.Name}";
-            context.RegisterCodeFix(CodeAction.Create(title, cancellation => WriteAsync(file, line, cancellation), nameof(EventLockFix)),
-                diagnostic);
+            var replaces = diagnostic.Properties.ContainsKey(EventLockAnalyzer.Replaces);
+            context.RegisterCodeFix(
+                CodeAction.Create(title, cancellation => WriteAsync(file, line, replaces, cancellation), nameof(EventLockFix)), diagnostic);
         }
         return Task.CompletedTask;
     }
 
-    private static async Task<Solution> WriteAsync(TextDocument file, string line, CancellationToken cancellationToken)
+    private static async Task<Solution> WriteAsync(TextDocument file, string line, bool replaces, CancellationToken cancellationToken)
     {
         var text = await file.GetTextAsync(cancellationToken).ConfigureAwait(false);
-        return file.Project.Solution.WithAdditionalDocumentText(file.Id, LockFile.With(text, line));
+        return file.Project.Solution.WithAdditionalDocumentText(file.Id, LockFile.With(text, line, replaces));
     }
 }

@@ -1,52 +1,88 @@
-using System.Collections.Immutable;
+using System.Globalization;
+using Daybook.Analyzers.Models;
+using Daybook.Core.Serialization.Shapes;
 using Microsoft.CodeAnalysis;
 
 namespace Daybook.Analyzers.Locks;
 
-/// <summary>
-/// What is stored of an event, as text: <c>{ amount: decimal, lines: [{ item: string }] }</c>. Members are sorted, so that their order in
-/// the code does not count. Kinds of lists and of nullable references do not count either, as both are read alike.
-/// </summary>
-internal static class EventShape
+/// <summary>Derives the shape of an event from its symbols, as ContractShapes in Daybook.Core does at run time.</summary>
+internal sealed class EventShape
 {
-    private static readonly SymbolDisplayFormat s_names = new(
-        genericsOptions: SymbolDisplayGenericsOptions.IncludeTypeParameters,
-        miscellaneousOptions: SymbolDisplayMiscellaneousOptions.UseSpecialTypes);
+    private const int MaxDepth = 64; // as JSON's
 
-    public static string Of(INamedTypeSymbol type) => Of(type, []);
+    private static readonly SymbolDisplayFormat s_names = new(miscellaneousOptions: SymbolDisplayMiscellaneousOptions.UseSpecialTypes);
 
-    private static string Of(ITypeSymbol type, ImmutableStack<ITypeSymbol> outer)
+    private readonly Dictionary<ITypeSymbol, Shape> _objects = new(SymbolEqualityComparer.Default);
+    private int _depth;
+
+    /// <param name="type">The declared type of the values.</param>
+    /// <param name="converter">The converter attribute of the member that holds them; null for none.</param>
+    public Shape Of(ITypeSymbol type, AttributeData? converter = null)
     {
-        if (type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable)
-            return Of(nullable.TypeArguments[0], outer) + "?";
-        if (type is IArrayTypeSymbol array)
-            return $"[{Of(array.ElementType, outer)}]";
-        if (type.SpecialType == SpecialType.System_String || type.TypeKind == TypeKind.Enum
-            || outer.Contains(type, SymbolEqualityComparer.Default))
-            return type.ToDisplayString(s_names);
-        if (Symbols.ItemOf(type) is { } item)
-            return $"[{Of(item, outer)}]";
-        return type is INamedTypeSymbol named && HasMembers(type) ? Members(named, outer.Push(type)) : type.ToDisplayString(s_names);
+        if (Symbols.UnderlyingOf(type) is { } underlying)
+            return Shape.Of(ShapeKind.Nullable, Of(underlying, converter));
+        if (type.TypeKind == TypeKind.Enum)
+            return OfEnum(type, converter ?? ConverterOf(type), isKey: false);
+        if (converter is not null || _depth > MaxDepth)
+            return Shape.Named(Shape.Any);
+        _depth++;
+        var shape = OfValue(type.WithNullableAnnotation(NullableAnnotation.None));
+        _depth--;
+        return shape;
     }
 
-    private static string Members(INamedTypeSymbol type, ImmutableStack<ITypeSymbol> outer)
+    private Shape OfValue(ITypeSymbol type)
     {
-        var members = Symbols.Inherited(type).SelectMany(t => t.GetMembers().OfType<IPropertySymbol>()).Where(IsStored)
-            .Select(property => $"{NameOf(property)}: {Of(property.Type, outer)}").Distinct().OrderBy(text => text, StringComparer.Ordinal);
-        return $"{{ {string.Join(", ", members)} }}".Replace("{  }", "{ }");
+        var name = type.ToDisplayString(s_names);
+        if (ConverterOf(type) is not null)
+            return Shape.Named(Scalars.Contains(name) ? Shape.Any : name);
+        var item = (type as IArrayTypeSymbol)?.ElementType ?? (PlainTypes.AreStored(type) ? null : Symbols.ItemOf(type));
+        if (item is INamedTypeSymbol { Name: "KeyValuePair", TypeArguments: [var key, var value] })
+            return Shape.Of(ShapeKind.Map, Of(value), key.TypeKind == TypeKind.Enum ? OfEnum(key, ConverterOf(key), isKey: true) : Of(key));
+        if (item is not null)
+            return Shape.Of(ShapeKind.List, Of(item));
+        if (type is INamedTypeSymbol named && !PlainTypes.IsOfFramework(type))
+            return _objects.TryGetValue(type, out var known) ? known : OfObject(named);
+        return Shape.Named(name.All(ShapeText.IsPlain) ? name : Shape.Any);
     }
 
-    private static bool IsStored(IPropertySymbol property) =>
-        property is { IsStatic: false, IsIndexer: false, DeclaredAccessibility: Accessibility.Public, GetMethod: not null }
-        && !property.GetAttributes().Any(attribute => attribute.AttributeClass?.Name == "JsonIgnoreAttribute");
+    private Shape OfObject(INamedTypeSymbol type)
+    {
+        var shape = _objects[type] = new Shape(ShapeKind.Object) { IsAbstract = type.IsAbstract };
+        foreach (var member in type.IsAbstract ? [] : EventMember.AllOf(type))
+        {
+            shape.Members.Add(new ShapeMember(member.StoredName, Of(member.Type, ConverterOf(member.Symbol)))
+            {
+                CodeName = member.Symbol.Name,
+                IsOptional = member.IsOptional,
+            });
+        }
+        foreach (var mark in type.Marks("JsonDerivedTypeAttribute"))
+        {
+            if (mark.ConstructorArguments is not [{ Value: ITypeSymbol derived }, { Value: { } name }])
+                continue;
+            shape.Discriminator = type.Marks("JsonPolymorphicAttribute").SelectMany(each => each.NamedArguments)
+                .FirstOrDefault(argument => argument.Key == "TypeDiscriminatorPropertyName").Value.Value as string ?? "$type";
+            var stored = Convert.ToString(name, CultureInfo.InvariantCulture);
+            shape.Variants.Add(new ShapeMember(stored, Of(derived)) { CodeName = derived.Name });
+        }
+        return shape;
+    }
 
-    private static string NameOf(IPropertySymbol property) =>
-        property.GetAttributes().FirstOrDefault(
-            attribute => attribute.AttributeClass?.Name == "JsonPropertyNameAttribute")?.ConstructorArguments[0].Value as string
-        ?? char.ToLowerInvariant(property.Name[0]) + property.Name.Substring(1);
+    private static Shape OfEnum(ITypeSymbol type, AttributeData? converter, bool isKey)
+    {
+        if (converter is not null && converter.ConstructorArguments is not [{ Value: ITypeSymbol { Name: "JsonStringEnumConverter" } }])
+            return Shape.Named(Shape.Any);
+        var shape = new Shape(ShapeKind.Enum) { Name = type.Name };
+        foreach (var field in type.GetMembers().OfType<IFieldSymbol>().Where(field => field.HasConstantValue))
+        {
+            var text = converter is not null ? EventMember.TextOf(field, "JsonStringEnumMemberNameAttribute") ?? field.Name
+                : isKey ? field.Name : null;
+            shape.Constants.Add(new ShapeConstant(field.Name, Convert.ToDecimal(field.ConstantValue, CultureInfo.InvariantCulture), text));
+        }
+        return shape.Constants.Count > 0 ? shape : Shape.Named(Shape.Any);
+    }
 
-    /// <summary>Whether the members of a type are what is stored of it: not where a converter writes it,
-    /// as for the types of the framework.</summary>
-    private static bool HasMembers(ITypeSymbol type) => !$"{type.ContainingNamespace}.".StartsWith("System.", StringComparison.Ordinal)
-        && !type.GetAttributes().Any(attribute => attribute.AttributeClass?.Name == "JsonConverterAttribute");
+    private static AttributeData? ConverterOf(ISymbol symbol) => symbol.GetAttributes().FirstOrDefault(
+        mark => mark.AttributeClass is { } attribute && Symbols.Inherited(attribute).Any(type => type.Name == "JsonConverterAttribute"));
 }

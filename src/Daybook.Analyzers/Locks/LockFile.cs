@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Daybook.Analyzers.Locks;
 
-/// <summary>The file <c>daybook.events.lock</c>: a line for each event, with its name and its shape.
+/// <summary>The file <c>daybook.events.lock</c>: a line for each shape that an event has had, with the event's name.
 /// Lines that begin with <c>#</c> are comments.</summary>
 internal static class LockFile
 {
@@ -13,21 +13,19 @@ internal static class LockFile
         files.FirstOrDefault(file => Path.GetFileName(file.Path) == Name);
 
     /// <summary>The shapes by the names of their events.</summary>
-    public static IReadOnlyDictionary<string, string> Read(SourceText text)
-    {
-        var shapes = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var line in text.Lines.Select(line => line.ToString().Trim()).Where(line => line.Length > 0 && line[0] != '#'))
-            shapes[NameOf(line)] = line.Substring(NameOf(line).Length).Trim();
-        return shapes;
-    }
+    public static ILookup<string, string> Read(SourceText text) =>
+        text.Lines.Select(line => line.ToString().Trim()).Where(line => line.Length > 0 && line[0] != '#')
+            .ToLookup(NameOf, line => line.Substring(NameOf(line).Length).Trim(), StringComparer.Ordinal);
 
-    /// <summary>The text with a line for an event, in the place of the old one if there is one,
-    /// and otherwise in the order of the names.</summary>
-    public static SourceText With(SourceText text, string line)
+    /// <summary>The text with one more line for an event, in the order of the names.</summary>
+    /// <param name="text">The file.</param>
+    /// <param name="line">The line.</param>
+    /// <param name="replaces">Whether the event's other lines are removed.</param>
+    public static SourceText With(SourceText text, string line, bool replaces)
     {
         var lines = text.Lines.Select(l => l.ToString()).Where(l => l.Trim().Length > 0).ToList();
-        lines.RemoveAll(old => NameOf(old.Trim()) == NameOf(line));
-        var next = lines.FindIndex(other => other[0] != '#' && string.CompareOrdinal(other, line) > 0);
+        lines.RemoveAll(old => replaces && NameOf(old.Trim()) == NameOf(line));
+        var next = lines.FindIndex(other => other[0] != '#' && string.CompareOrdinal(NameOf(other.Trim()), NameOf(line)) > 0);
         lines.Insert(next < 0 ? lines.Count : next, line);
         return SourceText.From(string.Join("\n", lines) + "\n", text.Encoding);
     }
