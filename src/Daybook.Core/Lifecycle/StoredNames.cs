@@ -1,6 +1,5 @@
 using Daybook.Core.Journals;
 using Daybook.Core.Records;
-using Daybook.Ledgers;
 
 namespace Daybook;
 

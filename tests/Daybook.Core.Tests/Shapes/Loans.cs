@@ -44,7 +44,7 @@ public sealed record Diary(string Text)
 {
     public static Diary Create(Noted e) => new(e.Text);
 
-    public Diary Apply(Noted e) => new(e.Text);
+    public Diary Apply(Noted e) => this with { Text = e.Text };
 }
 
 public sealed record Agree<T>(string Loan, T Terms);
