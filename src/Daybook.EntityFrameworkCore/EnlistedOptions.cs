@@ -13,7 +13,8 @@ internal static class EnlistedOptions
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the context is of another database than the
     /// sink.</exception>
-    internal static DbContextOptions<TContext> EnlistedIn<TContext>(this DbContextOptions<TContext> options, DbConnection connection)
+    internal static DbContextOptions<TContext> EnlistedIn<TContext>(
+        this DbContextOptions<TContext> options, DbConnection connection, params IInterceptor[] interceptors)
         where TContext : DbContext
     {
         var provider = RelationalOptionsExtension.Extract(options);
@@ -25,7 +26,7 @@ internal static class EnlistedOptions
         // batch.
         var enlisted = provider.WithConnection(connection)
             .WithExecutionStrategyFactory(static parts => new NonRetryingExecutionStrategy(parts));
-        var builder = new DbContextOptionsBuilder<TContext>(options).AddInterceptors(s_guard);
+        var builder = new DbContextOptionsBuilder<TContext>(options).AddInterceptors(s_guard).AddInterceptors(interceptors);
         ((IDbContextOptionsBuilderInfrastructure)builder).AddOrUpdateExtension(enlisted);
         return builder.Options;
     }

@@ -47,4 +47,53 @@ public abstract class EntityProjectionTests
         Assert.Contains("BeginTransaction", poison.Message, StringComparison.Ordinal);
         Assert.Equal(default, await writer.StartAsync(default, new Epoch(1)));
     }
+
+    [SkippableTheory(typeof(MissingToolException))]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Any_batches_under_any_context_options_give_the_rows_of_single_events(bool preloads)
+    {
+        var (sink, options) = await OpenAsync();
+        var till = preloads ? new PreloadingTill(options) : new Till(options);
+        var writer = sink.Writer(till);
+        await writer.StartAsync(default, new Epoch(1));
+        var (expected, offset) = (new SortedDictionary<string, decimal>(StringComparer.Ordinal), 0);
+        for (var seed = 0; seed < Tier.Size(12, 300); seed++)
+        {
+            var random = new Random(seed);
+            var (tracking, detects, inOptions) = ((QueryTrackingBehavior)(seed % 3), seed % 2 == 0, seed % 4 < 2);
+            till.Create = given => Configured(given, tracking, detects, inOptions);
+            var ways = Enum.GetValues<Way>().Where(way => way != Way.UpdateCopy || tracking != QueryTrackingBehavior.TrackAll).ToArray();
+            var changes = Enumerable.Range(0, seed == 1 ? 70 : random.Next(1, 15))
+                .Select(_ => new Change(ways[random.Next(ways.Length)], $"c{random.Next(3)}", random.Next(1, 100))).ToList();
+
+            await writer.ApplyAsync(Batches.Of(offset, [.. changes]));
+
+            offset += changes.Count;
+            changes.ForEach(change => change.ApplyTo(expected));
+            await using var shop = new Shop(options);
+            Assert.Equal((seed, string.Join(' ', expected.Select(row => $"{row.Key}|{row.Value}"))), (seed, await shop.SpentAsync()));
+        }
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Context_that_opens_its_own_connection_is_refused()
+    {
+        var (sink, options) = await OpenAsync();
+        var writer = sink.Writer(new Till(options) { Create = _ => new Shop(options) });
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => writer.StartAsync(default, new Epoch(1)).AsTask());
+
+        Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+        Assert.Contains("Shop opens its own connection", refused.Message, StringComparison.Ordinal);
+    }
+
+    private static Shop Configured(DbContextOptions<Shop> options, QueryTrackingBehavior tracking, bool detects, bool inOptions)
+    {
+        var shop = new Shop(inOptions ? new DbContextOptionsBuilder<Shop>(options).UseQueryTrackingBehavior(tracking).Options : options);
+        if (!inOptions)
+            shop.ChangeTracker.QueryTrackingBehavior = tracking;
+        shop.ChangeTracker.AutoDetectChangesEnabled = detects;
+        return shop;
+    }
 }
