@@ -1,26 +1,21 @@
-using System.Globalization;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 
 namespace Daybook.MediatR;
 
-/// <summary>Sends the commands of one scope: a request's, or those of a notification handler while an event is delivered to it.</summary>
-internal sealed class CommandSender(IDaybook book, Scheduler scheduler)
+/// <summary>Sends a command. One that is sent in response to an event gets that event's tenant, correlation and cause.</summary>
+/// <param name="book">The book.</param>
+/// <param name="scheduler">Makes new command ids.</param>
+/// <param name="services">The scope of the mediator, or the root provider.</param>
+internal sealed class CommandSender(IDaybook book, Scheduler scheduler, IServiceProvider services)
 {
-    private int _steps;
-
-    /// <summary>The delivery; null outside of notification handlers.</summary>
-    internal ReactionContext? Delivery { get; set; }
-
-    /// <summary>A command of a delivery has an id that follows from it, so that a second delivery sends the same one.</summary>
     internal ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CancellationToken cancellationToken)
         where TCommand : notnull
     {
-        if (command is IIdentifiedCommand identified)
-            return book.SendAsync(command, identified.CommandId, cancellationToken: cancellationToken);
-        if (Delivery is null)
-            return book.SendAsync(command, new CommandId(scheduler.NewId()), cancellationToken: cancellationToken);
-        var step = string.Create(CultureInfo.InvariantCulture, $"{typeof(TCommand).Name} {Interlocked.Increment(ref _steps)}");
-        return Delivery.SendAsync(command, step, cancellationToken: cancellationToken);
+        var delivery = Delivery.Of(services);
+        if (delivery is not null && command is not IIdentifiedCommand)
+            return delivery.SendAsync(command, cancellationToken);
+        var id = command is IIdentifiedCommand identified ? identified.CommandId : new CommandId(scheduler.NewId());
+        return book.SendAsync(command, id, delivery?.Options ?? CurrentReaction.Options, cancellationToken);
     }
 }

@@ -19,13 +19,14 @@ public static class MediatRBuilderExtensions
     /// <param name="book">The book.</param>
     /// <param name="services">The services of the host that the book is added to.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such handler, or one cannot be used; the
-    /// message names it.</exception>
+    /// message names it. Or this version of MediatR is not supported.</exception>
     [RequiresUnreferencedCode("The handlers are found by reflection.")]
     [RequiresDynamicCode("The handlers are found by reflection.")]
     public static DaybookBuilder AddMediatR(this DaybookBuilder book, IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(book);
         ArgumentNullException.ThrowIfNull(services);
+        RequireSupportedVersion();
         var handlers = services.Where(service => Decides(service.ServiceType)).ToArray();
         if (handlers.Length == 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -38,10 +39,19 @@ public static class MediatRBuilderExtensions
             services.AddTransient(handler.ServiceType, BookHandlerOf(handler.ServiceType.GetGenericArguments()));
         }
         services.TryAddSingleton<RecordedDecisions>();
-        services.TryAddScoped(scope => new CommandSender(scope.GetRequiredService<IDaybook>(), book.Scheduler));
-        services.TryAddScoped<ReactionContext>(scope => scope.GetRequiredService<CommandSender>().Delivery
+        services.TryAddTransient(scope => new CommandSender(scope.GetRequiredService<IDaybook>(), book.Scheduler, scope));
+        services.TryAddScoped<ReactionContext>(scope => Delivery.Of(scope)?.Context
             ?? throw new InvalidOperationException("A ReactionContext is there only while a committed event is delivered."));
         return book.AddReaction<NotificationReaction>();
+    }
+
+    /// <summary>MediatR 10 moved its marker interfaces to another assembly without the type forwarders that later versions have.</summary>
+    private static void RequireSupportedVersion()
+    {
+        var mediatR = typeof(IRequestHandler<,>).Assembly;
+        if (mediatR.GetType("MediatR.INotification") is null)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Daybook.MediatR does not work with MediatR {mediatR.GetName().Version?.ToString(2)}. Upgrade MediatR to 12.5.");
     }
 
     private static bool Decides(Type service) =>

@@ -19,7 +19,7 @@ internal sealed class NotificationReaction(IServiceScopeFactory scopes) : IReact
     public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
     {
         await using var scope = scopes.CreateAsyncScope();
-        scope.ServiceProvider.GetRequiredService<CommandSender>().Delivery = context;
+        using var delivery = Delivery.Begin(context, scope.ServiceProvider);
         var service = typeof(INotificationHandler<>).MakeGenericType(context.Event.GetType());
         var handle = service.GetMethod(nameof(INotificationHandler<>.Handle))!;
         foreach (var handler in scope.ServiceProvider.GetServices(service))

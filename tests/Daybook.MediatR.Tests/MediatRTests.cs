@@ -119,8 +119,11 @@ public sealed class MediatRTests : IAsyncLifetime
     {
         var host = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { EnvironmentName = Environments.Development });
         host.Services.AddSingleton<Notified>();
-        host.Services.AddMediatR(
-            configuration => configuration.RegisterServicesFromAssemblyContaining<Open>().AddOpenBehavior(typeof(Guard<,>)));
+        host.Services.AddMediatR(configuration =>
+        {
+            configuration.TypeEvaluator = type => type != typeof(Forwarder);
+            configuration.RegisterServicesFromAssemblyContaining<Open>().AddOpenBehavior(typeof(Guard<,>));
+        });
         host.AddDaybook(book => book.UseMemory().AddMediatR(host.Services));
         return host.Build();
     }

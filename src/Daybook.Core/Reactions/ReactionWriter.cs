@@ -53,6 +53,7 @@ internal sealed partial class ReactionWriter(ProjectionId id, IReaction reaction
                 var book = await _book.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
                 var context = ContextOf(projected, book);
                 using var activity = BookTelemetry.React(Name, projected.Recorded);
+                using var current = CurrentReaction.Enter(context);
                 await ReactAsync(context, cancellationToken).ConfigureAwait(false);
                 await LogUnrecordedAsync(context, cancellationToken).ConfigureAwait(false);
             }
