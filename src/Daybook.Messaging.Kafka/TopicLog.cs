@@ -1,5 +1,6 @@
 using System.Text;
 using Confluent.Kafka;
+using KafkaCode = Confluent.Kafka.ErrorCode;
 
 namespace Daybook.Messaging.Kafka;
 
@@ -11,6 +12,7 @@ internal sealed class TopicLog : IDisposable
     private readonly IConsumer<Ignore, Ignore> _consumer;
     private readonly TopicPartition _place;
     private readonly TimeSpan _timeout;
+    private Error? _loginFailure;
 
     internal TopicLog(ClientConfig config, TopicPartition place, TimeSpan timeout, Action<LogMessage> log)
     {
@@ -23,14 +25,17 @@ internal sealed class TopicLog : IDisposable
             FetchWaitMaxMs = 10, // at the end nothing more is waited for
             IsolationLevel = IsolationLevel.ReadCommitted,
         };
-        _consumer = new ConsumerBuilder<Ignore, Ignore>(reading).SetLogHandler((_, message) => log(message)).Build();
+        _consumer = new ConsumerBuilder<Ignore, Ignore>(reading).SetLogHandler((_, message) => log(message))
+            .SetErrorHandler((_, error) => _loginFailure = KafkaErrors.IsLoginFailure(error) ? error : _loginFailure).Build();
     }
 
     /// <summary>Checks that the topic has a log for each partition of the book.</summary>
     internal void RequirePartitions(int count)
     {
-        using var admin = new DependentAdminClientBuilder(_consumer.Handle).Build();
-        var found = admin.GetMetadata(_place.Topic, _timeout).Topics.SingleOrDefault(t => t.Topic == _place.Topic)?.Partitions.Count ?? 0;
+        var topic = Metadata().Topics.SingleOrDefault(t => t.Topic == _place.Topic);
+        if (topic?.Error is { Code: not (KafkaCode.NoError or KafkaCode.UnknownTopicOrPart or KafkaCode.TopicException) } failure)
+            throw new KafkaException(failure);
+        var found = topic?.Partitions.Count ?? 0;
         if (found < count)
             throw new DaybookException(ErrorCode.InvalidArgument, found == 0
                 ? $"There is no topic '{_place.Topic}'. Create it with {count} partitions, as many as the book has."
@@ -54,13 +59,47 @@ internal sealed class TopicLog : IDisposable
 
     public void Dispose() => _consumer.Dispose();
 
+    private Metadata Metadata()
+    {
+        using var admin = new DependentAdminClientBuilder(_consumer.Handle).Build();
+        try
+        {
+            return admin.GetMetadata(_place.Topic, _timeout);
+        }
+        catch (KafkaException)
+        {
+            // A failed login looks like a timeout. The client reports the cause to the error handler when it is polled.
+            Consume(TimeSpan.FromMilliseconds(100));
+            if (_loginFailure is { } cause)
+                throw new KafkaException(cause);
+            throw;
+        }
+    }
+
+    /// <summary>The client looks up the coordinator of its group even though it never needs it, and reports a denial once. Reading from a
+    /// given offset works without it, so the outlet needs no right on any group.</summary>
+    private ConsumeResult<Ignore, Ignore>? Consume(TimeSpan timeout)
+    {
+        while (true)
+        {
+            try
+            {
+                return _consumer.Consume(timeout);
+            }
+            catch (ConsumeException denied) when (denied.Error.Code == KafkaCode.GroupAuthorizationFailed)
+            {
+                continue;
+            }
+        }
+    }
+
     private Message<Ignore, Ignore>? LastFrom(long offset)
     {
         _consumer.Assign(new TopicPartitionOffset(_place, offset));
         Message<Ignore, Ignore>? last = null;
         while (true)
         {
-            var read = _consumer.Consume(_timeout)
+            var read = Consume(_timeout)
                 ?? throw new DaybookException(ErrorCode.Unavailable,
                     $"The end of topic '{_place.Topic}', partition {_place.Partition.Value}, was not read in time.");
             if (read.IsPartitionEOF)

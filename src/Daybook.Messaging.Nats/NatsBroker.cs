@@ -12,8 +12,7 @@ namespace Daybook.Messaging.Nats;
 /// <remarks>
 /// Each message states the sequence number of the one before it on its subject, and the server refuses it if another has come between. So
 /// nothing is there twice, however long an outlet was away, and an overtaken owner can publish no more once its successor has. The stream
-/// needs the retention policy
-/// <c>limits</c>; let a work queue take its messages from it as a source.
+/// needs the retention policy <c>limits</c>. A work queue can have it as a source only on server 2.10.14 or later.
 /// </remarks>
 public sealed class NatsBroker : IBroker
 {
@@ -59,6 +58,7 @@ public sealed class NatsBroker : IBroker
             await connection.ConnectAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
             var context = new NatsJSContext(connection);
             var stream = await StreamAsync(context, cancellationToken).ConfigureAwait(false);
+            await SourcingStreams.RequireSafeAsync(context, Stream, cancellationToken).ConfigureAwait(false);
             var subject = $"{_subject}.{producer.Partition}";
             var last = await StoredHeaders.LastOfAsync(stream, subject, cancellationToken).ConfigureAwait(false);
             return new NatsPublisher(connection, context, subject, last);
@@ -76,8 +76,8 @@ public sealed class NatsBroker : IBroker
             ?? await MakeAsync(context, cancellationToken).ConfigureAwait(false);
         var retention = stream.Info.Config.Retention;
         return retention == StreamConfigRetention.Limits ? stream : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The stream '{Stream}' deletes messages by the policy '{retention}'; an outlet needs 'limits'. Let the stream take its " +
-            "messages from another one as a source.");
+            $"The stream '{Stream}' deletes messages by the policy '{retention}'; an outlet needs 'limits'. Publish to a stream with " +
+            "that policy. On server 2.10.14 or later, a work queue can have that stream as a source.");
     }
 
     private async ValueTask<INatsJSStream?> FindAsync(NatsJSContext context, CancellationToken cancellationToken)

@@ -28,7 +28,7 @@ internal sealed class NatsPublisher(NatsConnection connection, NatsJSContext con
             {
                 throw NatsErrors.TooLarge(message, error);
             }
-            catch (NatsJSApiException error) when (error.Error.ErrCode == NatsErrors.MessageTooLarge)
+            catch (NatsJSApiException error) when (error.Error.ErrCode is NatsErrors.MessageTooLarge or NatsErrors.HeadersTooLarge)
             {
                 throw NatsErrors.TooLarge(message, error);
             }

@@ -10,7 +10,8 @@ namespace Daybook.Messaging.Pulsar;
 /// </summary>
 /// <remarks>
 /// Each partition has an exclusive producer, so Pulsar refuses an owner as soon as its successor has started. The client sends again what
-/// was not answered when it lost a connection; only a namespace with deduplication drops what it has already.
+/// was not answered when it lost a connection; only a namespace with deduplication drops what it has already. The outlet parks if
+/// partitions are missing or deduplication is off.
 /// </remarks>
 public sealed class PulsarBroker : IBroker
 {
@@ -18,6 +19,7 @@ public sealed class PulsarBroker : IBroker
 
     private readonly Func<IPulsarClient> _connect;
     private readonly string _topic;
+    private volatile int _checkedPartitions;
 
     /// <summary>Names a service and a topic.</summary>
     /// <param name="url">The service: <c>pulsar://localhost:6650</c>.</param>
@@ -53,12 +55,19 @@ public sealed class PulsarBroker : IBroker
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
+            if (_checkedPartitions < producer.Partitions)
+            {
+                await TopicPartitions.RequireAsync(client, _topic, producer.Partitions, either.Token).ConfigureAwait(false);
+                _checkedPartitions = producer.Partitions;
+            }
             var sender = client.NewProducer()
                 .Topic(topic).ProducerName(producer.Name).ProducerAccessMode(ProducerAccessMode.ExclusiveWithFencing)
                 .MaxPendingMessages(PulsarPublisher.MaxPending).Create();
             var state = await sender.State.OnStateChangeTo(ProducerState.Connected, either.Token).ConfigureAwait(false);
             if (state != ProducerState.Connected)
-                throw new DaybookException(ErrorCode.Unavailable, $"Pulsar does not accept a producer for topic '{topic}': it is {state}.");
+                throw new DaybookException(ErrorCode.Unavailable,
+                    $"Pulsar does not accept a producer for topic '{topic}': it is {state}. Check this role's right to produce, and the " +
+                    "topic's backlog quota.");
             var last = await TopicEnd.ReadAsync(client, topic, either.Token).ConfigureAwait(false);
             return new PulsarPublisher(client, sender, last, topic, MaxMessageBytes, Timeout);
         }

@@ -10,6 +10,14 @@ internal static class PulsarErrors
     {
         ProducerFencedException => new DaybookException(ErrorCode.Unavailable,
             $"Another owner has claimed topic '{topic}': {error.Message}", error),
+        FaultedException { InnerException: { } cause } => Meaning(cause, topic) ?? new DaybookException(ErrorCode.Unavailable,
+            $"Pulsar cannot be reached for topic '{topic}': {cause.Message}", error),
+        TopicNotFoundException => new DaybookException(ErrorCode.InvalidArgument,
+            $"Pulsar did not find topic '{topic}': {error.Message.TrimEnd('.')}. Create the partitioned topic with as many partitions " +
+            "as the book has.", error),
+        AuthenticationException or AuthorizationException => new DaybookException(ErrorCode.Unavailable,
+            $"Pulsar denied access to topic '{topic}': {error.Message.TrimEnd('.')}. Check the credentials, and allow this role to " +
+            "produce and consume.", error),
         DotPulsarException => new DaybookException(ErrorCode.Unavailable,
             $"Pulsar did not take events for topic '{topic}': {error.Message}", error),
         OperationCanceledException or TimeoutException => new DaybookException(ErrorCode.Unavailable,

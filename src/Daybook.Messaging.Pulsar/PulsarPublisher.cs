@@ -16,6 +16,7 @@ internal sealed class PulsarPublisher(
     private const int Framing = 1024;
 
     private ulong _sequence = last.Sequence;
+    private bool _isChecked;
 
     public LastMessage? Last => last.Message;
 
@@ -27,10 +28,14 @@ internal sealed class PulsarPublisher(
                     "(maxMessageSize).");
         try
         {
-            foreach (var some in messages.Chunk(MaxPending))
+            var skipped = _isChecked ? 0 : 1;
+            if (!_isChecked)
+                await PublishTwiceAsync(messages[0], cancellationToken).WaitAsync(timeout, TimeProvider.System, cancellationToken)
+                    .ConfigureAwait(false);
+            foreach (var some in messages.Skip(skipped).Chunk(MaxPending))
             {
                 var sent = Array.ConvertAll(some,
-                    message => sender.Send(Metadata(message), message.Content.Body, cancellationToken).AsTask());
+                    message => sender.Send(Metadata(message, Next(message)), message.Content.Body, cancellationToken).AsTask());
                 await Task.WhenAll(sent).WaitAsync(timeout, TimeProvider.System, cancellationToken).ConfigureAwait(false);
             }
         }
@@ -46,12 +51,28 @@ internal sealed class PulsarPublisher(
         await client.DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>The client cannot ask whether deduplication is on, so the first message is sent twice. A service that drops the second one
+    /// acknowledges it with the entry id -1.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the service stored both.</exception>
+    private async Task PublishTwiceAsync(OutgoingMessage message, CancellationToken cancellationToken)
+    {
+        var sequence = Next(message);
+        var first = await sender.Send(Metadata(message, sequence), message.Content.Body, cancellationToken).ConfigureAwait(false);
+        var second = await sender.Send(Metadata(message, sequence), message.Content.Body, cancellationToken).ConfigureAwait(false);
+        if (second.EntryId != MessageId.Earliest.EntryId && (second.LedgerId, second.EntryId) != (first.LedgerId, first.EntryId))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The topic '{topic}' has no deduplication, so a lost connection would publish events twice. Enable it with " +
+                $"'pulsar-admin namespaces set-deduplication TENANT/NAMESPACE --enable', then retry. This check has left message " +
+                $"{message.Id} in the topic twice.");
+        _isChecked = true;
+    }
+
     private bool IsTooLarge(OutgoingMessage message) =>
         message.Content.Body.Length + message.Headers.Sum(h => h.Key.Length + h.Value.Length) + Framing > maxBytes;
 
-    private MessageMetadata Metadata(OutgoingMessage message)
+    private static MessageMetadata Metadata(OutgoingMessage message, ulong sequence)
     {
-        var metadata = new MessageMetadata { Key = message.Content.Key, SequenceId = _sequence = Next(message.Recorded.Position.Offset) };
+        var metadata = new MessageMetadata { Key = message.Content.Key, SequenceId = sequence };
         foreach (var (name, value) in message.Headers)
             metadata[name] = value;
         return metadata;
@@ -59,5 +80,6 @@ internal sealed class PulsarPublisher(
 
     /// <summary>Follows the journal's offset, with room for the events of one record. Pulsar drops a message whose id does not
     /// rise.</summary>
-    private ulong Next(JournalOffset offset) => Math.Max(_sequence + 1, (ulong)offset.Value << OffsetShift);
+    private ulong Next(OutgoingMessage message) =>
+        _sequence = Math.Max(_sequence + 1, (ulong)message.Recorded.Position.Offset.Value << OffsetShift);
 }

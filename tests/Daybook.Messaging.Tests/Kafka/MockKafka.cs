@@ -39,9 +39,14 @@ public sealed class MockKafka : IDisposable
 
     internal void Up() => Check(rd_kafka_mock_broker_set_up(_cluster, Server));
 
-    /// <summary>Answers the next request of a kind with an error.</summary>
-    internal void Refuse(short request, Confluent.Kafka.ErrorCode error) =>
-        rd_kafka_mock_push_request_errors_array(_cluster, request, 1, [(int)error]);
+    /// <summary>Answers the next requests of a kind with an error.</summary>
+    internal void Refuse(short request, Confluent.Kafka.ErrorCode error, int count = 1) =>
+        rd_kafka_mock_push_request_errors_array(_cluster, request, count, [.. Enumerable.Repeat((int)error, count)]);
+
+    internal void StopRefusing(short request) => rd_kafka_mock_clear_request_errors(_cluster, request);
+
+    /// <summary>Answers all requests for the metadata of a topic with an error.</summary>
+    internal void Refuse(string topic, Confluent.Kafka.ErrorCode error) => rd_kafka_mock_topic_set_error(_cluster, Utf8(topic), (int)error);
 
     public void Dispose()
     {
@@ -86,4 +91,10 @@ public sealed class MockKafka : IDisposable
 
     [DllImport(Library)]
     private static extern void rd_kafka_mock_push_request_errors_array(nint cluster, short request, nint count, int[] errors);
+
+    [DllImport(Library)]
+    private static extern void rd_kafka_mock_clear_request_errors(nint cluster, short request);
+
+    [DllImport(Library)]
+    private static extern void rd_kafka_mock_topic_set_error(nint cluster, byte[] topic, int error);
 }

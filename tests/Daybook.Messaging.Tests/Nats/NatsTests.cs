@@ -58,6 +58,44 @@ public sealed class NatsTests(SharedNats shared) : BrokerTests, IClassFixture<Sh
         Assert.Null(publisher.Last);
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_full_stream_is_named_and_takes_the_event_once_it_has_room()
+    {
+        await using var connection = new NatsConnection(new NatsOpts { Url = (await shared.StartedAsync()).Url });
+        var context = new NatsJSContext(connection);
+        var config = new StreamConfig("test_full", ["test.full.*"]) { MaxMsgs = 1, Discard = StreamConfigDiscard.New };
+        await context.CreateStreamAsync(config);
+        await using var book = new OutletBook(await BrokerAsync("full"));
+        await book.OpenAsync();
+
+        var position = await book.NoteAsync("note/a", 1, 2);
+        await Wait.UntilAsync(() => book.StatusOf(position).Error is not null, "the outlet failed");
+
+        Assert.Contains("the stream or its storage is full", book.StatusOf(position).Error, StringComparison.Ordinal);
+        await context.UpdateStreamAsync(config with { MaxMsgs = 10 });
+        await book.PublishedAsync(position);
+        await book.ExpectAllOnceAsync(partition => ReadAsync("full", partition));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_work_queue_with_the_stream_as_source_is_refused_on_a_server_that_would_lose_its_messages()
+    {
+        await using var connection = new NatsConnection(new NatsOpts { Url = (await shared.StartedAsync()).Url });
+        var (context, broker) = (new NatsJSContext(connection), await BrokerAsync("sourced"));
+        var producer = Outgoing.Producer(Guid.NewGuid(), epoch: 1);
+        StreamSource[] sources = [new() { Name = "test_sourced" }];
+        await context.CreateStreamAsync(new StreamConfig { Name = "copy", Sources = sources });
+        await (await broker.ClaimAsync(producer)).DisposeAsync();
+        await context.CreateStreamAsync(new StreamConfig { Name = "jobs", Sources = sources, Retention = StreamConfigRetention.Workqueue });
+
+        var error = await Record.ExceptionAsync(async () => await (await broker.ClaimAsync(producer)).DisposeAsync());
+
+        if (Version.Parse(connection.ServerInfo!.Version) >= new Version(2, 10, 14))
+            Assert.Null(error);
+        else
+            Assert.Contains("'jobs' has 'test_sourced' as a source", error?.Message, StringComparison.Ordinal);
+    }
+
     protected override byte[] TooLarge => new byte[2 * 1024 * 1024];
 
     protected override async Task<IBroker> BrokerAsync(string place) =>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using DotPulsar.Internal;
@@ -28,6 +29,11 @@ public sealed class FakePulsar : IAsyncDisposable
     }
 
     internal Uri Url => new($"pulsar://127.0.0.1:{_port}");
+
+    /// <summary>The partitioned topics. Any other topic is created on demand, without partitions.</summary>
+    internal ConcurrentDictionary<string, int> Partitions { get; } = new();
+
+    internal bool Deduplicates { get; set; } = true;
 
     /// <summary>Cuts all connections and takes no new ones, until <see cref="Up"/>.</summary>
     internal void Down()
@@ -99,7 +105,11 @@ public sealed class FakePulsar : IAsyncDisposable
                 to.Send(new()
                 {
                     Type = BaseCommand.Types.Type.PartitionedMetadataResponse,
-                    PartitionMetadataResponse = new() { RequestId = command.PartitionMetadata.RequestId, Partitions = 0, Response = 0 },
+                    PartitionMetadataResponse = new()
+                    {
+                        RequestId = command.PartitionMetadata.RequestId, Response = 0,
+                        Partitions = (uint)Partitions.GetValueOrDefault(command.PartitionMetadata.Topic),
+                    },
                 });
                 break;
             case BaseCommand.Types.Type.Lookup:
@@ -149,7 +159,8 @@ public sealed class FakePulsar : IAsyncDisposable
         }
     }
 
-    private FakeTopic Topic(string name) => _topics.TryGetValue(name, out var topic) ? topic : _topics[name] = new FakeTopic();
+    private FakeTopic Topic(string name) =>
+        _topics.TryGetValue(name, out var topic) ? topic : _topics[name] = new FakeTopic(() => Deduplicates);
 
     private static void Succeed(FakeConnection to, ulong request) =>
         to.Send(new() { Type = BaseCommand.Types.Type.Success, Success = new() { RequestId = request } });

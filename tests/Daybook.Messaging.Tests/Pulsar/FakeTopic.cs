@@ -3,7 +3,7 @@ using DotPulsar.Internal.PulsarApi;
 namespace Daybook.Messaging.Tests.Pulsar;
 
 /// <summary>The messages of a topic, and the producer that may add to them.</summary>
-internal sealed class FakeTopic
+internal sealed class FakeTopic(Func<bool> deduplicates)
 {
     private readonly List<byte[]> _messages = [];
     private readonly HashSet<(FakeConnection, ulong)> _known = [];
@@ -42,7 +42,8 @@ internal sealed class FakeTopic
                 SendError = new() { ProducerId = send.ProducerId, SequenceId = send.SequenceId, Error = ServerError.ProducerFenced,
                     Message = "fenced" },
             };
-        if (!_sequences.TryGetValue(_name, out var last) || send.SequenceId > last)
+        var isStored = !deduplicates() || !_sequences.TryGetValue(_name, out var last) || send.SequenceId > last;
+        if (isStored)
         {
             _sequences[_name] = send.SequenceId;
             _messages.Add(message);
@@ -50,7 +51,11 @@ internal sealed class FakeTopic
         return new()
         {
             Type = BaseCommand.Types.Type.SendReceipt,
-            SendReceipt = new() { ProducerId = send.ProducerId, SequenceId = send.SequenceId, MessageId = LastId },
+            SendReceipt = new()
+            {
+                ProducerId = send.ProducerId, SequenceId = send.SequenceId,
+                MessageId = isStored ? LastId : new() { LedgerId = ulong.MaxValue, EntryId = ulong.MaxValue },
+            },
         };
     }
 
