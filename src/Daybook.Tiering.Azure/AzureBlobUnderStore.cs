@@ -20,7 +20,7 @@ public sealed class AzureBlobUnderStore(BlobContainerClient container) : Service
             await container.GetBlobClient(name).UploadAsync(content, options, cancellationToken).ConfigureAwait(false);
             return true;
         }
-        catch (RequestFailedException taken) when (taken.ErrorCode == BlobErrorCode.BlobAlreadyExists)
+        catch (RequestFailedException taken) when (taken.ErrorCode is "BlobAlreadyExists" or "PathAlreadyExists" or "ConditionNotMet")
         {
             return false;
         }
@@ -52,9 +52,11 @@ public sealed class AzureBlobUnderStore(BlobContainerClient container) : Service
     protected override async ValueTask<(IReadOnlyList<string> Names, string? Next)> ListPageAsync(
         string start, string? from, CancellationToken cancellationToken)
     {
-        var pages = container.GetBlobsAsync(new GetBlobsOptions { Prefix = start }, cancellationToken).AsPages(from);
+        var options = new GetBlobsOptions { Prefix = start, Traits = BlobTraits.Metadata };
+        var pages = container.GetBlobsAsync(options, cancellationToken).AsPages(from);
         var page = await pages.FirstAsync(cancellationToken).ConfigureAwait(false);
-        return ([.. page.Values.Select(found => found.Name)], string.IsNullOrEmpty(page.ContinuationToken) ? null : page.ContinuationToken);
+        return ([.. page.Values.Where(found => !IsFolder(found)).Select(found => found.Name)],
+            string.IsNullOrEmpty(page.ContinuationToken) ? null : page.ContinuationToken);
     }
 
     /// <inheritdoc/>
@@ -79,4 +81,9 @@ public sealed class AzureBlobUnderStore(BlobContainerClient container) : Service
             _ => null,
         });
     }
+
+    /// <summary>An account with a hierarchical namespace lists its folders as empty blobs with this metadata.</summary>
+    private static bool IsFolder(BlobItem blob) => blob.Metadata?.Any(entry =>
+        entry.Key.Equals("hdi_isfolder", StringComparison.OrdinalIgnoreCase)
+        && entry.Value.Equals("true", StringComparison.OrdinalIgnoreCase)) == true;
 }

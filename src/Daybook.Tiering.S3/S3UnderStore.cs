@@ -12,6 +12,9 @@ namespace Daybook.Tiering.S3;
 public sealed class S3UnderStore(IAmazonS3 client, string bucket) : ServiceUnderStore
 {
     private const int MaxCuts = 3;
+    private const int MaxConflicts = 6;
+
+    private volatile bool _rejectsConditions;
 
     /// <inheritdoc/>
     public override string Place => $"S3 bucket '{bucket}'";
@@ -19,26 +22,25 @@ public sealed class S3UnderStore(IAmazonS3 client, string bucket) : ServiceUnder
     /// <inheritdoc/>
     protected override async ValueTask<bool> TryCreateAsync(string name, Stream content, CancellationToken cancellationToken)
     {
-        // Some services ignore the condition of a put. They, too, must not replace an object.
-        if (await ExistsAsync(name, cancellationToken).ConfigureAwait(false))
-            return false;
-        var put = new PutObjectRequest
+        for (var attempt = 1; ; attempt++)
         {
-            BucketName = bucket,
-            Key = name,
-            InputStream = content,
-            ContentType = "application/octet-stream",
-            IfNoneMatch = "*",
-            UseChunkEncoding = false, // which other services do not understand
-        };
-        try
-        {
-            await client.PutObjectAsync(put, cancellationToken).ConfigureAwait(false);
-            return true;
-        }
-        catch (AmazonS3Exception taken) when (taken.StatusCode == HttpStatusCode.PreconditionFailed)
-        {
-            return false;
+            // Some services ignore the condition of a put. They, too, must not replace an object.
+            if (await ExistsAsync(name, cancellationToken).ConfigureAwait(false))
+                return false;
+            try
+            {
+                await UploadAsync(name, content, cancellationToken).ConfigureAwait(false);
+                return true;
+            }
+            catch (AmazonS3Exception taken) when (taken.StatusCode == HttpStatusCode.PreconditionFailed)
+            {
+                return false;
+            }
+            catch (AmazonS3Exception busy) when (busy.StatusCode == HttpStatusCode.Conflict && attempt < MaxConflicts)
+            {
+                // Another request for this name is in flight, such as our own earlier attempt. The client does not retry this.
+                await Task.Delay(TimeSpan.FromMilliseconds(25 << attempt), Time, cancellationToken).ConfigureAwait(false);
+            }
         }
     }
 
@@ -88,9 +90,43 @@ public sealed class S3UnderStore(IAmazonS3 client, string bucket) : ServiceUnder
             "AccessDenied" => "Let these credentials get, put, delete and list the objects of the bucket.",
             "RequestTimeTooSkewed" => "Set the clock of this machine.",
             "InvalidObjectState" => "Restore the object from the archive, and let no rule move others there.",
-            "SlowDown" => "Try again later.",
+            "SlowDown" or "ConditionalRequestConflict" or "OperationAborted" => "Try again later.",
+            "NotImplemented" =>
+                "The service lacks a feature of S3. If it is checksums, set AWS_REQUEST_CHECKSUM_CALCULATION=when_required.",
             _ => null,
         });
+    }
+
+    /// <summary>A service that answers 501 to the condition is treated like one that ignores it.</summary>
+    private async ValueTask UploadAsync(string name, Stream content, CancellationToken cancellationToken)
+    {
+        var isConditional = !_rejectsConditions;
+        try
+        {
+            await client.PutObjectAsync(Put(name, content, isConditional), cancellationToken).ConfigureAwait(false);
+        }
+        catch (AmazonS3Exception unknown) when (isConditional && unknown.StatusCode == HttpStatusCode.NotImplemented)
+        {
+            await client.PutObjectAsync(Put(name, content, isConditional: false), cancellationToken).ConfigureAwait(false);
+            _rejectsConditions = true;
+        }
+    }
+
+    private PutObjectRequest Put(string name, Stream content, bool isConditional)
+    {
+        content.Position = 0;
+        var put = new PutObjectRequest
+        {
+            BucketName = bucket,
+            Key = name,
+            InputStream = content,
+            AutoCloseStream = false,
+            ContentType = "application/octet-stream",
+            UseChunkEncoding = false, // which other services do not understand
+        };
+        if (isConditional)
+            put.IfNoneMatch = "*";
+        return put;
     }
 
     private async ValueTask<int> ReadAsync(GetObjectRequest get, Memory<byte> destination, CancellationToken cancellationToken)

@@ -48,7 +48,7 @@ public abstract class ServiceUnderStore : IUnderStore
             var from = next;
             (var names, next) = await RunAsync($"{start}*", token => ListPageAsync(start, from, token),
                 cancellationToken).ConfigureAwait(false);
-            foreach (var name in names)
+            foreach (var name in names.Where(name => !name.EndsWith('/'))) // consoles and sync tools create these to show folders
                 yield return name;
         }
         while (next is not null);

@@ -59,7 +59,7 @@ public sealed class AzureBlobUnderStoreTests(SharedAzurite shared) : ServiceUnde
     private protected override IUnderStore Open(int port, InterceptedHttp? http = null, TimeProvider? time = null) =>
         new AzureBlobUnderStore(ContainerOf(port, _container, http)) { Time = time ?? TimeProvider.System };
 
-    private static BlobContainerClient ContainerOf(int port, string container, InterceptedHttp? http = null, string? key = null)
+    internal static BlobContainerClient ContainerOf(int port, string container, InterceptedHttp? http = null, string? key = null)
     {
         var account = $"AccountName={SharedAzurite.Account};AccountKey={key ?? SharedAzurite.Key}";
         var options = new BlobClientOptions { Transport = new HttpClientTransport(http ?? new InterceptedHttp()),

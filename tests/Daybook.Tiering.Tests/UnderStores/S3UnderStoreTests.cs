@@ -72,7 +72,7 @@ public sealed class S3UnderStoreTests(SharedS3 shared) : ServiceUnderStoreTests,
     private protected override IUnderStore Open(int port, InterceptedHttp? http = null, TimeProvider? time = null) =>
         new S3UnderStore(ClientOf(port, http), _bucket) { Time = time ?? TimeProvider.System };
 
-    private static AmazonS3Client ClientOf(int port, InterceptedHttp? http = null, string key = SharedS3.Key) =>
+    internal static AmazonS3Client ClientOf(int port, InterceptedHttp? http = null, string key = SharedS3.Key) =>
         new(new BasicAWSCredentials(key, SharedS3.Key), new AmazonS3Config
     {
         ServiceURL = $"http://127.0.0.1:{port}", ForcePathStyle = true, HttpClientFactory = new Clients(http ?? new InterceptedHttp()),
