@@ -29,6 +29,16 @@ public sealed class PostgresOptionsTests(SharedPostgres postgres)
         }
     }
 
+    [Theory]
+    [InlineData("Host=db", 100)]
+    [InlineData("Host=db;Max Auto Prepare=0", 0)]
+    [InlineData("Host=db;maxautoprepare=7", 7)]
+    public void Statements_are_prepared_unless_the_connection_string_says_otherwise(string connection, int expected)
+    {
+        using var source = new PostgresProjectionOptions { ConnectionString = connection }.Source();
+        Assert.Equal(expected, new Npgsql.NpgsqlConnectionStringBuilder(source.ConnectionString).MaxAutoPrepare);
+    }
+
     [Fact]
     public void Port_that_no_server_can_have_is_refused()
     {

@@ -81,7 +81,7 @@ public sealed record PostgresProjectionOptions
         try
         {
             var source = new NpgsqlConnectionStringBuilder(ConnectionString);
-            if (!source.ContainsKey("Max Auto Prepare"))
+            if (!source.ShouldSerialize("Max Auto Prepare")) // ContainsKey is true for every keyword that Npgsql knows
                 source.MaxAutoPrepare = 100;
             source.ApplicationName ??= "daybook";
             return source;
