@@ -17,9 +17,12 @@ internal sealed class BookieTelemetry : IDisposable
     private static readonly ConcurrentDictionary<BookieTelemetry, bool> s_clients = new();
     private static readonly Meter s_meter = new(Name);
 
-    private static readonly Histogram<double> s_duration =
-        s_meter.CreateHistogram<double>("bookkeeper.client.request.duration", "s",
-            "From handing a request over to its answer, or its failure.");
+    private static readonly Histogram<double> s_duration = s_meter.CreateHistogram<double>(
+        "bookkeeper.client.request.duration", "s", "From handing a request over to its answer, or its failure.", advice: new()
+        {
+            HistogramBucketBoundaries =
+                [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
+        });
 
     private static readonly Counter<long> s_reconnects =
         s_meter.CreateCounter<long>("bookkeeper.client.reconnects", description: "Connections made after the first to the same bookie.");

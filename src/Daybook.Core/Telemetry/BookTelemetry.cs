@@ -21,7 +21,10 @@ internal static class BookTelemetry
     private static readonly Meter s_meter = new(Name);
 
     private static readonly Histogram<double> s_takeovers = s_meter.CreateHistogram<double>(
-        "daybook.takeover.duration", "s", "From the lease of a partition to its first answer.");
+        "daybook.takeover.duration", "s", "From the lease of a partition to its first answer.", advice: new()
+        {
+            HistogramBucketBoundaries = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 60, 120, 300, 600],
+        });
 
     /// <summary>Begins the activity of a reaction to an event, as a part of the trace of the command that caused it.
     /// Null when nobody listens.</summary>

@@ -15,7 +15,11 @@ internal sealed class CommandTelemetry(string? book, int tracesPerSecond)
     private static readonly Meter s_meter = new(BookTelemetry.Name);
 
     private static readonly Histogram<double> s_commands = s_meter.CreateHistogram<double>(
-        "daybook.command.duration", "s", "From the sending of a command to its outcome.");
+        "daybook.command.duration", "s", "From the sending of a command to its outcome.", advice: new()
+        {
+            HistogramBucketBoundaries =
+                [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
+        });
 
     private readonly TraceLimit _traces = new(tracesPerSecond);
 

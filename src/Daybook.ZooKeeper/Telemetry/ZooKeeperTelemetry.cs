@@ -24,7 +24,12 @@ internal static class ZooKeeperTelemetry
     }
 
     /// <summary>From handing a request over to its reply, in seconds.</summary>
-    public static Histogram<double> RequestDuration { get; } = s_meter.CreateHistogram<double>("zookeeper.client.request.duration", "s");
+    public static Histogram<double> RequestDuration { get; } = s_meter.CreateHistogram<double>(
+        "zookeeper.client.request.duration", "s", advice: new()
+        {
+            HistogramBucketBoundaries =
+                [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
+        });
 
     public static UpDownCounter<int> Outstanding { get; } = s_meter.CreateUpDownCounter<int>("zookeeper.client.requests.outstanding");
 

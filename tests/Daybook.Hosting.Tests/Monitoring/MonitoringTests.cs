@@ -1,8 +1,15 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Daybook.BookKeeper;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Processes;
 using Daybook.Servers.Prometheus;
+using Daybook.ZooKeeper;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -47,6 +54,50 @@ public sealed partial class MonitoringTests
                 return await prometheus.CountAsync(expression) > 0;
             }, $"Prometheus found series for '{expression}'");
         }
+        await ExpectDurationsAsync(prometheus);
+    }
+
+    /// <summary>Records durations of 33 ms in the book's own instrument, under another book's name, and asks the panel.</summary>
+    private static async Task ExpectDurationsAsync(PrometheusServer prometheus)
+    {
+        var durations = Histograms().Single(histogram => histogram.Name == "daybook.command.duration");
+        var quantiles = Panels().Where(each => each.Contains("daybook_command_duration_seconds_bucket", StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(quantiles);
+        foreach (var expression in quantiles)
+        {
+            var shown = double.NaN;
+            await Wait.UntilAsync(async () =>
+            {
+                durations.Record(0.033, new KeyValuePair<string, object?>("daybook.book", "steady"));
+                var series = (await prometheus.QueryAsync(expression))?.FirstOrDefault(
+                    each => each.Labels.Contains("steady", StringComparison.Ordinal));
+                return double.TryParse(series?.Value, CultureInfo.InvariantCulture, out shown) && !double.IsNaN(shown);
+            }, $"Prometheus had a value for '{expression}'");
+            Assert.InRange(shown, 0.025, 0.05);
+        }
+    }
+
+    [Fact]
+    public void Every_histogram_has_buckets_for_seconds()
+    {
+        var holders = new[] { typeof(Book), typeof(ZooKeeperClient), typeof(BookKeeperClient) }.SelectMany(type => type.Assembly.GetTypes())
+            .Where(type => type.GetFields(BindingFlags.Static | BindingFlags.NonPublic).Any(field => field.FieldType == typeof(Meter)));
+        foreach (var holder in holders)
+            RuntimeHelpers.RunClassConstructor(holder.TypeHandle);
+
+        var histograms = Histograms();
+
+        Assert.Equal(3, histograms.Select(histogram => histogram.Meter.Name).Distinct().Count());
+        Assert.All(histograms, histogram => Assert.True(
+            histogram is { Unit: "s", Advice.HistogramBucketBoundaries: [<= 0.001, .., >= 60] }, histogram.Name));
+    }
+
+    private static List<Histogram<double>> Histograms()
+    {
+        var found = new ConcurrentQueue<Instrument>();
+        using var listener = new MeterListener { InstrumentPublished = (instrument, _) => found.Enqueue(instrument) };
+        listener.Start();
+        return [.. found.OfType<Histogram<double>>().Where(each => each.Meter.Name.StartsWith("Daybook", StringComparison.Ordinal))];
     }
 
     private static IEnumerable<string> Panels() =>

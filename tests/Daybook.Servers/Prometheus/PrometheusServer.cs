@@ -37,7 +37,11 @@ public sealed class PrometheusServer : IAsyncDisposable
 
     /// <summary>The number of series that an expression has now; null while the server does not answer.</summary>
     /// <exception cref="InvalidOperationException">The expression is refused, or the server has ended.</exception>
-    public async Task<int?> CountAsync(string expression)
+    public async Task<int?> CountAsync(string expression) => (await QueryAsync(expression))?.Count;
+
+    /// <summary>The labels and the current value of each series of an expression; null while the server does not answer.</summary>
+    /// <exception cref="InvalidOperationException">The expression is refused, or the server has ended.</exception>
+    public async Task<IReadOnlyList<(string Labels, string Value)>?> QueryAsync(string expression)
     {
         if (_process.HasExited)
             throw new InvalidOperationException($"Prometheus ended. Its log ends:\n{_process.OutputTail}");
@@ -45,7 +49,8 @@ public sealed class PrometheusServer : IAsyncDisposable
         {
             var answer = JsonDocument.Parse(
                 await _client.GetStringAsync($"/api/v1/query?query={Uri.EscapeDataString(expression)}")).RootElement;
-            return answer.GetProperty("data").GetProperty("result").GetArrayLength();
+            return [.. answer.GetProperty("data").GetProperty("result").EnumerateArray()
+                .Select(series => (series.GetProperty("metric").GetRawText(), series.GetProperty("value")[1].GetString()!))];
         }
         catch (HttpRequestException refused) when (refused.StatusCode == System.Net.HttpStatusCode.BadRequest)
         {
