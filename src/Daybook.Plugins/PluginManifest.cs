@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Files;
 
 namespace Daybook.Plugins;
 
@@ -28,6 +29,8 @@ internal sealed record PluginManifest(
         RespectRequiredConstructorParameters = true,
         RespectNullableAnnotations = true,
         AllowDuplicateProperties = false,
+        AllowTrailingCommas = true,
+        ReadCommentHandling = JsonCommentHandling.Skip,
     };
 
     /// <exception cref="DaybookException">It is no manifest; the message names the field.</exception>
@@ -35,7 +38,8 @@ internal sealed record PluginManifest(
     {
         try
         {
-            return JsonSerializer.Deserialize<PluginManifest>(json, s_json) ?? throw new JsonException("It is null.");
+            return JsonSerializer.Deserialize<PluginManifest>(TextFile.Decode(json, FileName), s_json)
+                ?? throw new JsonException("It is null.");
         }
         catch (JsonException e)
         {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Daybook.Files;
 
 namespace Daybook.Plugins;
 
@@ -9,6 +10,7 @@ namespace Daybook.Plugins;
 /// </summary>
 public static class PluginSignature
 {
+    private const int HashLength = 2 * SHA256.HashSizeInBytes;
     private const string ListName = "plugin.sha256";
     private const string SignatureName = ListName + ".sig";
 
@@ -52,7 +54,8 @@ public static class PluginSignature
         if (!keys.Any(key => IsSignedBy(key, list, signature)))
             throw PluginPackage.Refused(
                 folder, $"it is signed by a key that this host does not know, or its '{ListName}' was changed after it was signed");
-        var signed = Encoding.UTF8.GetString(list).Split('\n', StringSplitOptions.RemoveEmptyEntries).ToHashSet(StringComparer.Ordinal);
+        var signed = TextFile.Decode(list, ListName).Split(["\r\n", "\n"], StringSplitOptions.RemoveEmptyEntries)
+            .Select(Canonical).ToHashSet(StringComparer.Ordinal);
         foreach (var file in files.Where(IsListed))
         {
             if (!signed.Remove(LineOf(file)))
@@ -71,7 +74,7 @@ public static class PluginSignature
         var key = ECDsa.Create();
         try
         {
-            key.ImportFromPem(pem);
+            key.ImportFromPem(pem.AsSpan().TrimStart('\uFEFF'));
             return key;
         }
         catch (Exception e) when (e is ArgumentException or CryptographicException)
@@ -87,6 +90,11 @@ public static class PluginSignature
         using var key = KeyOf(publicKey);
         return key.VerifyData(list, signature, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
     }
+
+    /// <summary>A line as <see cref="LineOf"/> writes it. Tools on Windows write upper case, or a star before the name.</summary>
+    private static string Canonical(string line) => line.Length > HashLength + 2 && line.AsSpan(HashLength, 2) is "  " or " *"
+        ? $"{line[..HashLength].ToLowerInvariant()}  {line[(HashLength + 2)..]}"
+        : line;
 
     private static bool IsListed(KeyValuePair<string, byte[]> file) => file.Key is not (ListName or SignatureName);
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 
 namespace Daybook.Plugins.Tests;
 
@@ -28,6 +29,24 @@ public sealed class SignatureTests : IDisposable
         Sign(_key);
         using var other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         await using var book = await OpenAsync(other, _key);
+        Assert.IsType<Outcome.Accepted>(await book.AddAsync("nail", 1));
+    }
+
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    public async Task Manifest_and_list_that_were_written_on_Windows_serve(string name)
+    {
+        var encoding = Encoding.GetEncoding(name);
+        File.WriteAllText(PathOf("plugin.json"), $"// stock\r\n{File.ReadAllText(PathOf("plugin.json"))[..^1]},\r\n}}\r\n", encoding);
+        PluginSignature.Sign(PathOf("."), $"\uFEFF{_key.ExportPkcs8PrivateKeyPem().ReplaceLineEndings("\r\n")}");
+        var lines = File.ReadAllLines(PathOf("plugin.sha256")).Select(line => $"{line[..64].ToUpperInvariant()} *{line[66..]}\r\n");
+        File.WriteAllText(PathOf("plugin.sha256"), string.Concat(lines), encoding);
+        File.WriteAllBytes(PathOf("plugin.sha256.sig"),
+            _key.SignData(File.ReadAllBytes(PathOf("plugin.sha256")), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence));
+
+        await using var book = await OpenAsync(_key);
+
         Assert.IsType<Outcome.Accepted>(await book.AddAsync("nail", 1));
     }
 

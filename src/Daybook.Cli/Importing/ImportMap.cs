@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Files;
 
 namespace Daybook.Cli.Importing;
 
@@ -17,7 +18,7 @@ internal sealed record ImportMap(IReadOnlyDictionary<string, string> Events, IRe
     private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true, UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow, ReadCommentHandling = JsonCommentHandling.Skip,
-        AllowTrailingCommas = true,
+        AllowTrailingCommas = true, AllowDuplicateProperties = false,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
     };
@@ -36,7 +37,7 @@ internal sealed record ImportMap(IReadOnlyDictionary<string, string> Events, IRe
     {
         try
         {
-            var map = JsonSerializer.Deserialize<ImportMap>(await File.ReadAllTextAsync(path).ConfigureAwait(false), s_json);
+            var map = JsonSerializer.Deserialize<ImportMap>(await TextFile.ReadAsync(path).ConfigureAwait(false), s_json);
             return map ?? throw new JsonException("it is null");
         }
         catch (JsonException error)
@@ -52,13 +53,13 @@ internal sealed record ImportMap(IReadOnlyDictionary<string, string> Events, IRe
     public async Task CheckAsync(MartenStore store)
     {
         var (events, streams, _) = await store.TypesAsync().ConfigureAwait(false);
-        var missing = events.Where(e => !Events.ContainsKey(e)).Select(e => $"event type '{e}'")
-            .Concat(streams.Where(s => !Streams.ContainsKey(s))
+        var missing = events.Where(e => string.IsNullOrWhiteSpace(Events.GetValueOrDefault(e))).Select(e => $"event type '{e}'")
+            .Concat(streams.Where(s => string.IsNullOrWhiteSpace(Streams.GetValueOrDefault(s)))
                 .Select(s => s.Length == 0 ? "streams without aggregate ('')" : $"streams of '{s}'")).ToList();
         if (missing.Count > 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The mapping file has no name for: {string.Join(", ", missing)}. Add each to \"events\" or \"streams\".");
-        if (Streams.FirstOrDefault(s => !s.Value.Contains(Id, StringComparison.Ordinal)) is { Key: not null } whole)
+        if (Streams.FirstOrDefault(s => s.Value?.Contains(Id, StringComparison.Ordinal) == false) is { Key: not null } whole)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"In the mapping file, the streams of '{whole.Key}' are called '{whole.Value}', without {Id}: all would be one.");
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Nodes;
 using Daybook.Cli.Reports;
+using Daybook.Files;
 using Daybook.Plugins;
 
 namespace Daybook.Cli.Plugins;
@@ -41,7 +42,7 @@ internal static class PluginCommands
         sign.SetAction(async (words, token) =>
         {
             PluginSignature.Sign(words.GetRequiredValue(folder),
-                await File.ReadAllTextAsync(words.GetRequiredValue(key), token).ConfigureAwait(false));
+                await TextFile.ReadAsync(words.GetRequiredValue(key), token).ConfigureAwait(false));
             await words.InvocationConfiguration.Output.WriteLineAsync($"The plugin in '{words.GetRequiredValue(folder)}' is signed.")
                 .ConfigureAwait(false);
         });
