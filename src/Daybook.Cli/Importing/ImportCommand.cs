@@ -44,6 +44,7 @@ internal static class ImportCommand
         try
         {
             await using var store = await MartenStore.OpenAsync(from.Connection, from.Schema).ConfigureAwait(false);
+            await ImportWarnings.WriteAsync(store, output).ConfigureAwait(false);
             if (!File.Exists(file))
                 return await WriteMapAsync(store, file, output).ConfigureAwait(false);
             var map = await ImportMap.ReadAsync(file).ConfigureAwait(false);

@@ -31,6 +31,7 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, BookFolder 
     /// <exception cref="DaybookException">An event cannot be copied, or the book has other events in a stream.</exception>
     public async Task<long> RunAsync()
     {
+        await RequireNoSkippedAsync().ConfigureAwait(false);
         var (there, read, appended) = (await StreamTally.OfAsync(book).ConfigureAwait(false), 0L, 0L);
         await foreach (var e in store.ReadAsync().ConfigureAwait(false))
         {
@@ -49,6 +50,20 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, BookFolder 
         while (_appending.Count > 0)
             await CheckOldestAsync().ConfigureAwait(false);
         return appended;
+    }
+
+    /// <summary>An earlier run may have copied an event that is skipped now, and a book cannot take an event back.</summary>
+    private async Task RequireNoSkippedAsync()
+    {
+        if (await store.SkippedAsync().ConfigureAwait(false) is not { Count: > 0 } skipped)
+            return;
+        await foreach (var recorded in book.ReadAsync().ConfigureAwait(false))
+        {
+            if (skipped.Contains(recorded.Metadata.CommandId.Value))
+                throw new DaybookException(ErrorCode.VersionMismatch,
+                    $"An earlier import has copied version {recorded.Version} of stream '{recorded.Stream}', which is marked as skipped " +
+                    "in Marten. Import into a new folder.");
+        }
     }
 
     /// <returns>The append; null when the book has the event.</returns>
@@ -97,7 +112,7 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, BookFolder 
         var headers = new Dictionary<string, string> { [TimeHeader] = e.Time.ToString("O", CultureInfo.InvariantCulture) };
         if (e.User is not null)
             headers[UserHeader] = e.User;
-        if (e.Headers is not null)
+        if (e.Headers is not (null or "null"))
         {
             using var json = JsonDocument.Parse(e.Headers);
             foreach (var header in json.RootElement.EnumerateObject())

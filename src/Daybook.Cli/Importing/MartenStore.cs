@@ -17,6 +17,8 @@ internal sealed class MartenStore : IAsyncDisposable
     private MartenStore(NpgsqlDataSource source, NpgsqlConnection connection, MartenTables tables) =>
         (_source, _connection, _tables) = (source, connection, tables);
 
+    private string IsCopied => $"e.type <> '{Tombstone}' and not {_tables.IsSkipped}";
+
     /// <summary>Opens a store.</summary>
     /// <param name="connectionString">The Npgsql connection string.</param>
     /// <param name="schema">The schema of the events.</param>
@@ -41,12 +43,11 @@ internal sealed class MartenStore : IAsyncDisposable
     /// <summary>The aliases of all event types, and of all aggregates that have streams, with an empty one for streams without.</summary>
     public async Task<(IReadOnlyList<string> Events, IReadOnlyList<string> Streams, bool HasTenants)> TypesAsync()
     {
-        var events = await TextsAsync($"select distinct type from {_tables.Events} where type <> '{Tombstone}' order by 1")
-            .ConfigureAwait(false);
+        var events = await TextsAsync($"select distinct e.type from {_tables.Events} e where {IsCopied} order by 1").ConfigureAwait(false);
         var streams = await TextsAsync(
             $"""
             select distinct coalesce(s.type, '') from {_tables.Streams} s
-            where exists (select from {_tables.Events} e where e.stream_id = s.id and e.type <> '{Tombstone}') order by 1
+            where exists (select from {_tables.Events} e where e.stream_id = s.id and {IsCopied}) order by 1
             """).ConfigureAwait(false);
         var tenants = await TextsAsync($"select tenant_id from {_tables.Events} where tenant_id <> '{DefaultTenant}' limit 1")
             .ConfigureAwait(false);
@@ -60,17 +61,35 @@ internal sealed class MartenStore : IAsyncDisposable
         return (long)(await count.ExecuteScalarAsync().ConfigureAwait(false))!;
     }
 
-    /// <summary>How many events it has.</summary>
+    /// <summary>The ids of the events that are marked as skipped.</summary>
+    public async Task<HashSet<Guid>> SkippedAsync() =>
+        [.. (await TextsAsync($"select e.id::text from {_tables.Events} e where {_tables.IsSkipped}").ConfigureAwait(false))
+            .Select(Guid.Parse)];
+
+    /// <summary>The streams that lack some of their events: those that Marten has compacted, or the others.</summary>
+    public Task<IReadOnlyList<string>> IncompleteAsync(bool compacted) => TextsAsync(
+        $"""
+        select e.stream_id::text from {_tables.Events} e where e.type <> '{Tombstone}' group by e.stream_id, e.tenant_id
+        having {(compacted ? "" : "count(*) < max(e.version) and not")} bool_or({_tables.IsCompacted}) order by 1
+        """);
+
+    /// <summary>Whether the store is set up for tags (dynamic consistency boundaries), or has any.</summary>
+    public async Task<bool> HasTagsAsync() =>
+        (await TextsAsync($"{_tables.TagTables} union all select 'tags' from {_tables.Events} e where {_tables.HasTags} limit 1")
+            .ConfigureAwait(false)).Count > 0;
+
+    /// <summary>How many events there are to copy.</summary>
     public async Task<long> CountAsync()
     {
-        await using var count = new NpgsqlCommand($"select count(*) from {_tables.Events}", _connection) { CommandTimeout = 0 };
+        await using var count = new NpgsqlCommand($"select count(*) from {_tables.Events} e where {IsCopied}", _connection);
+        count.CommandTimeout = 0;
         return (long)(await count.ExecuteScalarAsync().ConfigureAwait(false))!;
     }
 
-    /// <summary>Reads all events in the order of their numbers, archived ones too.</summary>
+    /// <summary>Reads all events in the order of their numbers, archived ones too, but not skipped ones.</summary>
     public async IAsyncEnumerable<MartenEvent> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        await using var command = new NpgsqlCommand(_tables.Select($"e.type <> '{Tombstone}'"), _connection) { CommandTimeout = 0 };
+        await using var command = new NpgsqlCommand(_tables.Select(IsCopied), _connection) { CommandTimeout = 0 };
         await using var rows = await command.ExecuteReaderAsync(CommandBehavior.SequentialAccess, cancellationToken).ConfigureAwait(false);
         while (await rows.ReadAsync(cancellationToken).ConfigureAwait(false))
             yield return Event(rows);

@@ -29,6 +29,23 @@ internal sealed class MartenTables
     /// <summary>The table of streams, qualified and quoted.</summary>
     public string Streams { get; }
 
+    /// <summary>The condition that event <c>e</c> is marked as skipped, which hides it from aggregates and projections.</summary>
+    public string IsSkipped => _columns.Contains("is_skipped") ? "coalesce(e.is_skipped, false)" : "false";
+
+    /// <summary>The condition that event <c>e</c> is the snapshot which replaced the earlier events of a compacted stream.</summary>
+    public string IsCompacted => $"(e.type ilike 'compacted<%' or coalesce({Text("mt_dotnet_type")}, '') like '%Events.Compacted`1%')";
+
+    /// <summary>The condition that event <c>e</c> has tags in the table of events.</summary>
+    public string HasTags => $"coalesce({Text("tags")}, '') <> ''";
+
+    /// <summary>The statement that selects the tables in which Marten keeps tags otherwise.</summary>
+    public string TagTables =>
+        $"""
+        select relname::text from pg_class where relkind in ('r', 'p') and starts_with(relname, 'mt_event_tag_')
+            and relnamespace = (select relnamespace from pg_class
+                where oid = '{Events.Replace("'", "''", StringComparison.Ordinal)}'::regclass)
+        """;
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no event store, or one of an unknown
     /// format.</exception>
     public static async Task<MartenTables> ReadAsync(NpgsqlConnection connection, string schema)

@@ -26,6 +26,7 @@ public sealed class JsonEventSerializer : IEventSerializer
         ArgumentNullException.ThrowIfNull(resolvers);
         _options = new JsonSerializerOptions(JsonSerializerDefaults.Web)
         {
+            AllowOutOfOrderMetadataProperties = true, // a body that was stored as jsonb has its type discriminator anywhere
             TypeInfoResolver = JsonTypeInfoResolver.Combine(
                 [.. resolvers, .. TypeReflection.IsSupported ? [new DefaultJsonTypeInfoResolver()] : (IJsonTypeInfoResolver[])[]]),
         };

@@ -181,6 +181,53 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
         await FailsAsync("odd", "has no column is_archived");
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Skipped_events_are_left_out_and_polymorphic_ones_fold()
+    {
+        await using var marten = await StoreAsync("skips", o => o.Events.EnableEventSkippingInProjectionsOrSubscriptions = true);
+        await using var session = marten.LightweightSession();
+        var wallet = session.Events.StartStream<MartenWallet>(new WalletOpened("amy", s_day), new WalletChanged(1000, Reason.Gift),
+            new WalletChanged(15, Reason.Sale), new WalletFunded(new BankPayment("DE02"))).Id;
+        await session.SaveChangesAsync();
+        await marten.Storage.Database.MarkEventsAsSkipped([2]);
+        await NameAsync("wallet_opened", "wallet_changed", "marten_wallet", "wallet/{id}");
+
+        var (code, output, error) = await ImportAsync("skips");
+
+        Assert.True(code == 0, output + error);
+        Assert.Equal(["Warning: 1 events are marked as skipped in Marten, and are left out."], WarningsIn(output));
+        await using (var book = await OpenAsync())
+            Assert.Equal(new Wallet($"amy {s_day:O}", 15, "SaleDE02"), (await book.ReadAsync<Wallet>(wallet)).State);
+        await marten.Storage.Database.MarkEventsAsSkipped([3]);
+        await FailsAsync("skips", $"An earlier import has copied version 2 of stream 'wallet/{wallet}', which is marked as skipped");
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Streams_that_were_compacted_or_lack_events_and_tags_get_a_warning()
+    {
+        await using var marten = await StoreAsync("compact", options => options.Projections.LiveStreamAggregation<MartenWallet>());
+        await using var session = marten.LightweightSession();
+        var wallets = Enumerable.Range(0, 3).Select(_ => session.Events.StartStream<MartenWallet>(
+            new WalletOpened("amy", s_day), new WalletChanged(1, Reason.Gift), new WalletChanged(2, Reason.Sale)).Id).ToList();
+        await session.SaveChangesAsync();
+        await session.Events.CompactStreamAsync<MartenWallet>(wallets[0]);
+        await session.SaveChangesAsync();
+        await ExecuteAsync($"delete from compact.mt_events where stream_id = '{wallets[1]}' and version = 2");
+        await ExecuteAsync("create table compact.mt_event_tag_student (seq_id bigint)");
+
+        var (mapping, import) = (await ImportAsync("compact"), await ImportAsync("compact"));
+
+        Assert.True(import.Code == 0, import.Output + import.Error);
+        Assert.Equal(WarningsIn(mapping.Output), WarningsIn(import.Output));
+        Assert.Collection(WarningsIn(import.Output),
+            line => Assert.Contains($"1 streams are compacted ('{wallets[0]}')", line, StringComparison.Ordinal),
+            line => Assert.Contains($"1 streams lack versions in Marten ('{wallets[1]}')", line, StringComparison.Ordinal),
+            line => Assert.Contains("tags, which are not copied", line, StringComparison.Ordinal));
+    }
+
+    private static string[] WarningsIn(string output) =>
+        [.. output.Split(Environment.NewLine).Where(line => line.StartsWith("Warning: ", StringComparison.Ordinal))];
+
     private async Task FailsAsync(string schema, string message)
     {
         var (code, output, error) = await ImportAsync(schema);
@@ -217,7 +264,10 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
     private Task NameAsync(string opened, string changed, string aggregate, string streams) => File.WriteAllTextAsync(_folder["map"],
         JsonSerializer.Serialize(new
     {
-        events = new Dictionary<string, string> { [opened] = "wallet.opened.v1", [changed] = "wallet.changed.v1" },
+        events = new Dictionary<string, string>
+        {
+            [opened] = "wallet.opened.v1", [changed] = "wallet.changed.v1", ["wallet_funded"] = "wallet.funded.v1",
+        },
         streams = new Dictionary<string, string> { [aggregate] = streams },
     }));
 

@@ -17,9 +17,20 @@ public sealed record WalletOpened(string Owner, DateTimeOffset At);
 [EventType("wallet.changed.v1")]
 public sealed record WalletChanged(decimal Amount, Reason Reason, string? Note = null);
 
+/// <summary>jsonb sorts short keys first, so <c>Iban</c> comes before the discriminator.</summary>
+[JsonDerivedType(typeof(BankPayment), "bank")]
+public abstract record Payment;
+
+public sealed record BankPayment(string Iban) : Payment;
+
+[EventType("wallet.funded.v1")]
+public sealed record WalletFunded(Payment By);
+
 /// <summary>A wallet as Marten folds it.</summary>
 public sealed class MartenWallet
 {
+    public Guid Id { get; set; }
+
     public string Owner { get; set; } = "";
 
     public decimal Balance { get; set; }
@@ -38,6 +49,8 @@ public sealed record Wallet(string Owner, decimal Balance, string Notes)
     public static Wallet Create(WalletOpened e) => new($"{e.Owner} {e.At:O}", 0, "");
 
     public Wallet Apply(WalletChanged e) => this with { Balance = Balance + e.Amount, Notes = $"{Notes}{e.Reason}{e.Note}" };
+
+    public Wallet Apply(WalletFunded e) => this with { Notes = $"{Notes}{((BankPayment)e.By).Iban}" };
 }
 
 public sealed record Pay(Guid Wallet, decimal Amount);
