@@ -4,22 +4,20 @@ using System.Text;
 namespace Bank.Import;
 
 /// <summary>
-/// Reads the records of a CSV file in UTF-8 as a stream, in constant memory. Its header shows whether a comma, a semicolon or a tab
+/// Reads the records of a CSV file in Unicode as a stream, in constant memory. Its header shows whether a comma, a semicolon or a tab
 /// separates the cells.
 /// </summary>
 public static class CsvReader
 {
-    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-
     /// <summary>Reads the records; the first one is the header.</summary>
     /// <param name="content">The bytes; stays open.</param>
     /// <param name="file">The name to use in messages.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    /// <exception cref="JournalFormatException">The content is not CSV, or not UTF-8.</exception>
+    /// <exception cref="JournalFormatException">The content is not CSV, or not Unicode.</exception>
     public static async IAsyncEnumerable<CsvRecord> ReadAsync(
         Stream content, string file, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        using var reader = new StreamReader(content, Utf8, leaveOpen: true);
+        using var reader = await CsvText.OpenAsync(content, cancellationToken);
         var buffer = new char[16 * 1024];
         var row = 1;
         var count = await FillAsync(reader, buffer, new CsvPlace(file, row), cancellationToken);
@@ -48,7 +46,9 @@ public static class CsvReader
         }
         catch (DecoderFallbackException e)
         {
-            throw new JournalFormatException(last, null, $"after this row, the file is not valid UTF-8 ({e.Message})");
+            var encoding = reader.CurrentEncoding.WebName.ToUpperInvariant();
+            throw new JournalFormatException(last, null,
+                $"after this row, the file is not valid {encoding} ({e.Message}); save it as UTF-8 ('CSV UTF-8' in Excel)");
         }
     }
 }

@@ -41,6 +41,7 @@ public sealed class Importer(IDaybook book, Delivery delivery)
         var each = entries.DistinctBy(entry => entry.Post.Entry).ToArray();
         foreach (var entry in each.Where(entry => entry.Violations.Count > 0))
             await AdmitAsync(entry, cancellationToken);
+        await SpellingCheck.RunAsync(book, each, cancellationToken);
         int posted = 0, present = entries.Length - each.Length;
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = MaxInFlight, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(each, parallel, async (entry, token) =>

@@ -34,10 +34,16 @@ internal sealed class JournalFileBuilder(string path)
     {
         if (_dialect is null)
             throw new JournalFormatException(new CsvPlace(path, 1), null, "the file is empty; a header was expected");
-        var notes = _dialect.Finish();
+        string[] notes = [.. _dialect.Finish(), .. AccountsInTwoCases()];
         var identity = new EntryIdentity();
         return new JournalFile(path, [.. _drafts.Select(draft => Entry(draft, identity))], notes);
     }
+
+    /// <summary>Only a warning: hledger and beancount keep such accounts apart too, and no amount changes.</summary>
+    private IEnumerable<string> AccountsInTwoCases() => _drafts.SelectMany(draft => draft.Postings)
+        .Select(posting => posting.Account.Value).Distinct().GroupBy(name => name, StringComparer.OrdinalIgnoreCase)
+        .Where(names => names.Count() > 1)
+        .Select(names => $"{path}: the accounts '{string.Join("' and '", names)}' differ only in letter case, and are kept apart.");
 
     private static ImportedEntry Entry(TransactionDraft draft, EntryIdentity identity)
     {

@@ -54,6 +54,28 @@ public sealed class CsvReaderTests
         Assert.Contains("not valid UTF-8", error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("utf-8")]
+    [InlineData("utf-16")]
+    [InlineData("utf-16BE")]
+    [InlineData("utf-32")]
+    [InlineData("utf-32BE")]
+    public async Task Unicode_is_read_with_and_without_a_byte_order_mark(string encoding)
+    {
+        foreach (var text in new[] { "a,b\r\n1,\u20AC", "\uFEFFa,b\r\n1,\u20AC" })
+        {
+            var records = await ReadAsync(Encoding.GetEncoding(encoding).GetBytes(text));
+            Assert.Equal([["a", "b"], ["1", "\u20AC"]], records.Select(record => record.Cells));
+        }
+    }
+
+    [Theory]
+    [InlineData(new byte[] { 0xEF, 0xBB, 0xBF, 0x61, 0xE9, 0x0A }, "not valid UTF-8")]
+    [InlineData(new byte[] { 0xFF, 0xFE, 0x61, 0, 0, 0xD8, 0x0A, 0 }, "not valid UTF-16")]
+    public async Task Invalid_bytes_after_a_byte_order_mark_are_not_replaced(byte[] bytes, string message) =>
+        Assert.Contains(message, (await Assert.ThrowsAsync<JournalFormatException>(() => ReadAsync(bytes))).Message,
+            StringComparison.Ordinal);
+
     private static Task<List<CsvRecord>> ReadAsync(string text) => ReadAsync(Encoding.UTF8.GetBytes(text));
 
     private static async Task<List<CsvRecord>> ReadAsync(byte[] bytes)
