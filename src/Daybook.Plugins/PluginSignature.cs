@@ -70,7 +70,7 @@ public static class PluginSignature
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is no such key.</exception>
     internal static ECDsa KeyOf(string pem)
     {
-        ArgumentException.ThrowIfNullOrEmpty(pem);
+        ArgumentNullException.ThrowIfNull(pem);
         var key = ECDsa.Create();
         try
         {

@@ -98,9 +98,11 @@ public sealed class SignatureTests : IDisposable
         File.Delete(PathOf("texts/about"));
     });
 
-    [Fact]
-    public void Text_that_is_no_key_is_refused() => Assert.Contains("no EC key", Assert.Throws<DaybookException>(
-        () => new PluginOptions().RequireSignature("secret")).Message, StringComparison.Ordinal);
+    [Theory]
+    [InlineData("secret")]
+    [InlineData("")]
+    public void Text_that_is_no_key_is_refused(string text) => Assert.Contains("no EC key", Assert.Throws<DaybookException>(
+        () => new PluginOptions().RequireSignature(text)).Message, StringComparison.Ordinal);
 
     private string PathOf(string file) => Path.Combine(_folder.Root, "stock", file);
 

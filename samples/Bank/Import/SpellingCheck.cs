@@ -34,10 +34,10 @@ internal static class SpellingCheck
 
     private static void Check(CsvPlace place, string currency, Spellings currencies)
     {
-        if (currencies.InOtherCase(currency) is { } otherCase)
+        if (currencies.InOtherStyle(currency) is { } other)
             throw new JournalFormatException(place, null,
-                $"the currencies '{currency}' and '{otherCase}' differ only in letter case; use one spelling, or rename one of them if " +
-                "they are different currencies");
+                $"the currencies '{currency}' and '{other}' differ only in letter case, width, dots or spaces; use one spelling, or " +
+                "rename one of them if they are different currencies");
         if (currencies.InOtherForm(currency) is { } otherForm)
             throw new JournalFormatException(place, null, $"the currencies '{currency}' and '{otherForm}' {OtherForm}");
     }

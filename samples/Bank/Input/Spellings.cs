@@ -6,15 +6,20 @@ namespace Bank.Input;
 /// <param name="names">All names, each once.</param>
 internal sealed class Spellings(IReadOnlyCollection<string> names)
 {
-    private readonly ILookup<string, string> _byCase = names.ToLookup(name => name, StringComparer.OrdinalIgnoreCase);
+    private readonly ILookup<string, string> _byLetters = names.ToLookup(Letters, StringComparer.OrdinalIgnoreCase);
     private readonly string[] _decomposed = [.. names.Where(name => name.Any(IsCombining))];
 
-    /// <summary>Another name that differs only in letter case; null when there is none.</summary>
-    public string? InOtherCase(string name) => _byCase[name].FirstOrDefault(other => other != name);
+    /// <summary>Another name that differs only in letter case, letter width, dots or spaces; null when there is none.</summary>
+    public string? InOtherStyle(string name) => _byLetters[Letters(name)].FirstOrDefault(other => other != name);
 
     /// <summary>Another name whose accents are encoded differently (Unicode's NFC and NFD); null when there is none.</summary>
     public string? InOtherForm(string name) => (name.Any(IsCombining) ? names : _decomposed)
         .FirstOrDefault(other => other != name && LookAlike(name, other));
+
+    /// <summary>Without dots and spaces, and with ASCII for the full-width forms of East Asian keyboards.</summary>
+    private static string Letters(string name) => string.Concat(name
+        .Select(c => c is >= '\uFF01' and <= '\uFF5E' ? (char)(c - '\uFF01' + '!') : c)
+        .Where(c => c != '.' && !char.IsWhiteSpace(c)));
 
     /// <summary>The Bank runs without ICU, where <see cref="string.Normalize()"/> does nothing. So a letter with combining marks matches
     /// any letter outside ASCII that is written with fewer characters.</summary>

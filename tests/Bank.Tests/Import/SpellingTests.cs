@@ -10,6 +10,8 @@ public sealed class SpellingTests
 {
     [Theory]
     [InlineData("x A -5 eur", "x B 5 EUR", "the currencies 'eur' and 'EUR' differ only in letter case")]
+    [InlineData("x A -5 EUR.", "x B 5 EUR", "the currencies 'EUR.' and 'EUR' differ only")]
+    [InlineData("x A -5 \uFF25\uFF35\uFF32", "x B 5 EUR", "and 'EUR' differ only in letter case, width")]
     [InlineData("x A -5 Pe\u00F1a", "x B 5 Pen\u0303a", "the currencies 'Pe\u00F1a' and 'Pen\u0303a' differ only in how their accents")]
     [InlineData("x A -5 \u110B\u116F\u11AB", "x B 5 \uC6D0", "differ only in how their accents")]
     [InlineData("x Caf\u00E9 -5 EUR", "x Cafe\u0301 5 EUR", "the accounts 'Caf\u00E9' and 'Cafe\u0301' differ only in how their accents")]
