@@ -6,6 +6,7 @@ using Bank.Import;
 using Bank.ReadModels;
 using Daybook;
 using Daybook.Projections;
+using Daybook.Terminals;
 
 namespace Bank;
 
@@ -20,6 +21,7 @@ internal static class BankProgram
     /// <returns>0 on success, 1 on failure, 2 when the command line or a file is invalid.</returns>
     public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter error, bool isTerminal)
     {
+        (output, error) = (TerminalText.Escaping(output), TerminalText.Escaping(error));
         var words = Commands(new BankOptions(), output, isTerminal).Parse(args);
         foreach (var mistake in words.Errors)
             await error.WriteLineAsync($"bank: {mistake.Message}");
@@ -131,7 +133,8 @@ internal static class BankProgram
     {
         await services.GetRequiredService<ReadModelClock>().CatchUpAsync();
         var rows = services.GetRequiredService<IReadModel<Balance>>().QueryAsync().Select(row => row.Value);
-        await (csv ? BalanceReport.WriteCsvAsync(rows, output) : BalanceReport.WriteTableAsync(rows, output));
+        // CSV is data, and the names of accounts and currencies cannot hold control characters.
+        await (csv ? BalanceReport.WriteCsvAsync(rows, TerminalText.Unwrap(output)) : BalanceReport.WriteTableAsync(rows, output));
         return Ok;
     }
 

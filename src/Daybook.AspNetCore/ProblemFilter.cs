@@ -1,3 +1,4 @@
+using Daybook.Terminals;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -20,7 +21,7 @@ internal static partial class ProblemFilter
         {
             if (e is DaybookException { IsTransient: false } error
                 && ProblemResult.StatusOf(error) >= StatusCodes.Status500InternalServerError)
-                LogFailed(services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(DaybookEndpoints)), e,
+                LogFailed(TerminalText.Escaping(services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(DaybookEndpoints))), e,
                     invocation.HttpContext.Request.Path);
             return problem;
         }

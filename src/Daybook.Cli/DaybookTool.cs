@@ -14,6 +14,7 @@ using Daybook.Cli.Projections;
 using Daybook.Cli.Status;
 using Daybook.Cli.Streams;
 using Daybook.Cli.Transactions;
+using Daybook.Terminals;
 
 namespace Daybook.Cli;
 
@@ -36,6 +37,7 @@ internal static class DaybookTool
         IReadOnlyList<string> args, Func<string, string?> variable, TextWriter output, TextWriter error, TimeProvider? time = null,
         CancellationToken cancellationToken = default)
     {
+        (output, error) = (TerminalText.Escaping(output), TerminalText.Escaping(error));
         var words = Create(variable, time).Parse(args.Count == 0 ? ["--help"] : args);
         foreach (var mistake in words.Errors)
             await error.WriteLineAsync($"daybook: {mistake.Message}").ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using Daybook.Terminals;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -17,7 +18,7 @@ internal sealed partial class HostedBook(DaybookBuilder builder, IServiceProvide
     private static readonly TimeSpan s_settled = TimeSpan.FromSeconds(1);
     private static int s_rehearsed;
 
-    private readonly ILogger _logger = logging.CreateLogger<HostedBook>();
+    private readonly ILogger _logger = TerminalText.Escaping(logging.CreateLogger<HostedBook>());
     private readonly CancellationTokenSource _stopping = new();
     private Book? _book;
     private Task _watching = Task.CompletedTask;

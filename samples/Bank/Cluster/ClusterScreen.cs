@@ -1,3 +1,5 @@
+using Daybook.Terminals;
+
 namespace Bank.Cluster;
 
 /// <summary>
@@ -9,6 +11,7 @@ internal sealed class ClusterScreen(TextWriter output, bool isTerminal)
     private const string Prompt = "kill N, freeze N, thaw N, stop N, add, quit> ";
 
     private readonly Lock _lock = new();
+    private readonly TextWriter _terminal = TerminalText.Unwrap(output);
     private string[] _shown = [];
 
     /// <summary>Shows the lines of the table in place of the last ones.</summary>
@@ -19,7 +22,7 @@ internal sealed class ClusterScreen(TextWriter output, bool isTerminal)
             if (!isTerminal)
                 WriteAll(lines.Except(_shown));
             else if (lines.Length == _shown.Length)
-                output.Write($"\e7\e[{lines.Length}A\r{string.Concat(lines.Select(line => $"{Cut(line)}\e[K\n"))}\e8");
+                _terminal.Write($"\e7\e[{lines.Length}A\r{string.Concat(lines.Select(Overwriting))}\e8");
             else
                 Draw(lines);
             output.Flush();
@@ -33,7 +36,7 @@ internal sealed class ClusterScreen(TextWriter output, bool isTerminal)
         lock (_lock)
         {
             if (isTerminal)
-                output.Write($"\e[{_shown.Length + 1}A\r\e[J");
+                _terminal.Write($"\e[{_shown.Length + 1}A\r\e[J");
             if (answer.Length > 0)
                 output.WriteLine(answer);
             if (isTerminal)
@@ -42,12 +45,14 @@ internal sealed class ClusterScreen(TextWriter output, bool isTerminal)
         }
     }
 
+    private static string Overwriting(string line) => $"{Cut(TerminalText.Escape(line))}\e[K\n";
+
     private static string Cut(string line) => line.Length < Console.WindowWidth ? line : line[..Math.Max(0, Console.WindowWidth - 1)];
 
     private void Draw(string[] lines)
     {
         if (_shown.Length > 0 && lines.Length != _shown.Length)
-            output.Write($"\e[{_shown.Length}A\r\e[J");
+            _terminal.Write($"\e[{_shown.Length}A\r\e[J");
         WriteAll(lines.Select(Cut));
         output.Write(Prompt);
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Bank.Import;
+using Daybook.Terminals;
 
 namespace Bank.CommandLine;
 
@@ -37,7 +38,7 @@ internal sealed class ProgressBar(TextWriter output, bool isTerminal, TimeProvid
             return;
         _shown = time.GetTimestamp();
         var filled = (int)((long)Width * progress.Done / progress.Total);
-        output.Write($"\r  [{new string('#', filled)}{new string('.', Width - filled)}] {Figures(progress)} ");
+        TerminalText.Unwrap(output).Write($"\r  [{new string('#', filled)}{new string('.', Width - filled)}] {Figures(progress)} ");
         if (isLast)
             output.WriteLine();
     }

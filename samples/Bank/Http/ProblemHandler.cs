@@ -1,5 +1,6 @@
 using Daybook;
 using Daybook.AspNetCore;
+using Daybook.Terminals;
 using Microsoft.AspNetCore.Diagnostics;
 
 namespace Bank.Http;
@@ -14,7 +15,7 @@ internal sealed class ProblemHandler(ILogger<ProblemHandler> log) : IExceptionHa
             title: "Internal error");
         await problem.ExecuteAsync(httpContext);
         if (httpContext.Response.StatusCode >= 500 && exception is not DaybookException { IsTransient: true })
-            log.LogError(exception, "{Method} {Path} failed", httpContext.Request.Method, httpContext.Request.Path);
+            TerminalText.Escaping(log).LogError(exception, "{Method} {Path} failed", httpContext.Request.Method, httpContext.Request.Path);
         return true;
     }
 }

@@ -2,6 +2,7 @@ using Bank.CommandLine;
 using Bank.ReadModels;
 using Daybook;
 using Daybook.Projections;
+using Daybook.Terminals;
 
 namespace Bank.Import;
 
@@ -40,7 +41,7 @@ internal sealed class StartupImport(
         }
         catch (DaybookException e) when (plan.IsPatient && IsWorthWaiting(e))
         {
-            log.LogWarning("The import waits: {Reason}", e.Message);
+            TerminalText.Escaping(log).LogWarning("The import waits: {Reason}", e.Message);
         }
         _later = RunLaterAsync(_stopping.Token);
     }
@@ -68,7 +69,7 @@ internal sealed class StartupImport(
         catch (Exception e) when (e is DaybookException or ImportException or JournalFormatException or IOException)
         {
             if (!stopping.IsCancellationRequested)
-                log.LogError("The import has failed: {Reason}", e.Message);
+                TerminalText.Escaping(log).LogError("The import has failed: {Reason}", e.Message);
         }
     }
 

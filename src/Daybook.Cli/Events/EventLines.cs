@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using Daybook.Core.Serialization;
+using Daybook.Terminals;
 
 namespace Daybook.Cli.Events;
 
@@ -27,9 +28,9 @@ internal sealed class EventLines
         return written;
     }
 
-    private static string Text(RecordedEvent recorded) => string.Create(CultureInfo.InvariantCulture,
+    private static string Text(RecordedEvent recorded) => TerminalText.Escape(string.Create(CultureInfo.InvariantCulture,
         $"{recorded.Metadata.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss.fff'Z'}  {recorded.Stream}@{recorded.Version}  {recorded.Type} " +
-        $" {Body(recorded.Data.Span)}");
+        $" {Body(recorded.Data.Span)}"));
 
     /// <summary>The body on one line; the length of one that is no text.</summary>
     private static string Body(ReadOnlySpan<byte> data)

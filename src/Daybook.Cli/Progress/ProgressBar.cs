@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Daybook.Scheduling;
+using Daybook.Terminals;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 
@@ -15,7 +16,8 @@ internal static class ProgressBar
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Whether the command has a terminal for it.</summary>
-    public static bool IsShown(ParseResult words) => words.InvocationConfiguration.Error == Console.Error && !Console.IsErrorRedirected;
+    public static bool IsShown(ParseResult words) =>
+        TerminalText.Unwrap(words.InvocationConfiguration.Error) == Console.Error && !Console.IsErrorRedirected;
 
     /// <summary>Runs a command under a bar.</summary>
     /// <param name="words">The command line.</param>

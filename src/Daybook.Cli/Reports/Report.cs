@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
+using Daybook.Terminals;
 
 namespace Daybook.Cli.Reports;
 
@@ -48,6 +49,6 @@ internal sealed class Report<T>(Func<IReadOnlyList<T>, string> text)
         null => "-",
         int or long => string.Create(CultureInfo.InvariantCulture, $"{value:N0}"),
         DateTimeOffset time => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture),
-        _ => value.ToString()!,
+        _ => TerminalText.Escape(value.ToString()!),
     };
 }

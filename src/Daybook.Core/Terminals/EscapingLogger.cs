@@ -1,0 +1,59 @@
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Terminals;
+
+/// <summary>Escapes log entries. An entry with nothing to escape is passed on unchanged.</summary>
+internal sealed class EscapingLogger(ILogger inner) : ILogger
+{
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => inner.BeginScope(state);
+
+    public bool IsEnabled(LogLevel logLevel) => inner.IsEnabled(logLevel);
+
+    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+        Func<TState, Exception?, string> formatter)
+    {
+        if (!inner.IsEnabled(logLevel))
+            return;
+        var message = formatter(state, exception);
+        var escaped = TerminalText.Escape(message);
+        if (ReferenceEquals(escaped, message))
+            inner.Log(logLevel, eventId, state, Escape(exception), formatter);
+        else
+            inner.Log(logLevel, eventId, ArgumentsOf(state), Escape(exception), (_, _) => escaped);
+    }
+
+    /// <summary>Some providers render the message from its template and arguments.</summary>
+    private static List<KeyValuePair<string, object?>> ArgumentsOf(object? state) =>
+    [
+        .. from argument in state as IEnumerable<KeyValuePair<string, object?>> ?? []
+           select argument.Value is string text ? KeyValuePair.Create(argument.Key, (object?)TerminalText.Escape(text)) : argument,
+    ];
+
+    private static Exception? Escape(Exception? exception)
+    {
+        if (ExceptionText.Readable(exception)?.ToString() is not { } text)
+            return exception;
+        var escaped = TerminalText.Escape(text, keepsLayout: true);
+        return ReferenceEquals(escaped, text) ? exception : new EscapedException(TerminalText.Escape(exception!.Message), escaped);
+    }
+
+    /// <summary>Stands in for an exception whose text has control characters. Its text includes the type, causes and stack trace of the
+    /// original.</summary>
+    private sealed class EscapedException(string message, string text) : Exception(message)
+    {
+        public override string ToString() => text;
+    }
+}
+
+/// <summary>Creates loggers that escape. The inner factory belongs to the application, which disposes it.</summary>
+internal sealed class EscapingLoggerFactory(ILoggerFactory inner) : ILoggerFactory
+{
+    public ILogger CreateLogger(string categoryName) => new EscapingLogger(inner.CreateLogger(categoryName));
+
+    public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
+
+    public void Dispose()
+    {
+    }
+}
