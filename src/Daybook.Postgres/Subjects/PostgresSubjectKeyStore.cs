@@ -1,3 +1,4 @@
+using System.Data;
 using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Daybook.Subjects;
@@ -6,13 +7,13 @@ using Npgsql;
 namespace Daybook.Postgres.Subjects;
 
 /// <summary>
-/// Keeps the keys of data subjects in a table of PostgreSQL, for all processes of a cluster. An erased key is gone from the table and its
-/// live pages when a call returns; backups of the database, its archived log and standbys that lag behind still have it. Use a database
-/// that keeps these for a shorter time than you promise to forget somebody in, and a schema apart from the read models,
-/// which may be dropped.
+/// Keeps the keys of data subjects in a table of PostgreSQL, for all processes of a cluster. Writes are synchronous, whatever the session's
+/// default is. If the database has standbys, replication must be synchronous too: a key that is lost in a failover takes a person's data
+/// with it. An erased key is gone from the table's file when the call returns. Backups of the database, its write-ahead log and standbys
+/// that lag behind still have it, so keep these for a shorter time than you promise to forget somebody in.
 /// </summary>
-/// <param name="connectionString">The Npgsql connection string. The user needs the right to create the schema,
-/// or to create tables in it.</param>
+/// <param name="connectionString">The Npgsql connection string. The role needs the right to create the schema, or to create tables in it
+/// if it exists.</param>
 /// <param name="schema">The schema; one per book.</param>
 public sealed class PostgresSubjectKeyStore(string connectionString, string schema = "daybook_keys") : ISubjectKeyStore
 {
@@ -22,6 +23,10 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
 
     /// <inheritdoc/>
     public bool IsShared => true;
+
+    /// <summary>Whether erasing a key rewrites the table, which is locked meanwhile. Default true. For a table of more than about a million
+    /// keys, set it to false and schedule <c>VACUUM FULL</c>: until that runs, erased keys can be found in the table's file.</summary>
+    public bool RewritesTable { get; init; } = true;
 
     private string Table => $"{_schema}.subject_keys";
 
@@ -43,14 +48,8 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         ArgumentNullException.ThrowIfNull(keys);
         var ordered = keys.OrderBy(key => key.Subject, StringComparer.Ordinal).ToArray(); // or two processes could wait for each other
         var (subjects, bytes) = (Array.ConvertAll(ordered, key => key.Subject), Array.ConvertAll(ordered, key => key.Key.ToArray()));
-        return await RunAsync(
-            async connection =>
-            {
-                await connection.ExecuteAsync(
-                    $"insert into {Table} (subject, key) select * from unnest($1, $2) on conflict do nothing", cancellationToken, subjects,
-                    bytes).ConfigureAwait(false);
-                return await FindAsync(connection, subjects, cancellationToken).ConfigureAwait(false);
-            },
+        var insert = $"insert into {Table} (subject, key) select * from unnest($1, $2) on conflict do nothing";
+        return await WriteAsync(subjects, connection => connection.ExecuteAsync(insert, cancellationToken, subjects, bytes),
             cancellationToken).ConfigureAwait(false);
     }
 
@@ -58,12 +57,14 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     public async ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(subject);
-        var forgotten = await RunAsync(connection => EraseAsync(connection, subject, at, cancellationToken),
+        var hadKey = false;
+        var forgotten = await WriteAsync([subject],
+            async connection => hadKey = await EraseAsync(connection, subject, at, cancellationToken).ConfigureAwait(false),
             cancellationToken).ConfigureAwait(false);
-        // The row as it was lies in the table until then.
-        await RunAsync(connection => connection.ExecuteAsync($"vacuum {Table}", cancellationToken),
-            cancellationToken).ConfigureAwait(false);
-        return forgotten;
+        if (hadKey && !RewritesTable)
+            await RunAsync(connection => connection.ExecuteAsync($"vacuum {Table}", cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
+        return forgotten[0];
     }
 
     /// <inheritdoc/>
@@ -80,21 +81,40 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
             cancellationToken)
             .ConfigureAwait(false);
 
-    private async Task<SubjectKey> EraseAsync(NpgsqlConnection connection, string subject, DateTimeOffset at,
-        CancellationToken cancellationToken)
+    /// <returns>Whether the subject had a key.</returns>
+    private async Task<bool> EraseAsync(NpgsqlConnection connection, string subject, DateTimeOffset at, CancellationToken cancellationToken)
     {
-        var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
-        await using var ending = transaction.ConfigureAwait(false);
         await connection.LockAsync(Table, cancellationToken).ConfigureAwait(false); // so that numbers are dense and become visible in order
         var next = $"(select coalesce(max(number), 0) + 1 from {Table})";
-        await connection.ExecuteAsync(
-            $"insert into {Table} as known (subject, forgotten_at, number) values ($1, $2, {next}) on conflict (subject) do update " +
-            $"set key = null, forgotten_at = excluded.forgotten_at, number = excluded.number where known.forgotten_at is null",
+        await connection.ExecuteAsync($"insert into {Table} (subject, forgotten_at, number) values ($1, $2, {next}) on conflict do nothing",
             cancellationToken, subject, at.UtcTicks).ConfigureAwait(false);
-        var forgotten = await FindAsync(connection, [subject], cancellationToken).ConfigureAwait(false);
-        await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
-        return forgotten[0];
+        if ((await FindAsync(connection, [subject], cancellationToken).ConfigureAwait(false))[0].ForgottenAt is not null)
+            return false;
+        if (RewritesTable)
+            await KeyTableRewrite.LockAsync(connection, Table, cancellationToken).ConfigureAwait(false);
+        await connection.ExecuteAsync($"update {Table} set key = null, forgotten_at = $2, number = {next} where subject = $1",
+            cancellationToken, subject, at.UtcTicks).ConfigureAwait(false);
+        if (RewritesTable)
+            await KeyTableRewrite.RunAsync(connection, Table, cancellationToken).ConfigureAwait(false);
+        return true;
     }
+
+    /// <summary>Commits a change durably, on synchronous standbys too, and returns what the subjects have then.</summary>
+    private Task<IReadOnlyList<SubjectKey>> WriteAsync(
+        string[] subjects, Func<NpgsqlConnection, Task> write, CancellationToken cancellationToken) => RunAsync(
+        async connection =>
+        {
+            var transaction = await connection.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken).ConfigureAwait(false);
+            await using var ending = transaction.ConfigureAwait(false);
+            await connection.ExecuteAsync(
+                "select set_config('synchronous_commit', 'on', true) where current_setting('synchronous_commit') <> 'remote_apply'",
+                cancellationToken).ConfigureAwait(false);
+            await write(connection).ConfigureAwait(false);
+            var written = await FindAsync(connection, subjects, cancellationToken).ConfigureAwait(false);
+            await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+            return written;
+        },
+        cancellationToken);
 
     private Task<IReadOnlyList<SubjectKey>> FindAsync(NpgsqlConnection connection, string[] subjects,
         CancellationToken cancellationToken) =>
@@ -139,10 +159,15 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
         await using var ending = transaction.ConfigureAwait(false);
         await connection.LockAsync(Table, cancellationToken).ConfigureAwait(false);
-        await connection.ExecuteAsync($"create schema if not exists {_schema}", cancellationToken).ConfigureAwait(false);
+        // "if not exists" would need the right to create schemas even if this one exists.
+        if (await connection.ScalarAsync("select 1 from pg_namespace where nspname = $1", cancellationToken, schema).ConfigureAwait(false)
+            is null)
+            await connection.ExecuteAsync($"create schema if not exists {_schema}", cancellationToken).ConfigureAwait(false);
         await connection.ExecuteAsync(
             $"""create table if not exists {Table} (subject text collate "C" primary key, key bytea, forgotten_at bigint, number bigint unique)""",
             cancellationToken).ConfigureAwait(false);
+        // ANALYZE would copy some keys into pg_statistic.
+        await connection.ExecuteAsync($"alter table {Table} alter key set statistics 0", cancellationToken).ConfigureAwait(false);
         await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
     }
 }
