@@ -5,8 +5,8 @@ namespace Daybook;
 /// that would lead to that is rejected, also when two commands are decided at the same moment.
 /// A value is free again once its state has another, or null.
 /// </summary>
-/// <remarks>Values are compared as keys are: text ordinally. They hold from the time when the attribute is there: values of older events
-/// count from their next change on.</remarks>
+/// <remarks>Values are compared as keys are: text ordinally. An empty or overlong value fails its command as
+/// <see cref="ErrorCode.InvalidArgument"/>. Existing values are backfilled when a new build first opens the book.</remarks>
 /// <param name="reason">The reason of the rejection (<see cref="Outcome.Rejected.Reason"/>).</param>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Parameter)]
 public sealed class UniqueAttribute(string reason = "not-unique") : Attribute
@@ -15,6 +15,6 @@ public sealed class UniqueAttribute(string reason = "not-unique") : Attribute
     public string Reason { get; } = reason;
 
     /// <summary>The name under which the values in use are kept; null for that of the property. Set it to the old name when the property is
-    /// renamed: else no value counts as taken until it changes.</summary>
+    /// renamed, so that all values stay protected while they are backfilled.</summary>
     public string? Name { get; init; }
 }

@@ -3,6 +3,7 @@ using Daybook.Core.Modeling;
 using Daybook.Core.Clients;
 using Daybook.Core.Reading;
 using Daybook.Core.Remote;
+using Daybook.Core.Subjects;
 using Daybook.Core.Subscriptions;
 using Daybook.Core.Telemetry;
 using Daybook.Scheduling;
@@ -100,6 +101,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options, CancellationToken cancellationToken)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
+        if (SealedBody.Is(body.Span))
+            return SealedSending.SendAsync(this, name, body, id, options, cancellationToken);
         return telemetry.IsOn
             ? telemetry.SendAsync(name[(name.LastIndexOf('.') + 1)..], id, static send => send(), (Func<ValueTask<Outcome>>)SendPlainAsync)
             : SendPlainAsync();

@@ -31,6 +31,8 @@ internal sealed record BookPlan
     /// <summary>The naming that the application has chosen; null to leave it to the book.</summary>
     public KeyNaming? KeyNaming { get; init; }
 
+    public bool AllowsMissingKeys { get; init; }
+
     public required ReadModelPlan ReadModels { get; init; }
 
     public required CurrentModel Models { get; init; }
@@ -104,10 +106,13 @@ internal static partial class BookFactory
         if (plan.Seams.ObservedAs is { } name)
             parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status));
         book.PersonalData = new BookPersonalData(book, plan.Models, router, plan.Scheduler, time);
-        if (plan.Models.First.Codec.Personal is { IsEmpty: false, Keys: var keys })
-            FollowForgotten(keys, router, parts, plan.Scheduler, time);
+        if (!plan.Models.First.Codec.Personal.IsEmpty || plan.Models.MayChange)
+            FollowForgotten(plan.Models.First.Codec.Personal.Keys, router, parts, plan.Scheduler, time);
         plan.Made(book);
-        book.Start(new BookStart(storage, models.Opening, router, services.Ownership, projections, readiness, agreement));
+        book.Start(new BookStart(storage, models.Opening, router, services.Ownership, projections, readiness, agreement)
+        {
+            CheckedAsync = CheckedStart.Begin(book, plan, router, parts, logger),
+        });
         book.Expiry?.Start();
         parts.Own(new BackgroundWork(new EndedBook(storage, router, plan.Scheduler, time).RunAsync, plan.Scheduler)).Start();
         return book;

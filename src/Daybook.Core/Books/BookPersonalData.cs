@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using Daybook.Core.Checks;
 using Daybook.Core.Inputs;
 using Daybook.Core.Modeling;
 using Daybook.Core.Partitions;
@@ -16,7 +17,7 @@ namespace Daybook;
 /// <param name="router">Its partitions.</param>
 /// <param name="scheduler">Runs what waits.</param>
 /// <param name="time">The clock.</param>
-internal sealed class BookPersonalData(IReactingBook book, CurrentModel models, PartitionRouter router, Scheduler scheduler,
+internal sealed class BookPersonalData(Book book, CurrentModel models, PartitionRouter router, Scheduler scheduler,
     TimeProvider time) : IPersonalData
 {
     private SubjectKeyRing Keys => models.Now.Codec.Personal.Keys ?? throw new DaybookException(ErrorCode.InvalidArgument,
@@ -25,7 +26,7 @@ internal sealed class BookPersonalData(IReactingBook book, CurrentModel models, 
     public async ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default)
     {
         RequestCheck.Stream(subject);
-        var forgotten = await Keys.Store.EraseAsync(subject.Value, time.GetUtcNow(), cancellationToken).ConfigureAwait(false);
+        var forgotten = await Keys.EraseAsync(subject.Value, time.GetUtcNow(), cancellationToken).ConfigureAwait(false);
         Keys.Forget([forgotten]);
         router.ForgetPersonalData();
         if (Keys.Store.IsShared)
@@ -51,13 +52,19 @@ internal sealed class BookPersonalData(IReactingBook book, CurrentModel models, 
         RequestCheck.Stream(subject);
         await Keys.LoadAsync([subject.Value], cancellationToken).ConfigureAwait(false);
         var state = Keys.Find(subject.Value)?.ForgottenAt is null ? PersonalDataState.Encrypted : PersonalDataState.Erased;
+        var aggregates = new HashSet<StreamId> { subject };
         await foreach (var read in book.Streams.ReadAllAsync(cancellationToken: cancellationToken).ConfigureAwait(false))
         {
             if (PersonalEvents.IsAbout(subject.Value, read.Recorded))
                 yield return new PersonalEvent(read.Recorded, state);
             else if (models.Now.Codec.PlainSubjectsOf(read.Recorded).Contains(subject.Value))
                 yield return new PersonalEvent(read.Recorded, PersonalDataState.Plain);
+            else
+                continue;
+            aggregates.Add(read.Recorded.Stream);
         }
+        await foreach (var claim in ClearClaims.OfAsync(CheckedStart.StoredOf(book), aggregates, cancellationToken).ConfigureAwait(false))
+            yield return new PersonalEvent(claim, PersonalDataState.Plain);
     }
 
     private async Task<Position> RecordAsync(PartitionId partition, SubjectKey forgotten, CancellationToken cancellationToken)
@@ -65,7 +72,7 @@ internal sealed class BookPersonalData(IReactingBook book, CurrentModel models, 
         var at = forgotten.ForgottenAt!.Value;
         var id = CommandId.From("daybook.forgotten",
             string.Create(CultureInfo.InvariantCulture, $"{partition.Value}/{at.UtcTicks}/{forgotten.Subject}"));
-        var outcome = await book.RecordAsync(partition, new DataSubjectForgotten(forgotten.Subject, at), id,
+        var outcome = await ((IReactingBook)book).RecordAsync(partition, new DataSubjectForgotten(forgotten.Subject, at), id,
             cancellationToken).ConfigureAwait(false);
         return outcome is Outcome.Accepted accepted
             ? accepted.Position

@@ -25,6 +25,9 @@ internal sealed record BookSeams
     /// <summary>Distinguishes the metrics of the book from those of others in the process; null for a book that has none.</summary>
     public string? ObservedAs { get; init; } = "";
 
+    /// <summary>Whether the book checks its key store and its unique values when it opens.</summary>
+    public bool IsChecked { get; init; } = true;
+
     /// <summary>Changes the sizes that partitions keep to; smaller ones than options allow make rolls and recovery points
     /// frequent.</summary>
     public Func<PartitionLimits, PartitionLimits> Limits { get; init; } = static limits => limits;

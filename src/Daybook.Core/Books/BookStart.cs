@@ -21,6 +21,9 @@ internal sealed class BookStart(
     /// them.</summary>
     public Task StandingBy { get; private set; } = Task.CompletedTask;
 
+    /// <summary>Waits for the checks of keys and unique values.</summary>
+    public required Func<Task> CheckedAsync { get; init; }
+
     /// <summary>Whether the book is ready, or has had a reason to wait.</summary>
     public bool IsOver => Ready.IsCompleted || StandingBy.IsCompleted;
 
@@ -102,6 +105,7 @@ internal sealed class BookStart(
             await projections.AttachedAsync().ConfigureAwait(false);
             await Task.WhenAll(opened.Reactions.Select(reaction => reaction.StartedAsync(partitions, CancellationToken.None)))
                 .ConfigureAwait(false);
+            await CheckedAsync().ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

@@ -4,7 +4,7 @@ using Daybook.Projections;
 namespace Daybook;
 
 /// <summary>Reads event bodies for projections with the book's codec.</summary>
-internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
+internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedactingDecoder
 {
     public object? Decode(RecordedEvent recorded)
     {
@@ -14,6 +14,8 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder
 
     public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) =>
         models.Now.Codec.Personal.PrepareAsync(events, cancellationToken);
+
+    public string Redact(RecordedEvent? recorded, string text) => models.Now.Codec.Personal.Redact(recorded, text);
 
     public bool Ignores(RecordedEvent recorded) => models.Now.Codec.IsIgnored(recorded.Type);
 

@@ -71,6 +71,9 @@ public sealed partial class DaybookBuilder
     /// <summary>Puts tiers under the ledgers; null for none.</summary>
     internal TierFactory? Tiers { get; set; }
 
+    /// <summary>Whether the book may open with a key store that has none of its keys.</summary>
+    internal bool AllowsMissingKeys { get; set; }
+
     /// <summary>Which events expire; null for none.</summary>
     internal RetentionPolicies? Retention { get; set; }
 

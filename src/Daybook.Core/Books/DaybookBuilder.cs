@@ -10,6 +10,7 @@ using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 using Daybook.Subjects;
+using Daybook.Terminals;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -295,7 +296,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     public Book Start(IServiceProvider? services = null, TimeProvider? time = null, ILoggerFactory? logging = null)
     {
         _options.Validate();
-        _logging = logging;
+        _logging = logging = TerminalText.Escaping(logging);
         var seams = Seams(services);
         var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services));
         if (Extension is not null)
@@ -308,6 +309,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             Coordinator = Chosen(Coordinator, "coordinator"),
             Tiers = Tiers,
             KeyNaming = _keyNaming,
+            AllowsMissingKeys = AllowsMissingKeys,
             Retention = Retention?.For(models.First),
             ReadModels = PlanOf(_projections, new CodecDecoder(models), services),
             Models = models,

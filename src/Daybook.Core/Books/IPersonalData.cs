@@ -50,7 +50,7 @@ public enum PersonalDataState
     /// <summary>They are encrypted, and their key was erased: nobody can.</summary>
     Erased = 2,
 
-    /// <summary>Everybody: the event was recorded before its members were marked with <see cref="PersonalDataAttribute"/>. Forgetting the
-    /// subject does not change that.</summary>
+    /// <summary>Everybody: the event was recorded before its members were marked with <see cref="PersonalDataAttribute"/>, or its stream
+    /// is named by a <see cref="UniqueAttribute"/> value. Forgetting the subject does not change that.</summary>
     Plain = 3,
 }

@@ -20,6 +20,16 @@ public static class SubjectKeysExtensions
         return builder.Register(model => model.Keys = keys);
     }
 
+    /// <summary>Lets a book open although its key store has none of its keys: after they were lost for good, or for a copy that must not
+    /// have them. Reading or writing the personal data of these subjects fails as <see cref="ErrorCode.Corrupted"/> until they are
+    /// forgotten.</summary>
+    public static DaybookBuilder AllowMissingSubjectKeys(this DaybookBuilder builder)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        builder.AllowsMissingKeys = true;
+        return builder;
+    }
+
     /// <summary>Chooses the store that is used where the application chooses none.</summary>
     internal static DaybookBuilder UseSubjectKeysByDefault(this DaybookBuilder builder, ISubjectKeyStore store)
     {

@@ -68,6 +68,8 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     public List<StreamWrite>? Ask(
         WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, out Decision decision)
     {
+        var hasPersonalData = context.Model.Codec.Personal.Values is not null;
+        request.Sealed = hasPersonalData ? WriteRequest.Undecided : null;
         if (request.NeedsState && Absent(targets, states) is { } absent)
         {
             decision = Decision.Reject("not-found", $"'{absent}' does not exist.");
@@ -78,10 +80,11 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         {
             decision = request.Decide(states,
                 new CommandContext(request.Id, new DateTimeOffset(context.Now, TimeSpan.Zero), request.Options.Tenant));
-            if (decision.IsRejected)
-                return null;
-            var writes = Plan(request, decision, targets, states);
-            decision = _plan.Refusal ?? decision;
+            var writes = decision.IsRejected ? null : Plan(request, decision, targets, states);
+            if (!decision.IsRejected && writes is null)
+                decision = _plan.Refusal ?? decision;
+            else if (hasPersonalData)
+                request.Sealed = PersonalOutcomes.Seal(context.Model.Codec, request, decision, targets, states, writes);
             return writes;
         }
         finally
@@ -100,7 +103,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
                 return writes;
             if (_plan.Refusal is not null)
                 return null;
-            if (targets.Length + _plan.Missing.Count > context.Limits.MaxStreams)
+            if (targets.Length + _plan.Missing.Count - _plan.Consulted > context.Limits.MaxStreams)
                 throw new DaybookException(ErrorCode.HandlerFailed,
                     $"its events belong to {targets.Length + _plan.Missing.Count} aggregates by their tags; at most " +
                     $"{context.Limits.MaxStreams} are allowed (option {nameof(DaybookOptions.MaxStreamsPerTransaction)}). " +
@@ -116,7 +119,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
 
     public void Reject(WriteRequest request, Decision decision)
     {
-        var at = recorder.Rejected(request, decision.Reason!, decision.Detail);
+        var at = recorder.Rejected(request, decision.Reason!, request.Sealed as string ?? decision.Detail);
         Conclude(request, at, new Outcome.Rejected(request.Id, decision.Reason!, decision.Detail));
     }
 

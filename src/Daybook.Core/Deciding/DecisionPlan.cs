@@ -12,15 +12,18 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
     private readonly List<StreamWrite> _writes = [];
     private readonly object[] _fewEvents = new object[4];
     private readonly EventRouting _routing = new(naming);
-    private readonly UniqueClaims _claims = new();
+    private UniqueClaims? _claims;
     private Rejection? _forgotten;
 
     /// <summary>Aggregates that the events of the last decision belong to and that were not locked; none when it was carried out.</summary>
     public IReadOnlyCollection<Target> Missing => _routing.Missing;
 
+    /// <inheritdoc cref="UniqueClaims.Consulted"/>
+    public int Consulted => _claims?.Consulted ?? 0;
+
     /// <summary>Why the last decision cannot be: it gives an aggregate a unique value that another has, or has data about somebody who was
     /// forgotten. Null otherwise.</summary>
-    public Rejection? Refusal => _claims.Refusal ?? _forgotten;
+    public Rejection? Refusal => _claims?.Refusal ?? _forgotten;
 
     /// <summary>Forgets the last decision.</summary>
     public void Clear()
@@ -29,7 +32,7 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
         _writes.Clear();
         Array.Clear(_fewEvents);
         _routing.Clear();
-        _claims.Clear();
+        _claims?.Clear();
         _forgotten = null;
     }
 
@@ -84,16 +87,15 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
     /// <summary>Adds what the writes do to unique values.</summary>
     private List<StreamWrite>? Claim(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
     {
+        _claims ??= new(_routing.Missing);
         foreach (var write in _writes)
             _claims.Add(write, states[EventRouting.PlaceOf(write.Stream, targets)].State);
         Target[] changed = [.. _claims.Changed];
-        foreach (var value in changed)
+        foreach (var claim in changed)
         {
-            if (EventRouting.PlaceOf(value.Stream, targets) is not (>= 0 and var place))
-                _routing.Missing.Add(value);
-            else
-                _writes.Add(Write(targets[place], states[place],
-                    _claims.EventsOf(value, (UniqueValue?)value.Model.Form.Open(states[place].State)).ToArray()));
+            var events = _claims.EventsOf(claim, new LockedStates(targets, states, _writes));
+            if (events.Count > 0 && EventRouting.PlaceOf(claim.Stream, targets) is >= 0 and var place)
+                _writes.Add(Write(targets[place], states[place], events.ToArray()));
         }
         if (Missing.Count > 0 || Refusal is not null)
             return null;
@@ -120,7 +122,9 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
         {
             if (_emissions[i].Key is { } key && !target.IsNamedBy(key))
                 throw EventRouting.Unnamed(key);
-            events[i] = _emissions[i].Event;
+            events[i] = _emissions[i].Event is EventData && target.Model.StateType == typeof(UniqueValue)
+                ? UniqueClaims.Appended(target, _emissions[i].Event)
+                : _emissions[i].Event;
         }
         if (_emissions.Count > 0)
             _writes.Add(Write(target, state, new(events, 0, _emissions.Count)));
@@ -130,13 +134,26 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
     {
         var (state, version) = before;
         var isKnown = version == 0 || state is not null;
+        List<(int Place, object Command, CommandScheduled Stored)>? timers = null;
         for (var i = 0; i < events.Count; i++)
         {
             var emitted = Taken(target.Model.Codec, events[i]);
             Fold(target, ref state, isKnown, (events[i] as TaggedEvent)?.Event ?? events[i], emitted.Read, emitted.ChangesState);
+            if (events[i] is ScheduledCommand timer && target.Model.Codec.Personal.Values?.Has(timer.Command.GetType()) == true)
+                (timers ??= []).Add((i, timer.Command, (CommandScheduled)emitted.Read));
             events[i] = target.Model.Codec.Seal(emitted.Written, target.Stream);
         }
+        if (timers is not null)
+            Seal(target, events, timers);
         return new StreamWrite(target.Stream, target.Model, version + events.Count, events, state, isKnown);
+    }
+
+    /// <summary>Encrypts the personal members of scheduled commands. The other events show whom they are about.</summary>
+    private static void Seal(Target target, ArraySegment<object> events, List<(int Place, object Command, CommandScheduled Stored)> timers)
+    {
+        var (codec, subject) = (target.Model.Codec, PersonalOutcomes.SubjectOf(PersonalOutcomes.SealedEvents(events), target.Stream));
+        foreach (var (place, command, stored) in timers)
+            events[place] = codec.Encode(stored with { Body = codec.Personal.Values!.Seal(command, stored.Body, subject) });
     }
 
     /// <summary>Folds an event into a state if that is known.</summary>

@@ -4,69 +4,125 @@ using Daybook.Core.State;
 
 namespace Daybook.Core.Deciding;
 
-/// <summary>Has the unique values of states taken and freed by the decision that changes them. Each value is an aggregate,
-/// locked as all others.</summary>
-internal sealed class UniqueClaims
+/// <summary>
+/// Takes and frees unique values in the decision that changes them. A claim is an aggregate, locked like any other. It counts only while
+/// its owner's state still has the value, which can end without an event: the person is forgotten, or a release computes the value
+/// differently. So a decision that finds a claim taken locks the owner too, and reads its state.
+/// </summary>
+/// <param name="missing">Receives the aggregates that are needed and not locked.</param>
+internal sealed class UniqueClaims(List<Target> missing)
 {
-    private readonly List<Target> _before = [];
-    private readonly List<Target> _after = [];
-    private readonly List<(Target Value, string Owner)> _freed = [];
-    private readonly List<(Target Value, string Owner, UniqueProperties By)> _taken = [];
-
-    /// <summary>The values that change.</summary>
-    public IEnumerable<Target> Changed => _freed.Select(claim => claim.Value).Concat(_taken.Select(claim => claim.Value))
-        .DistinctBy(value => value.Stream);
+    private readonly List<Change> _changes = [];
 
     /// <summary>The refusal of a value that another aggregate has and keeps; null for none.</summary>
     public Rejection? Refusal { get; private set; }
 
+    /// <summary>How many aggregates are only read to check claims. They do not count against the limit of a transaction.</summary>
+    public int Consulted { get; private set; }
+
+    /// <summary>The claims that change.</summary>
+    public IEnumerable<Target> Changed => _changes.Select(change => change.Claim).DistinctBy(claim => claim.Stream);
+
     /// <summary>Forgets the last decision.</summary>
     public void Clear()
     {
-        Refusal = null;
-        _freed.Clear();
-        _taken.Clear();
+        (Refusal, Consulted) = (null, 0);
+        _changes.Clear();
     }
 
-    /// <summary>Notes what a write does to the unique values of its aggregate.</summary>
-    public void Add(in StreamWrite write, object? before)
+    /// <summary>An event that was appended to a claim, in the form that hides it from readers of all events.</summary>
+    public static object Appended(Target claim, object @event) =>
+        @event is EventData raw && claim.Model.Codec.TypeOf(raw) == typeof(ValueTaken)
+            ? Taken(claim, ((ValueTaken)claim.Model.Codec.Open(raw)).Owner)
+            : @event;
+
+    /// <summary>Notes what a write does to the unique values of its aggregate. An invalid value that is stored already has no claim, and
+    /// may stay or be replaced.</summary>
+    /// <exception cref="DaybookException">A new value is invalid (<see cref="ErrorCode.InvalidArgument"/>), or its property throws
+    /// (<see cref="ErrorCode.HandlerFailed"/>).</exception>
+    public void Add(in StreamWrite write, object? kept)
     {
-        if (write.Model?.Unique is not { } unique)
+        if (write.Model is not { Unique: { } unique } model)
             return;
-        _before.Clear();
-        _after.Clear();
-        unique.Collect(write.Model.Form.Open(before), _before);
-        unique.Collect(write.Model.Form.Open(write.State), _after);
-        foreach (var value in _before)
+        var (before, after) = (model.Form.Open(kept), model.Form.Open(write.State));
+        foreach (var rule in unique.Rules)
         {
-            if (!_after.Contains(value))
-                _freed.Add((value, write.Stream.Value));
-        }
-        foreach (var value in _after)
-        {
-            if (!_before.Contains(value))
-                _taken.Add((value, write.Stream.Value, unique));
+            var (old, value) = (rule.ValueOf(before, out var failedBefore), rule.ValueOf(after, out var failure));
+            if (failure is not null && failedBefore is null)
+                throw new DaybookException(ErrorCode.HandlerFailed,
+                    $"The [Unique] property '{rule.Property}' of '{model.StateType}' failed: {ExceptionText.Of(failure)}", failure);
+            if (value == old)
+                continue;
+            if (value is not null && rule.FlawOf(value) is { } flaw)
+                throw new DaybookException(ErrorCode.InvalidArgument, flaw);
+            if (old is not null && rule.FlawOf(old) is null)
+                _changes.Add(new Change(rule, model, write.Stream.Value, old, rule.ClaimOf(model, old), IsTaken: false));
+            if (value is not null)
+                _changes.Add(new Change(rule, model, write.Stream.Value, value, rule.ClaimOf(model, value), IsTaken: true));
         }
     }
 
-    /// <summary>The events of a value.</summary>
-    /// <param name="value">A value that changes.</param>
-    /// <param name="state">Its state.</param>
-    public List<object> EventsOf(Target value, UniqueValue? state)
+    /// <summary>The events of a claim that changes. They are meaningless if aggregates are missing or there is a refusal.</summary>
+    public List<object> EventsOf(Target claim, LockedStates locked)
     {
-        var (owner, events) = (state?.Owner, new List<object>(2));
-        foreach (var (_, by) in _freed.Where(claim => claim.Value == value && claim.Owner == owner))
+        var (owner, events) = (((UniqueValue?)StateOf(claim, locked))?.Owner, new List<object>(2));
+        if (_changes.Exists(change => !change.IsTaken && change.Claim.Stream == claim.Stream && change.By == owner))
         {
-            events.Add(new TaggedEvent(new ValueFreed(), [by, value.Stream.Value]));
+            events.Add(new TaggedEvent(new ValueFreed(), [owner!, claim.Stream.Value]));
             owner = null;
         }
-        foreach (var (_, by, unique) in _taken.Where(claim => claim.Value == value))
+        foreach (var change in _changes.Where(change => change.IsTaken && change.Claim.Stream == claim.Stream))
         {
-            if (owner is not null && owner != by)
-                Refusal ??= unique.Refuse(value);
-            events.Add(new TaggedEvent(new ValueTaken(by), [by, value.Stream.Value]));
-            owner = by;
+            Check(change, owner, locked);
+            // 0.1.0 named all claims by their value, and so does a release that does not mark the data as personal.
+            if (change.Model.HoldsPersonalData)
+                Check(change, ((UniqueValue?)Consult(change.Rule.ClearClaimOf(change.Value), locked))?.Owner, locked);
+            events.Add(Taken(claim, change.By));
+            owner = change.By;
         }
         return events;
+    }
+
+    private static TaggedEvent Taken(Target claim, string owner) => new(new ValueTaken(owner), [owner, claim.Stream.Value]);
+
+    private void Check(Change change, string? owner, LockedStates locked)
+    {
+        if (owner is null || owner == change.By)
+            return;
+        if (change.Rule.ValueOf(Consult(new Target(new StreamId(owner), change.Model, Required: false), locked), out _) == change.Value)
+            Refusal ??= change.Rule.Refuse(change.Model, change.Value);
+    }
+
+    private object? Consult(Target target, LockedStates locked)
+    {
+        Consulted++;
+        return StateOf(target, locked);
+    }
+
+    private object? StateOf(Target target, LockedStates locked)
+    {
+        if (!locked.TryGet(target, out var state) && !missing.Exists(other => other.Stream == target.Stream))
+            missing.Add(target);
+        return state;
+    }
+
+    private sealed record Change(UniqueRule Rule, AggregateModel Model, string By, string Value, Target Claim, bool IsTaken);
+}
+
+/// <summary>The states of the locked aggregates as a decision leaves them.</summary>
+internal readonly ref struct LockedStates(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, List<StreamWrite> writes)
+{
+    private readonly ReadOnlySpan<Target> _targets = targets;
+    private readonly ReadOnlySpan<StreamState> _states = states;
+
+    /// <returns>False if the aggregate is not locked.</returns>
+    public bool TryGet(Target target, out object? state)
+    {
+        state = null;
+        if (EventRouting.PlaceOf(target.Stream, _targets) is not (>= 0 and var place))
+            return false;
+        var written = writes.FindIndex(write => write.Stream == target.Stream);
+        state = _targets[place].Model.Form.Open(written < 0 ? _states[place].State : writes[written].State);
+        return true;
     }
 }

@@ -48,6 +48,8 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
 
     public override Target First => _first;
 
+    public override object? Command => _command;
+
     public override object? Result => _binding.Returned;
 
     public override Target[] TargetsUnder(KeyNaming naming)

@@ -39,6 +39,16 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>What its handler returned beside the events, as an <see cref="EventData"/>; null for nothing.</summary>
     public virtual object? Result => null;
 
+    /// <summary>The command; null for an append.</summary>
+    public virtual object? Command => null;
+
+    /// <summary>What is recorded instead of an outcome with personal data: the encrypted result as an <see cref="EventData"/>, or the
+    /// encrypted detail of the rejection as a text. Null for other outcomes.</summary>
+    public object? Sealed { get; set; }
+
+    /// <summary>The value of <see cref="Sealed"/> after an attempt that was not carried out. Its result must not be recorded.</summary>
+    public static object Undecided { get; } = new();
+
     /// <summary>Whether it names aggregates by keys that the two namings may spell differently.</summary>
     public bool HasTwoSpellings { get; protected init; }
 
@@ -77,5 +87,12 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <exception cref="DaybookException">It has no stored form (<see cref="ErrorCode.InvalidArgument"/>).</exception>
     public abstract void Write(RecordEncoder encoder, EventCodec codec);
 
-    public CommandHeader Header(long timeTicks) => new(Id, timeTicks, Options, Fingerprint) { Result = Result };
+    /// <summary>The header as it is recorded, without readable personal data.</summary>
+    public CommandHeader Header(long timeTicks) => new(Id, timeTicks, Options.Headers is null ? Options : RecordedOptions(), Fingerprint)
+    {
+        Result = Sealed is null ? Result : Sealed is EventData ? Sealed : null,
+    };
+
+    private CommandOptions RecordedOptions() =>
+        Command is { } command && First.Model.Codec.Personal.Values is { } values ? values.ToRecord(command, Options) : Options;
 }

@@ -230,7 +230,9 @@ internal sealed class BookModelBuilder
         return new EventCodec(Serializer!, [.. types], _upcasts, _ignored)
         {
             Versions = EventVersions.Of(_upcastTypes),
-            Personal = new PersonalEvents(personal, Keys),
+            Personal = TypeReflection.IsSupported
+                ? PersonalValueCompiler.Join(personal, _commands.Values, Serializer!, Keys)
+                : new([], Keys),
             Schedule = HasTimers ? new Scheduling(_commands).Store : Scheduling.Refuse,
         };
     }

@@ -13,6 +13,9 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     /// <summary>The <see cref="IPrepare{TCommand, TResult}"/> that the handler needs; null for none.</summary>
     public abstract Type? Preparation { get; }
 
+    /// <summary>The properties of the command that hold keys of aggregates.</summary>
+    public abstract IEnumerable<string> KeyProperties { get; }
+
     /// <summary>The aggregates that it names by several properties each, and by how many.</summary>
     public IReadOnlyList<(AggregateModel Aggregate, int Properties)> JoinedKeys { get; init; } = [];
 
@@ -67,6 +70,8 @@ internal sealed class CommandBinding<TCommand>(
     private IHandlerGuard? _guard;
 
     public override Type? Preparation => _prepared?.Interface;
+
+    public override IEnumerable<string> KeyProperties => _slots.OfType<KeyedSlot<TCommand>>().SelectMany(slot => slot.Property.Split(", "));
 
     /// <summary>Whether its commands need neither a preparation before they are decided, nor a result read afterwards.</summary>
     public bool IsPlain => _prepared is null && Result is null;

@@ -52,6 +52,9 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     /// <summary>The aggregate that it names by several properties, and by how many; null where one does.</summary>
     public virtual (AggregateModel Aggregate, int Properties)? JoinedKey => null;
 
+    /// <inheritdoc cref="TextOf"/>
+    public string? KeyOf(TCommand command) => TextOf(command);
+
     protected abstract void Add(TCommand command, List<Target> targets, KeyNaming naming);
 
     /// <summary>The text of the one key that the property holds; null for none.</summary>

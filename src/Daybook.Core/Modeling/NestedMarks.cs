@@ -19,14 +19,23 @@ internal static class NestedMarks
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is one.</exception>
     public static void Check(Type owner, Type type, JsonSerializerOptions? json, string where)
     {
+        foreach (var member in Find(type, json))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"[PersonalData] cannot protect '{member}' in '{owner}': it is a member {where}.");
+    }
+
+    /// <summary>Whether a type, or anything that JSON stores of it, has a mark.</summary>
+    public static bool AreIn(Type type, JsonSerializerOptions json) => Find(type, json).Any();
+
+    private static IEnumerable<string> Find(Type type, JsonSerializerOptions? json)
+    {
         var (seen, open) = (new HashSet<Type>([type]), new Stack<Type>([type]));
         while (open.TryPop(out var next))
         {
             if (next.IsPrimitive || next == typeof(string) || next.Namespace == nameof(System))
                 continue;
             foreach (var (property, _) in PropertyMarks.In<PersonalDataAttribute>(next))
-                throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"[PersonalData] cannot protect '{next}.{property.Name}' in '{owner}': it is a member {where}.");
+                yield return $"{next}.{property.Name}";
             foreach (var inner in PartsOf(next, json))
             {
                 if (seen.Add(inner))
@@ -47,7 +56,8 @@ internal static class NestedMarks
             : new[] { info.ElementType, info.KeyType }.OfType<Type>();
     }
 
-    private static JsonTypeInfo? InfoOf(Type type, JsonSerializerOptions json)
+    /// <summary>How JSON stores a type; null if it cannot.</summary>
+    public static JsonTypeInfo? InfoOf(Type type, JsonSerializerOptions json)
     {
         try
         {

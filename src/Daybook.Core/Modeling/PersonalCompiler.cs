@@ -57,20 +57,22 @@ internal sealed class PersonalCompiler(IEventSerializer serializer)
         if (subjects.Contains(property))
             throw Wrong(property,
                 "is the [DataSubject], too, which must stay readable; let an id that reveals nothing about the person name it");
-        var stored = info.Properties.FirstOrDefault(
-            stored => string.Equals((stored.AttributeProvider as MemberInfo)?.Name ?? stored.Name, property.Name,
-                StringComparison.OrdinalIgnoreCase));
-        if (stored?.Get is null)
-            return null; // JSON leaves it out
+        if (NameOf(property, info) is not { } stored)
+            return null;
         var subject = mark.Subject is null ? 0 : Array.FindIndex(subjects, subject => subject.Name == mark.Subject);
         if (subject < 0)
             throw Wrong(property, $"names the subject '{mark.Subject}', which is no property with [DataSubject]");
         if (mark.Subject is null && subjects.Length > 1)
             throw Wrong(property,
                 $"is about one of {subjects.Length} people; write [PersonalData(Subject = nameof({subjects[0].Name}))], or the other");
-        var erased = $"\"{JsonEncodedText.Encode(stored.Name)}\":{ReplacementOf(property, mark.Replacement)}";
-        return new PersonalMember(stored.Name, Encoding.UTF8.GetBytes(erased), subject);
+        var erased = $"\"{JsonEncodedText.Encode(stored)}\":{ReplacementOf(property, mark.Replacement)}";
+        return new PersonalMember(stored, Encoding.UTF8.GetBytes(erased), subject);
     }
+
+    /// <summary>The name of a property in JSON; null if JSON leaves it out.</summary>
+    public static string? NameOf(PropertyInfo property, JsonTypeInfo info) => info.Properties.FirstOrDefault(stored =>
+        string.Equals((stored.AttributeProvider as MemberInfo)?.Name ?? stored.Name, property.Name, StringComparison.OrdinalIgnoreCase))
+        is { Get: not null } found ? found.Name : null;
 
     private string ReplacementOf(PropertyInfo property, object? replacement)
     {
@@ -89,7 +91,8 @@ internal sealed class PersonalCompiler(IEventSerializer serializer)
         }
     }
 
-    private static Func<object, string?> ReaderOf(Type type, PropertyInfo property, string? category)
+    /// <summary>Reads the name of the subject from its property.</summary>
+    public static Func<object, string?> ReaderOf(Type type, PropertyInfo property, string? category)
     {
         KeyInspector.Check(property.PropertyType);
         category ??= AggregateModel.KebabCase(property.Name);

@@ -3,15 +3,11 @@ namespace Daybook.Core.Modeling;
 /// <summary>The properties of a state whose values no two aggregates share (<see cref="UniqueAttribute"/>).</summary>
 internal abstract class UniqueProperties
 {
+    /// <summary>One for each property.</summary>
+    public abstract UniqueRule[] Rules { get; }
+
     /// <summary>The aggregates of the values, one for each property.</summary>
-    public abstract IEnumerable<AggregateModel> Values { get; }
-
-    /// <summary>Adds the values that a state has; none for null.</summary>
-    /// <exception cref="DaybookException">One of them cannot be recorded (<see cref="ErrorCode.HandlerFailed"/>).</exception>
-    public abstract void Collect(object? state, List<Target> values);
-
-    /// <summary>The refusal of a value that another aggregate has.</summary>
-    public abstract Rejection Refuse(Target value);
+    public IEnumerable<AggregateModel> Values => Rules.Select(rule => rule.Claims);
 }
 
 /// <summary>One property of a state whose values no two aggregates share.</summary>
@@ -26,36 +22,12 @@ internal sealed class UniqueProperties<TState>(IReadOnlyList<UniqueProperty<TSta
 {
     private static readonly string s_category = AggregateModel.CategoryOf(typeof(TState));
 
-    private readonly (string Property, string Reason, AggregateModel Values,
-        KeyedSlot<TState> Slot)[] _properties = [.. marked.Select(property =>
-    {
-        var values = UniqueValue.ModelOf($"{s_category}.{AggregateModel.KebabCase(property.Mark.Name ?? property.Name)}");
-        return (property.Name, property.Mark.Reason, values, property.SlotFor(values));
-    })];
+    public override UniqueRule[] Rules { get; } = [.. marked.Select(RuleOf)];
 
-    public override IEnumerable<AggregateModel> Values => _properties.Select(property => property.Values);
-
-    public override void Collect(object? state, List<Target> values)
+    private static UniqueRule RuleOf(UniqueProperty<TState> property)
     {
-        foreach (var property in state is null ? [] : _properties)
-        {
-            try
-            {
-                property.Slot.Collect((TState)state!, values, KeyNaming.Exact);
-            }
-            catch (DaybookException e)
-            {
-                throw new DaybookException(ErrorCode.HandlerFailed,
-                    $"The value of the [Unique] property '{property.Property}' cannot be recorded: it has at least one character, " +
-                    $"and with its category, '{property.Values.Category}', at most 200; null is no value. {e.Message}", e);
-            }
-        }
-    }
-
-    public override Rejection Refuse(Target value)
-    {
-        var (property, reason, values, _) = Array.Find(_properties, property => property.Values == value.Model);
-        return Decision.Reject(reason,
-            $"Another '{s_category}' has the {property} '{value.Stream.Value[(values.Category.Length + 1)..]}'.");
+        var claims = UniqueValue.ModelOf($"{s_category}.{AggregateModel.KebabCase(property.Mark.Name ?? property.Name)}");
+        var slot = property.SlotFor(claims);
+        return new UniqueRule(property.Name, property.Mark.Reason, claims, state => slot.KeyOf((TState)state));
     }
 }

@@ -257,7 +257,7 @@ internal sealed class ProjectionRunner
         State = _machine.State,
         Checkpoint = _machine.Checkpoint,
         Head = _feed.Head,
-        Error = _machine.Error is { } error ? ExceptionText.Of(error) : null,
+        Error = _machine.Error is { } error ? _context.Decoder.Redact(_machine.ParkedAt, ExceptionText.Of(error)) : null,
         Code = (_machine.Error as DaybookException)?.Code,
         ParkedAt = _machine.ParkedAt,
         FailedAttempts = _machine.FailedAttempts,

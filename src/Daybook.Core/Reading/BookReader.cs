@@ -115,6 +115,9 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         }
     }
 
+    /// <inheritdoc cref="Subjects.PersonalEvents.Redact"/>
+    public string Redact(RecordedEvent recorded, string text) => models.Now.Codec.Personal.Redact(recorded, text);
+
     private object Decode(RecordedEvent recorded) => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
 }
 

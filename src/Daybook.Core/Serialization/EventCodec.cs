@@ -141,6 +141,8 @@ internal sealed class EventCodec(
     /// <summary>The body of a recorded event as the serializer wrote it, before personal data were encrypted.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> RevealAsync(RecordedEvent recorded, CancellationToken cancellationToken)
     {
+        if (Personal.Values is not null && _byName.GetValueOrDefault(recorded.Type) == typeof(CommandScheduled))
+            return await SealedCommands.RevealAsync(this, recorded, cancellationToken).ConfigureAwait(false);
         if (!SealedBody.Is(recorded.Data.Span) || !IsKnown(recorded.Type))
             return recorded.Data;
         await Personal.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);

@@ -6,5 +6,8 @@ namespace Daybook;
 /// </summary>
 /// <param name="Subject">The name of the subject, such as <c>customer/17</c>.</param>
 /// <param name="At">When its key was erased.</param>
-[EventType("daybook.data-subject-forgotten.v1", ChangesState = false)]
-public sealed record DataSubjectForgotten(string Subject, DateTimeOffset At);
+[EventType(Type, ChangesState = false)]
+public sealed record DataSubjectForgotten(string Subject, DateTimeOffset At)
+{
+    internal const string Type = "daybook.data-subject-forgotten.v1";
+}

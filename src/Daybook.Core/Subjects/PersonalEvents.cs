@@ -17,8 +17,14 @@ internal sealed class PersonalEvents(IEnumerable<PersonalType> types, SubjectKey
 
     public IReadOnlyCollection<PersonalType> Types => _types.Values;
 
-    /// <summary>True in a book whose events have no personal data.</summary>
-    public bool IsEmpty => _types.Count == 0;
+    /// <summary>Protects the personal data that is stored outside events; null in a book that has none.</summary>
+    public PersonalValues? Values { get; init; }
+
+    /// <summary>The marked members that cannot be protected.</summary>
+    public IReadOnlyList<ExposedMember> Exposed { get; init; } = [];
+
+    /// <summary>True in a book that has no personal data.</summary>
+    public bool IsEmpty => _types.Count == 0 && Values is null;
 
     /// <summary>Refuses a book that could not write its events.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: events have personal data,
@@ -80,6 +86,42 @@ internal sealed class PersonalEvents(IEnumerable<PersonalType> types, SubjectKey
             AddErased(personal, opened);
         opened.Write("}"u8);
         return opened.WrittenSpan;
+    }
+
+    /// <summary>Whether a key is the one under which data of an event was encrypted.</summary>
+    public static bool Opens(SubjectKey key, string eventType, byte[] data)
+    {
+        try
+        {
+            SealedData.Decrypt(key.Key.Span, PlaceOf(eventType, key.Subject), data, "It");
+            return true;
+        }
+        catch (DaybookException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The text in the encrypted members of an event, as far as their keys are loaded.</summary>
+    public IEnumerable<string> TextsOf(EventData stored) =>
+        from part in SealedBody.Is(stored.Data.Span) ? SealedBody.Read(stored.Data.Span, out _) : []
+        let key = keys?.Find(part.Subject)
+        where key is { Key.IsEmpty: false } && Opens(key, stored.Type, part.Data)
+        let members = SealedData.Decrypt(key.Key.Span, PlaceOf(stored.Type, part.Subject), part.Data, "It")
+        from text in JsonTexts.In([(byte)'{', .. members, (byte)'}'])
+        select text;
+
+    /// <summary>Removes the personal data of an event from a message about it, so that the message can be stored.</summary>
+    public string Redact(RecordedEvent? recorded, string text)
+    {
+        try
+        {
+            return recorded is null || IsEmpty ? text : JsonTexts.Redact(text, TextsOf(new EventData(recorded.Type, recorded.Data)));
+        }
+        catch (DaybookException)
+        {
+            return text; // the event is damaged, so nobody has read its data
+        }
     }
 
     /// <summary>Loads the keys that an event needs to be read.</summary>
@@ -167,7 +209,8 @@ internal sealed class PersonalEvents(IEnumerable<PersonalType> types, SubjectKey
     {
         if (keys is null)
             throw NoStore();
-        if (bySubject.FindAll(personal => keys.Find(personal.Subject) is not { IsThere: true }) is { Count: > 0 } missing)
+        if (bySubject.FindAll(personal => keys.Find(personal.Subject) is not { IsThere: true } && !keys.IsLost(personal.Subject))
+            is { Count: > 0 } missing)
             throw new KeysNeededException(keys, missing.ConvertAll(personal => personal.Subject), isWriting: true);
         var encrypted = new List<(string, byte[])>(bySubject.Count);
         foreach (var (subject, members) in bySubject)
@@ -175,6 +218,8 @@ internal sealed class PersonalEvents(IEnumerable<PersonalType> types, SubjectKey
             var (key, content) = (KeyOf(subject), new ArrayBufferWriter<byte>());
             if (key.ForgottenAt is not null)
                 throw new ForgottenSubjectException(subject, type.Type);
+            if (keys.IsLost(subject))
+                throw SubjectErrors.Lost(subject);
             foreach (var member in members)
                 Add(content, body[member]);
             encrypted.Add((subject, SealedData.Encrypt(key.Key.Span, PlaceOf(type.Name, subject), content.WrittenSpan)));
@@ -185,9 +230,7 @@ internal sealed class PersonalEvents(IEnumerable<PersonalType> types, SubjectKey
     private SubjectKey KeyOf(string subject) => (keys ?? throw NoStore()).Find(subject) switch
     {
         null => throw new KeysNeededException(keys, [subject], isWriting: false),
-        { IsThere: false } => throw new DaybookException(ErrorCode.Corrupted,
-            $"The key store has no key of the data subject '{subject}', and no note that it was erased: the book was opened with another " +
-            "key store, or with an old copy. Open it with the right one. If the key is lost for good, forget the subject."),
+        { IsThere: false } => throw SubjectErrors.Lost(subject),
         var key => key,
     };
 

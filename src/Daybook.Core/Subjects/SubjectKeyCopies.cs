@@ -1,3 +1,5 @@
+using Daybook.Core.Subjects;
+
 namespace Daybook.Subjects;
 
 /// <summary>Copies the keys of data subjects from one store to another, for a backup of them, or for a book that moves.</summary>
@@ -23,7 +25,7 @@ public static class SubjectKeyCopies
             cancellationToken).ConfigureAwait(false) is { Count: > 0 } keys; after = keys[^1].Subject)
         {
             await CopyAsync([.. keys.Where(key => key.ForgottenAt is null)], to, cancellationToken).ConfigureAwait(false);
-            count += keys.Count;
+            count += keys.Count(key => !SubjectKeyRing.IsOwn(key.Subject));
         }
         for (var done = 0; await from.ForgottenAsync(done,
             cancellationToken).ConfigureAwait(false) is { Count: > 0 } forgotten; done += forgotten.Count)
@@ -38,7 +40,8 @@ public static class SubjectKeyCopies
     {
         var kept = (await to.AddAsync(keys, cancellationToken).ConfigureAwait(false)).ToDictionary(key => key.Subject,
             StringComparer.Ordinal);
-        foreach (var key in keys)
+        // A book that was used without its keys has made a new one for unique values. It backfills them when it finds another.
+        foreach (var key in keys.Where(key => !SubjectKeyRing.IsOwn(key.Subject)))
         {
             if (kept[key.Subject] is { ForgottenAt: null } other && !other.Key.Span.SequenceEqual(key.Key.Span))
                 throw new DaybookException(ErrorCode.InvalidArgument,

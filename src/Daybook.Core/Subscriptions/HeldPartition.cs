@@ -186,7 +186,8 @@ internal sealed class HeldPartition : IAsyncDisposable
     /// or has given the partition to another subscriber.</returns>
     private async ValueTask<bool> ParkAsync(DeliveredEvent delivery, bool isReplay)
     {
-        var parked = ParkedRecord.Of(delivery.Recorded, delivery.Refusal ?? Abandoned, _context.Time.GetUtcNow());
+        var reason = _context.Reader.Redact(delivery.Recorded, delivery.Refusal ?? Abandoned);
+        var parked = ParkedRecord.Of(delivery.Recorded, reason, _context.Time.GetUtcNow());
         var passed = KeyValuePair.Create(_partition, isReplay ? default : delivery.After);
         var state = await _context.TryChangeAsync(found =>
             found.Holds(_context.Member, _partition) && found.With(parked).Passed([passed]) is var after && after.HasRoom() ? after : found)

@@ -12,12 +12,14 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     private readonly SqliteProjectionOptions _options;
     private readonly Lock _lock = new();
     private readonly Stack<SqliteSession> _readers = new();
+    private readonly SqliteScrubber _scrubber;
     private SqliteSession? _writer;
     private bool _closed;
 
     internal SqliteDatabase(SqliteProjectionOptions options)
     {
         _options = options;
+        _scrubber = new SqliteScrubber(options);
         Path = options.Path;
         Writes = new SqliteWriteQueue(this, options.MaxGroup, options.Scheduler);
     }
@@ -84,6 +86,11 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     /// <summary>Makes everything committed so far safe from a power loss: one transaction that syncs the write-ahead log.</summary>
     internal ValueTask FlushAsync() => Writes.WhenIdleAsync(Flush);
 
+    /// <summary>Removes the traces of deleted rows if that is needed, or if an earlier attempt has not finished.</summary>
+    /// <param name="isNeeded">Whether the last transaction may have deleted personal data.</param>
+    /// <param name="rewrites">Whether it deleted single rows, which can have copies in the pages that stay.</param>
+    internal ValueTask ScrubAsync(bool isNeeded, bool rewrites) => isNeeded || _scrubber.IsUnfinished ? ScrubAsync(rewrites) : default;
+
     public async ValueTask DisposeAsync()
     {
         lock (_lock)
@@ -122,6 +129,20 @@ internal sealed class SqliteDatabase : IAsyncDisposable
         }
     }
 
+    private ValueTask ScrubAsync(bool rewrites) => Writes.WhenIdleAsync(() =>
+    {
+        try
+        {
+            if (_writer is { } writer)
+                _scrubber.Run(writer, rewrites);
+        }
+        catch (SqliteException error)
+        {
+            CloseWriter();
+            throw SqliteErrors.From(error, Path);
+        }
+    });
+
     private void CloseWriter()
     {
         _writer?.Dispose();
@@ -139,6 +160,7 @@ internal sealed class SqliteDatabase : IAsyncDisposable
                 throw new DaybookException(ErrorCode.StoreFailed,
                     $"The file system of the read model database '{Path}' does not support SQLite's write-ahead log.");
             session.Execute("PRAGMA synchronous = NORMAL");
+            session.Execute("PRAGMA secure_delete = ON");
             session.Execute("PRAGMA wal_autocheckpoint = 4096");
             session.Execute("PRAGMA journal_size_limit = 67108864");
             session.Execute("PRAGMA cache_size = -32768");

@@ -26,16 +26,20 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
         ArgumentNullException.ThrowIfNull(batch);
         ArgumentNullException.ThrowIfNull(batch.Events, nameof(batch));
         await Database.Writes.RunAsync(scope => Apply(scope, batch), cancellationToken).ConfigureAwait(false);
+        await ScrubAsync(batch, projected => projection.KeysOf(projected).Any()).ConfigureAwait(false);
     }
 
-    public override async ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
-        await Database.Writes.RunAsync(
+    public override async ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default)
+    {
+        var dropped = await Database.Writes.RunAsync(
             scope =>
             {
                 Checkpoints.MarkCaughtUp(scope.Session, partition, epoch);
                 return DropOutdated(scope.Session);
             },
             cancellationToken).ConfigureAwait(false);
+        await Database.ScrubAsync(dropped > 0, rewrites: false).ConfigureAwait(false); // a rebuild is one way to remove personal data
+    }
 
     /// <summary>Makes the table for readers that come before the first start.</summary>
     internal async ValueTask CreateTableAsync(CancellationToken cancellationToken) =>

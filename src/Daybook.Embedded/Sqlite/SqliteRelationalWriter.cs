@@ -31,6 +31,7 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
                 return true;
             },
             cancellationToken).ConfigureAwait(false);
+        await ScrubAsync(batch, static _ => true).ConfigureAwait(false);
     }
 
     /// <summary>Older versions stay: only their code knows their tables.</summary>

@@ -26,4 +26,17 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
         database.Writes.RunAsync(scope => Checkpoints.Skipped(scope.Session, partition), cancellationToken);
 
     public ValueTask FlushAsync(CancellationToken cancellationToken = default) => database.FlushAsync();
+
+    /// <summary>Removes the traces of what a committed batch has deleted about forgotten subjects.</summary>
+    /// <param name="batch">The batch.</param>
+    /// <param name="concerns">Whether the projection changes anything for an event.</param>
+    protected async ValueTask ScrubAsync(ProjectionBatch batch, Func<ProjectedEvent, bool> concerns)
+    {
+        var hasForgotten = batch.Events.Any(projected => projected.Body is DataSubjectForgotten && concerns(projected));
+        // A rebuild replays every erasure, and has not seen the data that they erased.
+        var isLive = hasForgotten && await database.Writes
+            .RunAsync(scope => Checkpoints.Claimed(scope.Session, batch.Partition, batch.Epoch).CaughtUp, CancellationToken.None)
+            .ConfigureAwait(false);
+        await database.ScrubAsync(hasForgotten, rewrites: isLive).ConfigureAwait(false);
+    }
 }

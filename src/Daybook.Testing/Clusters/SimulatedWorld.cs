@@ -75,6 +75,7 @@ internal sealed class SimulatedWorld
                 process, Faults, codec, network is null ? new DirectTransport() : new NetworkTransport(network, codec))),
             Network = network,
             ObservedAs = null, // metrics are collected on other threads
+            IsChecked = false, // the processes share one model, and with it the keys in memory
         };
         var book = _builder.UseScheduler(process).UseSubjectKeysByDefault(_subjectKeys)
             .UseLedgers(_ => new(Ledgers.For(process)))

@@ -28,7 +28,8 @@ public static class StoredEvents
         configure(builder);
         var isProjected = builder.Projections.Classes.Count > 0;
         builder.Register(model => model.IsTrial = true);
-        var book = await builder.WithoutProjections().OpenAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var book = await builder.WithoutProjections().AllowMissingSubjectKeys().OpenAsync(cancellationToken: cancellationToken)
+            .ConfigureAwait(false);
         await using var closing = book.ConfigureAwait(false);
         var (plan, _) = await new ShapeCheck(book.Storage.Value!, book.Model.Shapes).CompareAsync(cancellationToken).ConfigureAwait(false);
         var (shapes, timers) = (new StoredShapes(book.Model, plan), new StoredTimers(book.Model));
@@ -39,7 +40,8 @@ public static class StoredEvents
             timers.Add(recorded);
         }
         await fold.ReadIncompleteAsync(book, cancellationToken).ConfigureAwait(false);
-        return [.. fold.Failures, .. timers.Failures, .. shapes.WithoutEvents];
+        var unique = await UniqueFailures.FindAsync(book, cancellationToken).ConfigureAwait(false);
+        return [.. fold.Failures, .. timers.Failures, .. shapes.WithoutEvents, .. unique];
     }
 }
 

@@ -47,7 +47,7 @@ public sealed class KeyStoreFaultTests
         await using (var book = await shop.OpenAsync())
             await book.Send(new Register("ann", "Ann", "Bonn"));
         var other = new Shop { Keys = new MemorySubjectKeyStore(), Ledgers = shop.Ledgers, Coordinator = shop.Coordinator };
-        await using var reopened = await other.OpenAsync();
+        await using var reopened = await other.OpenAsync(builder => builder.AllowMissingSubjectKeys());
         var lost = await Assert.ThrowsAsync<DaybookException>(async () => await reopened.ReadAsync<Customer>("ann"));
         Assert.Equal(ErrorCode.Corrupted, lost.Code);
         Assert.All(["customer/ann", "another key store"], text => Assert.Contains(text, lost.Message, StringComparison.Ordinal));

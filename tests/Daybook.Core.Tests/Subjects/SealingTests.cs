@@ -12,7 +12,8 @@ public sealed class SealingTests
     {
         await using var book = await new Shop().OpenAsync();
         await book.Send(new Register("ann", "Ann", "Bonn"));
-        await book.Send(new PlaceOrder("1", "ann", "Elm Street 1"));
+        var ordered = Assert.IsType<Outcome.Accepted>(await book.Send(new PlaceOrder("1", "ann", "Elm Street 1")));
+        await book.PositionsOfAsync(ordered); // the other partition of the transaction has its event then
         var ready = new EventData("shop.renamed.v1", "{\"NAME\":\"Ann\"}"u8.ToArray());
         var id = Books.NewId();
         foreach (var stream in new[] { Shop.Ann, new StreamId("no-aggregate") })

@@ -35,13 +35,17 @@ public sealed class WrappedKeyTests
     {
         await using (var book = await OpenAsync(new KeyRing(s_old)))
             await book.Send(new Register("ann", "Ann", "Bonn"));
-        await using var reopened = await OpenAsync(what switch
+        var ring = what switch
         {
             "lost" => new KeyRing(s_new),
             "wrong" => new KeyRing(new EncryptionKey(1, s_new.Bytes)),
             _ => null,
+        };
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () =>
+        {
+            await using var reopened = await OpenAsync(ring);
+            await reopened.ReadAsync<Customer>("ann");
         });
-        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await reopened.ReadAsync<Customer>("ann"));
         Assert.Equal(code, refused.Code);
         Assert.Contains(named, refused.Message, StringComparison.Ordinal);
     }

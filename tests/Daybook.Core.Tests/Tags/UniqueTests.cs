@@ -44,13 +44,26 @@ public sealed class UniqueTests
         Assert.Equal(7, await book.Streams.ReadAllAsync().CountAsync()); // claims are no events of the application
     }
 
-    [Fact]
-    public async Task J10_value_that_cannot_be_recorded_fails_its_command()
+    [Theory]
+    [InlineData("", 1, "is empty")]
+    [InlineData("x", 300, "300 characters")]
+    [InlineData("x\n", 1, "control character")]
+    public async Task J10_invalid_value_is_the_error_of_the_sender(string part, int times, string why)
     {
         await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(MemberHandlers)).OpenAsync();
-        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new Join("ada", new string('x', 300), 1)));
-        Assert.Equal(ErrorCode.HandlerFailed, refused.Code);
-        Assert.All(["Join", "'Email'", "characters"], text => Assert.Contains(text, refused.Message, StringComparison.Ordinal));
+        var email = string.Concat(Enumerable.Repeat(part, times));
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new Join("ada", email, 1)));
+        Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+        Assert.All(["Email", why], text => Assert.Contains(text, refused.Message, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Owner_of_a_value_does_not_count_against_the_limit_of_a_transaction()
+    {
+        await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(MemberHandlers))
+            .Configure(options => options.MaxStreamsPerTransaction = 3).OpenAsync();
+        Assert.IsType<Outcome.Accepted>(await book.Send(new Join("ada", "ada@example.org", 1)));
+        Assert.IsType<Outcome.Rejected>(await book.Send(new Join("bob", "ada@example.org", 2)));
     }
 
     [EventType("members.joined.v1")]

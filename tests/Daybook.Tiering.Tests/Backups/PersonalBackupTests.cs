@@ -1,4 +1,5 @@
 using Daybook.Embedded;
+using Daybook.Embedded.Subjects;
 
 namespace Daybook.Tiering.Tests.Backups;
 
@@ -16,10 +17,8 @@ public sealed class PersonalBackupTests : IDisposable
             await book.BackUpAsync(Under.Folder(_folder["backups"]));
         }
         await new DaybookBuilder().UseEmbedded(_folder["restored"]).RestoreAsync(Under.Folder(_folder["backups"]));
-        await using (var without = await Open("restored"))
-            Assert.Equal(ErrorCode.Corrupted,
-                (await Assert.ThrowsAsync<DaybookException>(async () => await without.ReadAsync<Guest>("1"))).Code);
-        File.Copy(_folder["book/subject-keys.db"], _folder["restored/subject-keys.db"], overwrite: true);
+        Assert.Equal(ErrorCode.Corrupted, (await Assert.ThrowsAsync<DaybookException>(async () => await Open("restored"))).Code);
+        File.Copy(_folder["book/subject-keys.db"], _folder["restored/subject-keys.db"]);
         await using var restored = await Open("restored");
         Assert.Equal("Ann", (await restored.ReadAsync<Guest>("1")).State!.Name);
     }
@@ -42,6 +41,28 @@ public sealed class PersonalBackupTests : IDisposable
             await using var book = await Open(name);
             Assert.Equal((null, "Bob"), ((await book.ReadAsync<Guest>("1")).State!.Name, (await book.ReadAsync<Guest>("2")).State!.Name));
             Assert.IsType<Outcome.Rejected>(await book.SendAsync(new Arrive("1", "Ann"), CommandId.From("arrive", "again")));
+        }
+    }
+
+    [Fact]
+    public async Task Older_keys_bring_nobody_back_in_a_restored_or_repartitioned_book()
+    {
+        await using (var book = await Open("book"))
+        {
+            await book.SendAsync(new Arrive("1", "Ann"), CommandId.From("arrive", "1"));
+            File.Copy(_folder["book/subject-keys.db"], _folder["old.db"]);
+            await book.PersonalData.ForgetAsync(StreamId.For("guest", "1"));
+            await book.BackUpAsync(Under.Folder(_folder["backups"]));
+            await book.RepartitionAsync(new DaybookBuilder().UseEmbedded(_folder["smaller"]), 3);
+        }
+        await new DaybookBuilder().UseEmbedded(_folder["restored"]).RestoreAsync(Under.Folder(_folder["backups"]));
+        foreach (var name in new[] { "restored", "smaller" })
+        {
+            File.Copy(_folder["old.db"], _folder[$"{name}/subject-keys.db"]);
+            await using var book = await new DaybookBuilder().UseEmbedded(_folder[name]).AddHandlers(typeof(GuestHandlers))
+                .Configure(options => options.Partitions = name == "smaller" ? 3 : options.Partitions).OpenAsync();
+            Assert.Null((await book.ReadAsync<Guest>("1")).State!.Name);
+            Assert.True((await new SqliteSubjectKeyStore(_folder[$"{name}/subject-keys.db"]).FindAsync(["guest/1"]))[0].Key.IsEmpty);
         }
     }
 

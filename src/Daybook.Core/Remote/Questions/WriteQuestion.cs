@@ -34,7 +34,7 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
     {
         encoder.WriteVarint(partition.Value);
         encoder.WriteVarint(request.Expected.Named is { } version ? version.Value + 1 : 0);
-        (request.Header(0) with { Result = null }).Write(encoder);
+        (request.Header(0) with { Options = request.Options, Result = null }).Write(encoder);
         request.Write(encoder, model.Codec);
         if (request.HasTwoSpellings)
             WriteSpellings(encoder, request.All is { } all ? all[..request.Named] : [request.First]);

@@ -1,0 +1,31 @@
+namespace Daybook;
+
+/// <summary>What a backfill of <see cref="UniqueAttribute"/> values has done and found.</summary>
+/// <param name="Claimed">How many values were not protected before and are now.</param>
+/// <param name="Conflicts">The values that could not be protected, ordered by aggregate.</param>
+public sealed record UniqueBackfill(int Claimed, IReadOnlyList<UniqueConflict> Conflicts);
+
+/// <summary>An aggregate whose <see cref="UniqueAttribute"/> value could not be protected. Send it a command that changes the
+/// value.</summary>
+/// <param name="Kind">What is wrong.</param>
+/// <param name="Aggregate">The aggregate.</param>
+/// <param name="Property">The name of the property.</param>
+/// <param name="Message">The problem in words. It does not quote the value, which may be personal data.</param>
+public sealed record UniqueConflict(UniqueConflictKind Kind, StreamId Aggregate, string Property, string Message)
+{
+    /// <summary>The aggregate that has the same value; null unless this is a <see cref="UniqueConflictKind.Duplicate"/>.</summary>
+    public StreamId? Other { get; init; }
+}
+
+/// <summary>Why a <see cref="UniqueAttribute"/> value could not be protected.</summary>
+public enum UniqueConflictKind
+{
+    /// <summary>Another aggregate has the same value.</summary>
+    Duplicate = 1,
+
+    /// <summary>The value is empty, too long or has a control character, or the property throws.</summary>
+    Invalid = 2,
+
+    /// <summary>The state of the aggregate cannot be read.</summary>
+    Unreadable = 3,
+}
