@@ -91,12 +91,17 @@ internal sealed class Recorder(PartitionContext context)
     {
         var hot = head.Hot!;
         if (context.Limits.SnapshotEvery == 0 || model.HoldsPersonalData
-            || head.Version - Math.Max(head.SnapshotVersion, hot.SnapshotTriedAt) < context.Limits.SnapshotEvery)
+            || head.Version - head.SnapshotVersion < context.Limits.SnapshotEvery || head.Version < hot.SnapshotDueAt)
             return;
-        hot.SnapshotTriedAt = head.Version;
+        hot.SnapshotDueAt = head.Version + context.Limits.SnapshotEvery;
         try
         {
-            Snapshot(head, model, state);
+            var bytes = Snapshot(head, model, state, isOptional: true);
+            hot.SnapshotDueAt = Math.Max(hot.SnapshotDueAt, SnapshotSpacing.Next(head.SnapshotVersion, bytes));
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.TooLarge)
+        {
+            hot.SnapshotDueAt = Math.Max(hot.SnapshotDueAt, SnapshotSpacing.Next(head.Version, context.Limits.MaxRecordBytes));
         }
         catch (DaybookException)
         {
@@ -105,7 +110,11 @@ internal sealed class Recorder(PartitionContext context)
     }
 
     /// <summary>Writes the state of a stream, which is in use.</summary>
-    public void Snapshot(StreamHead head, AggregateModel model, object state)
+    public void Snapshot(StreamHead head, AggregateModel model, object state) => Snapshot(head, model, state, isOptional: false);
+
+    /// <summary>An optional snapshot is dropped if it turns out too large for the events since the last one.</summary>
+    /// <returns>Its size in bytes.</returns>
+    private int Snapshot(StreamHead head, AggregateModel model, object state, bool isOptional)
     {
         if (model.HoldsPersonalData)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -126,8 +135,12 @@ internal sealed class Recorder(PartitionContext context)
         {
             context.Watch.Leave();
         }
+        var bytes = context.Batches.Open.Entry.RecordBytes;
+        if (isOptional && head.Version < SnapshotSpacing.Next(head.SnapshotVersion, bytes))
+            return bytes;
         (head.Snapshot, head.SnapshotVersion) = (record.Commit(), head.Version);
         head.Hot!.ChangedIn = context.Batches.Open.Number; // the snapshot may have gone into the entry after that of its events
+        return bytes;
     }
 
     private void WriteGroups(RecordEncoder encoder, LockedWrites writes, WriteRequest? request)

@@ -19,7 +19,8 @@ public sealed partial class DaybookOptions
     /// <summary>How many folded states each partition keeps in memory; at least 16. Default 100,000.</summary>
     public int CachedStates { get; set; } = 100_000;
 
-    /// <summary>The number of events of a stream after which its state is written as a snapshot; 0 for never. Default 200.</summary>
+    /// <summary>The number of events of a stream after which its state is written as a snapshot; 0 for never. Default 200. A state of more
+    /// than 16 KiB also waits for one event per 128 bytes, or until its stream has grown by half.</summary>
     public int SnapshotEvery { get; set; } = 200;
 
     /// <summary>

@@ -27,8 +27,8 @@ internal sealed class HotStream
     /// once another partition's journal holds its commit.</summary>
     public long SafeAfter { get; set; }
 
-    /// <summary>The version at which a snapshot was last tried, written or not.</summary>
-    public long SnapshotTriedAt { get; set; }
+    /// <summary>No snapshot is tried before this version; 0 until the first attempt.</summary>
+    public long SnapshotDueAt { get; set; }
 
     /// <summary>Set on use, cleared by the hand of the cache's clock.</summary>
     public bool Referenced { get; set; }
