@@ -31,7 +31,7 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
     public static async ValueTask<(AgreedPlugins Plugins, long Version)?> ReadAsync(
         ICoordinator coordinator, CancellationToken cancellationToken) =>
         await coordinator.ReadAsync(Key, cancellationToken).ConfigureAwait(false) is { } record
-            ? (JsonSerializer.Deserialize<AgreedPlugins>(record.Value.Span)!, record.Version)
+            ? (Parse(record.Value.Span), record.Version)
             : null;
 
     /// <summary>Replaces the record.</summary>
@@ -58,6 +58,20 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
             throw new DaybookException(
                 ErrorCode.VersionMismatch, "Another process has changed the plugins of this book meanwhile. Look at them, and try again.",
                 e);
+        }
+    }
+
+    private static AgreedPlugins Parse(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<AgreedPlugins>(bytes) is { Serving: { } serving } agreed
+                && serving.All(plugin => plugin is { Name: not null, Version: not null }) ? agreed
+                : throw new JsonException("A member is missing.");
+        }
+        catch (JsonException e)
+        {
+            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{Key}' is not a list of plugins: {e.Message}", e);
         }
     }
 }

@@ -12,6 +12,7 @@ namespace Daybook.Core.Journals;
 internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation = null)
 {
     public const string Key = "book/partitions";
+    private const int MostPartitions = 4096;
 
     /// <summary>Null when there is no book.</summary>
     public static async ValueTask<PartitionsRecord?> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
@@ -21,8 +22,8 @@ internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
     public static PartitionsRecord Parse(string text) => text.Split(' ') switch
     {
-        [var count] when Number(count) is > 0 and <= int.MaxValue and { } partitions => new((int)partitions),
-        [var count, "relocated", var last, "to", var start] when Number(count) is > 0 and <= int.MaxValue and { } partitions
+        [var count] when Number(count) is > 0 and <= MostPartitions and { } partitions => new((int)partitions),
+        [var count, "relocated", var last, "to", var start] when Number(count) is > 0 and <= MostPartitions and { } partitions
             && Number(last) is { } highest && Number(start) is { } first && first > highest =>
             new((int)partitions, new LedgerRelocation(new LedgerId(highest), first)),
         _ => throw new DaybookException(ErrorCode.Corrupted,

@@ -13,7 +13,7 @@ internal readonly record struct JournalEntry(LedgerId Ledger, uint Entry, EntryF
     /// <summary>Where its records stand, in order.</summary>
     public List<int> Places()
     {
-        var places = new List<int>(Frame.Count);
+        var places = new List<int>(Math.Min(Frame.Count, Data.Length)); // a damaged count must not size the list
         for (var record = Records; record.MoveNext();)
             places.Add(record.Start);
         return places;

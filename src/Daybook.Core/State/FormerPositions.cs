@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Coordination;
+using Daybook.Core.Journals;
 
 namespace Daybook.Core.State;
 
@@ -16,7 +18,14 @@ internal sealed record FormerPositions
     /// <summary>The most bytes that marks may take: the rest of the record has room beside them.</summary>
     private const int MostBytes = CoordinationKey.MaxValueBytes - 1024;
 
+    /// <summary>The format of a record that only counts the records in which the positions are.</summary>
+    private const int SplitFormat = 2;
+
     public int Format { get; init; } = 1;
+
+    /// <summary>How many records below <see cref="Key"/> hold positions that are too large for one; otherwise 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Parts { get; init; }
 
     /// <summary>The id of the former book.</summary>
     public required Guid Book { get; init; }
@@ -36,10 +45,31 @@ internal sealed record FormerPositions
     {
         if (await coordinator.ReadAsync(Key, cancellationToken).ConfigureAwait(false) is not { } record)
             return null;
-        var found = JsonSerializer.Deserialize(record.Value.Span, FormerPositionsJson.Default.FormerPositions)!;
-        return found.Format == 1 ? found : throw new DaybookException(ErrorCode.NewerFormat,
-            $"The coordination record '{Key}' has format {found.Format}; this version reads format 1. Use the version that wrote it, or " +
-            "a later one.");
+        var found = Parse(record.Value.Span);
+        if (found.Format == SplitFormat)
+        {
+            var whole = new List<byte>();
+            for (var i = 0; i < found.Parts; i++)
+                whole.AddRange((await coordinator.ReadAsync(PartKey(i), cancellationToken).ConfigureAwait(false) ?? throw Damaged())
+                    .Value.Span);
+            found = Parse([.. whole]);
+        }
+        return found.IsValid() ? found : throw Damaged();
+    }
+
+    /// <summary>Stores them in a new book: in one record, or in several if there are very many partitions or reactions.</summary>
+    public async ValueTask WriteAsync(ICoordinator coordinator, CancellationToken cancellationToken)
+    {
+        var bytes = ToBytes();
+        if (bytes.Length > CoordinationKey.MaxValueBytes)
+        {
+            var parts = bytes.Chunk(CoordinationKey.MaxValueBytes).ToArray();
+            for (var i = 0; i < parts.Length; i++)
+                await SettledWrite.WriteAsync(coordinator, PartKey(i), parts[i], null, cancellationToken).ConfigureAwait(false);
+            bytes = new FormerPositions { Format = SplitFormat, Parts = parts.Length, Book = Book, Partitions = Partitions, Marks = [] }
+                .ToBytes();
+        }
+        await SettledWrite.WriteAsync(coordinator, Key, bytes, null, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -79,6 +109,29 @@ internal sealed record FormerPositions
     /// <summary>Without every other mark of the first half: most readers are near the end.</summary>
     public static IReadOnlyList<long[]> Thin(IReadOnlyList<long[]> marks) =>
         [.. marks.Where((_, i) => i % 2 == 0 || i >= marks.Count - (marks.Count / 2))];
+
+    private static string PartKey(int number) => string.Create(CultureInfo.InvariantCulture, $"{Key}/{number}");
+
+    private static FormerPositions Parse(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            var found = JsonSerializer.Deserialize(bytes, FormerPositionsJson.Default.FormerPositions) ?? throw Damaged();
+            return found.Format <= SplitFormat ? found : throw new DaybookException(ErrorCode.NewerFormat,
+                $"The coordination record '{Key}' has format {found.Format}; this version reads up to {SplitFormat}. Use the version " +
+                "that wrote it, or a later one.");
+        }
+        catch (JsonException e)
+        {
+            throw Damaged(e);
+        }
+    }
+
+    private bool IsValid() => this is { Format: 1, Partitions: > 0, Marks: [{ Length: var width }, ..], Reactions: not null }
+        && width > Partitions && Marks.All(mark => mark?.Length == width) && Reactions.Values.All(at => at?.Length == width - Partitions);
+
+    private static DaybookException Damaged(Exception? inner = null) => new(ErrorCode.Corrupted,
+        $"The coordination record '{Key}' is damaged. Restore the book from a backup.", inner);
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

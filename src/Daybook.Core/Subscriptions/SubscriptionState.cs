@@ -85,7 +85,7 @@ internal sealed record SubscriptionState
     {
         try
         {
-            return JsonSerializer.Deserialize(record.Value.Span, SubscriptionJson.Default.SubscriptionState)!;
+            return SubscriptionCheck.Valid(JsonSerializer.Deserialize(record.Value.Span, SubscriptionJson.Default.SubscriptionState));
         }
         catch (JsonException e)
         {

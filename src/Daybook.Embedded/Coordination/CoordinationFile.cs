@@ -43,6 +43,18 @@ internal static class CoordinationFile
             || BitConverter.ToUInt32(bytes, 12) != Crc32C.Compute(bytes.AsSpan(16)))
             return null;
         using var reader = new BinaryReader(new MemoryStream(bytes, 16, bytes.Length - 16), Encoding.UTF8);
+        try
+        {
+            return Read(reader);
+        }
+        catch (Exception e) when (e is EndOfStreamException or ArgumentException) // cut short, or a key is there twice
+        {
+            return null;
+        }
+    }
+
+    private static CoordinationState? Read(BinaryReader reader)
+    {
         var lastVersion = reader.ReadInt64();
         var (leases, records) = (reader.ReadInt32(), reader.ReadInt32());
         var epochs = CoordinationState.Empty.Epochs.ToBuilder();
@@ -51,10 +63,13 @@ internal static class CoordinationFile
         var found = CoordinationState.Empty.Records.ToBuilder();
         for (var i = 0; i < records; i++)
         {
-            var (key, version) = (ReadKey(reader), reader.ReadInt64());
-            found.Add(key, new CoordinationRecord(key, reader.ReadBytes(reader.ReadInt32()), version));
+            var (key, version, length) = (ReadKey(reader), reader.ReadInt64(), reader.ReadInt32());
+            if (length < 0 || length > reader.BaseStream.Length - reader.BaseStream.Position)
+                return null;
+            found.Add(key, new CoordinationRecord(key, reader.ReadBytes(length), version));
         }
-        return new CoordinationState(lastVersion, found.ToImmutable(), epochs.ToImmutable());
+        return reader.BaseStream.Position < reader.BaseStream.Length ? null
+            : new CoordinationState(lastVersion, found.ToImmutable(), epochs.ToImmutable());
     }
 
     private static void WriteKey(BinaryWriter writer, string key)

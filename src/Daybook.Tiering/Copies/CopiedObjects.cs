@@ -74,7 +74,7 @@ internal sealed class CopiedObjects(IUnderStore under)
     {
         var bytes = new byte[copy.IndexBytes];
         await ReadAsync(copy.IndexName, bytes, cancellationToken).ConfigureAwait(false);
-        return Crc32C.Compute(bytes) == copy.IndexChecksum ? new PageIndex(bytes) : throw Differs(copy.IndexName);
+        return PageIndex.BelongsTo(copy, bytes) ? new PageIndex(bytes) : throw Differs(copy.IndexName);
     }
 
     private async ValueTask ReadAsync(string name, Memory<byte> destination, CancellationToken cancellationToken)

@@ -81,6 +81,10 @@ internal sealed record LedgerCopy
 
     private string PrefixOf(int number) => Earlier?.FirstOrDefault(earlier => number < earlier.End)?.Objects ?? Objects;
 
+    private bool IsValid() => Enum.IsDefined(State) && Objects is not null
+        && (State != CopyState.Complete || (Metadata is not null && Entries >= 0 && IndexBytes is >= 0 and <= IUnderStore.MaxObjectBytes))
+        && (Earlier is null || (Earlier.Count > 0 && Earlier.All(earlier => earlier is { Objects: not null, End: > 0 })));
+
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, LedgerCopyJson.Default.LedgerCopy);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/>, <see cref="ErrorCode.Corrupted"/>.</exception>
@@ -93,7 +97,8 @@ internal sealed record LedgerCopy
                 throw new DaybookException(ErrorCode.NewerFormat,
                     $"The coordination record '{key}' has format {format}; this version reads up to {CurrentFormat}. Use the version " +
                     "that moved the ledger.");
-            return JsonSerializer.Deserialize(bytes, LedgerCopyJson.Default.LedgerCopy) ?? throw new JsonException("it is null");
+            return JsonSerializer.Deserialize(bytes, LedgerCopyJson.Default.LedgerCopy) is { } copy && copy.IsValid() ? copy
+                : throw new JsonException("a member is missing or out of range");
         }
         catch (JsonException e)
         {

@@ -76,6 +76,17 @@ internal readonly struct PageIndex
         return index;
     }
 
+    /// <summary>Whether these are the bytes of a copy's index, and fit what its record says.</summary>
+    public static bool BelongsTo(LedgerCopy copy, ReadOnlySpan<byte> index)
+    {
+        if (index.Length < HeaderBytes || Crc32C.Compute(index) != copy.IndexChecksum)
+            return false;
+        var (metadata, bytes) = (BinaryPrimitives.ReadInt32LittleEndian(index[12..]), BinaryPrimitives.ReadInt64LittleEndian(index[32..]));
+        return metadata >= 0 && bytes >= 0 && (bytes + PageBytes - 1) / PageBytes is var pages and >= 0
+            && index.Length == HeaderBytes + (long)metadata + (pages * RowBytes)
+            && BinaryPrimitives.ReadInt64LittleEndian(index[24..]) == copy.Entries && copy.Entries <= bytes / LengthBytes;
+    }
+
     /// <summary>The page in which an entry begins.</summary>
     /// <returns>The page, the first entry that begins in it, and where in the page that one begins.</returns>
     public (int Page, long First, int Start) Find(EntryId entry)

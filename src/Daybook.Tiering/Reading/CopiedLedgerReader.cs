@@ -32,17 +32,19 @@ internal sealed class CopiedLedgerReader(LedgerId id, LedgerCopy copy, LedgerPag
             throw LedgerErrors.NoSuchEntry(id, first, LastAddConfirmed);
         var index = await pages.GetIndexAsync(id, cancellationToken).ConfigureAwait(false);
         var (page, entry, at) = index.Find(first);
+        if (entry > first.Value)
+            throw Damaged(id);
         var run = new PageRun(pages, id, copy, index, page, LastPage(index, last), cancellationToken);
         var content = await run.NextAsync().ConfigureAwait(false);
         for (; entry < first.Value; entry++)
-            at += PageIndex.LengthBytes + LengthAt(content, at);
+            at += PageIndex.LengthBytes + LengthAt(index, content, at);
         for (; entry <= last.Value && entry < copy.Entries; entry++)
         {
             if (at > PageIndex.PageBytes - PageIndex.LengthBytes)
                 (content, at) = (await run.NextAsync().ConfigureAwait(false), 0);
-            var length = LengthAt(content, at);
+            var length = LengthAt(index, content, at);
             at += PageIndex.LengthBytes;
-            if (at + length <= content.Length)
+            if (length <= content.Length - at)
             {
                 yield return new LedgerEntry(new EntryId(entry), content.AsMemory(at, length));
                 at += length;
@@ -53,7 +55,7 @@ internal sealed class CopiedLedgerReader(LedgerId id, LedgerCopy copy, LedgerPag
             {
                 if (at == PageIndex.PageBytes)
                     (content, at) = (await run.NextAsync().ConfigureAwait(false), 0);
-                var part = Math.Min(length - filled, content.Length - at);
+                var part = at < content.Length ? Math.Min(length - filled, content.Length - at) : throw Damaged(id);
                 content.AsSpan(at, part).CopyTo(data.AsSpan(filled));
                 (filled, at) = (filled + part, at + part);
             }
@@ -65,7 +67,13 @@ internal sealed class CopiedLedgerReader(LedgerId id, LedgerCopy copy, LedgerPag
 
     public ValueTask<bool> WaitAsync(EntryId entry, CancellationToken cancellationToken = default) => new(entry <= LastAddConfirmed);
 
-    private static int LengthAt(byte[] page, int at) => BinaryPrimitives.ReadInt32LittleEndian(page.AsSpan(at));
+    /// <summary>The checksums are right, but what they cover makes no sense.</summary>
+    public static DaybookException Damaged(LedgerId ledger) => new(ErrorCode.Corrupted,
+        $"The copy of ledger {ledger} is damaged: its entries do not match its index. Restore it from a backup.");
+
+    private int LengthAt(PageIndex index, byte[] page, int at) => at >= 0 && at <= page.Length - PageIndex.LengthBytes
+        && BinaryPrimitives.ReadInt32LittleEndian(page.AsSpan(at)) is var length and >= 0 && length <= index.Bytes
+        ? length : throw Damaged(id);
 
     /// <summary>The last page that an entry may reach into: where the next one begins.</summary>
     private int LastPage(PageIndex index, EntryId entry) => entry < LastAddConfirmed ? index.Find(entry.Next).Page : index.Count - 1;

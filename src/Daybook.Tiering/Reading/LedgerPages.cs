@@ -98,7 +98,7 @@ internal sealed class LedgerPages(LedgerCopies copies, IUnderStore under, DiskTi
         var copy = await copies.FindAsync(key.Ledger, cancellationToken).ConfigureAwait(false)
             ?? throw Ledgers.LedgerErrors.NoSuchLedger(key.Ledger);
         var index = new byte[copy.IndexBytes];
-        await ReadAsync(copy.IndexName, index.Length, 0, index, bytes => Crc32C.Compute(bytes) == copy.IndexChecksum,
+        await ReadAsync(copy.IndexName, index.Length, 0, index, bytes => PageIndex.BelongsTo(copy, bytes),
             cancellationToken).ConfigureAwait(false);
         _memory.AddOrUpdate(key, index);
         return [index];

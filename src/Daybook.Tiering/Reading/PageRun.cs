@@ -24,6 +24,8 @@ internal sealed class PageRun(LedgerPages pages, LedgerId ledger, LedgerCopy cop
         {
             while (_next.Count < Ahead && _fetched <= last)
                 _next.Enqueue(FetchAsync());
+            if (_next.Count == 0)
+                throw CopiedLedgerReader.Damaged(ledger);
             (_block, _at) = (await _next.Dequeue().ConfigureAwait(false), 0);
         }
         return _block[_at++];

@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.State;
 using Daybook.Memory;
 
@@ -50,21 +49,26 @@ public sealed class FormerPositionsTests
     [Fact]
     public async Task Marks_that_do_not_fit_are_thinned_between_the_first_and_the_last()
     {
-        var marks = (await StoredAsync(s_former with { Marks = Marks(1000, 32) })).Marks;
+        var marks = (await StoredAsync(s_former with { Partitions = 29, Marks = Marks(1000, 32) })).Marks;
         Assert.InRange(marks.Count, 100, 999);
         Assert.Equal((0, 999), (marks[0][0], marks[^1][0]));
     }
 
     [Fact]
-    public void First_and_last_mark_stay_even_if_they_do_not_fit() =>
-        Assert.True((s_former with { Marks = Marks(2, CoordinationKey.MaxValueBytes) }).ToBytes().Length > CoordinationKey.MaxValueBytes);
+    public async Task First_and_last_mark_stay_even_if_they_need_several_records()
+    {
+        var (former, coordinator) = (s_former with { Partitions = 39_997, Marks = Marks(2, 40_000) }, new MemoryCoordinator());
+        await former.WriteAsync(coordinator, default);
+        Assert.Equal(3, (await coordinator.ListAsync(FormerPositions.Key)).Count);
+        Assert.Equal(former.ToBytes(), (await FormerPositions.ReadAsync(coordinator, default))!.ToBytes());
+    }
 
     [Fact]
     public async Task Newer_format_is_refused_by_name()
     {
-        var error = await Assert.ThrowsAsync<DaybookException>(() => StoredAsync(s_former with { Format = 2 }));
+        var error = await Assert.ThrowsAsync<DaybookException>(() => StoredAsync(s_former with { Format = 3 }));
         Assert.Equal(ErrorCode.NewerFormat, error.Code);
-        Assert.Matches("'book/former' has format 2.*Use the version that wrote it, or a later one", error.Message);
+        Assert.Matches("'book/former' has format 3.*Use the version that wrote it, or a later one", error.Message);
     }
 
     private static long[][] Marks(int count, int offsets) =>

@@ -5,6 +5,7 @@ using Daybook.Core.Records;
 using Daybook.Core.Serialization;
 using Daybook.Core.State;
 using Daybook.Core.Tests.Engine;
+using Daybook.Servers.Fuzzing;
 
 namespace Daybook.Core.Tests.Transactions;
 
@@ -44,6 +45,14 @@ public sealed class MessageCodecTests
             }
         }
     }
+
+    [Fact]
+    public Task Damage_that_the_checksum_does_not_show_gets_a_named_error() => new Fuzzer(Tier.Size(700, 100_000))
+    {
+        Seal = frame => frame.Length < 8 ? frame
+            : [.. frame[..4], .. BitConverter.GetBytes(Crc32C.Compute(frame.AsSpan(8))), .. frame[8..]],
+        Errors = [ErrorCode.Corrupted, ErrorCode.NewerFormat, ErrorCode.InvalidArgument, ErrorCode.UnknownType, ErrorCode.Unavailable],
+    }.RunAsync([.. Messages().Select(BytesOf)], bytes => _codec.Read(bytes));
 
     [Fact]
     public void Message_of_another_book_or_a_newer_version_is_refused_by_name()

@@ -69,9 +69,14 @@ internal static class SentStatus
         var (stalled, doubt, waits, error) = (decoder.ReadVarint(), decoder.ReadVarint(), decoder.ReadCount(), decoder.ReadText());
         return new PartitionStatus(
             partition, epoch == 0 ? null : new Epoch(epoch - 1), head == 0 ? null : new JournalOffset(head - 1),
-            TimeSpan.FromMilliseconds(stalled),
-            error.Length == 0 ? null : error) { InDoubtFor = TimeSpan.FromMilliseconds(doubt), LockWaits = waits };
+            Duration(stalled),
+            error.Length == 0 ? null : error) { InDoubtFor = Duration(doubt), LockWaits = waits };
     }
+
+    private static TimeSpan Duration(long milliseconds) =>
+        milliseconds is > long.MinValue / TimeSpan.TicksPerMillisecond and < long.MaxValue / TimeSpan.TicksPerMillisecond
+            ? TimeSpan.FromMilliseconds(milliseconds)
+            : throw new DaybookException(ErrorCode.Corrupted, $"A status from another process holds a duration of {milliseconds} ms.");
 
     private static void Write(RecordEncoder encoder, ProjectionStatus status, ProjectionStatus? before)
     {

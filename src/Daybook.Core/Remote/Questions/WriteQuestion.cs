@@ -25,7 +25,7 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
             ? ReadAppend(ref decoder, model, header, expected)
             : model.Names.Find(name).Accept(new CommandBody(decoder.ReadBlock().ToArray(), model.Codec.Serializer))
                 .Request(header.CommandId, header.Options with { ExpectedVersion = expected }, header.Fingerprint);
-        if (!decoder.AtEnd)
+        if (name.Length > 0 && !decoder.AtEnd)
             request.Respell(ReadSpellings(ref decoder, request.All ?? [request.First]));
         return new WriteQuestion(partition, request, model);
     }
