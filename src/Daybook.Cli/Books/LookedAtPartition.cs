@@ -30,7 +30,8 @@ internal sealed record LookedAtPartition(PartitionId Id, JournalReader Journal, 
         var key = JournalIdentity.KeyOf(id);
         if (await book.Coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is not { } record)
             return null;
-        var journal = new JournalReader(book.Ledgers, key, JournalManifest.Parse(key, record.Value.Span));
+        var journal = new JournalReader(
+            book.Ledgers, key, JournalManifest.Parse(key, record.Value.Span), new ChainPages(book.Coordinator, key));
         var recovery = new PartitionRecovery(MostCommands, warning => throw warning);
         return new LookedAtPartition(id, journal,
             await recovery.RunAsync(journal, new JournalOffset(long.MaxValue), cancellationToken).ConfigureAwait(false));

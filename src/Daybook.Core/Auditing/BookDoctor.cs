@@ -13,6 +13,8 @@ namespace Daybook.Core.Auditing;
 /// </summary>
 internal sealed class BookDoctor(ILedgerStore ledgers, ICoordinator coordinator, Action<string> report)
 {
+    private const int MostListed = 100;
+
     private int _losses;
 
     /// <summary>Examines the book, and with <paramref name="apply"/> writes the manifests that the ledgers give.</summary>
@@ -29,7 +31,7 @@ internal sealed class BookDoctor(ILedgerStore ledgers, ICoordinator coordinator,
             report($"The ledgers are those of {books.Count} books; records can be put together only for one.");
             return false;
         }
-        var manifests = await LedgerAudit.ReadManifestsAsync(coordinator, cancellationToken).ConfigureAwait(false);
+        var manifests = await LedgerAudit.ReadManifestsAsync(coordinator, pageLost: _ => { }, cancellationToken).ConfigureAwait(false);
         var lost = found.Where(ledger => !ledger.IsEmpty && ledger.Origin is null).Select(ledger => ledger.Id).ToHashSet();
         lost.ExceptWith(manifests.Values.SelectMany(manifest => manifest.Named));
         foreach (var ledger in found.Where(ledger => lost.Contains(ledger.Id)))
@@ -40,7 +42,7 @@ internal sealed class BookDoctor(ILedgerStore ledgers, ICoordinator coordinator,
             var manifest = await PlanAsync(key, found, manifests.GetValueOrDefault(key), partition,
                 cancellationToken).ConfigureAwait(false);
             if (apply)
-                await WriteAsync(key, manifest.ToBytes(), cancellationToken).ConfigureAwait(false);
+                await WriteAsync(key, manifest, cancellationToken).ConfigureAwait(false);
         }
         if (_losses == 0)
             report("Nothing would be lost.");
@@ -102,7 +104,7 @@ internal sealed class BookDoctor(ILedgerStore ledgers, ICoordinator coordinator,
         var records = next.Value - chain[0].First.Value;
         return $"{Counted(records, "record")} (offset {chain[0].First}{(records == 1 ? "" : $" to {next.Plus(-1)}")}) " +
             $"in {Counted(chain.Count, "ledger")} " +
-            $"({string.Join(", ", chain.Select(link => link.Id))})";
+            (chain.Count > MostListed ? $"({chain[0].Id} to {chain[^1].Id})" : $"({string.Join(", ", chain.Select(link => link.Id))})");
     }
 
     private static string Counted(long count, string what) => count == 1 ? $"1 {what}" : $"{count} {what}s";
@@ -146,6 +148,14 @@ internal sealed class BookDoctor(ILedgerStore ledgers, ICoordinator coordinator,
         var reader = await ledgers.OpenAsync(ledger.Id, cancellationToken).ConfigureAwait(false);
         var entry = await reader.ReadAsync(id, cancellationToken).ConfigureAwait(false);
         return EntryFrame.Open(entry.Data.Span, ledger.Id, entry.Id);
+    }
+
+    private async ValueTask WriteAsync(string key, JournalManifest manifest, CancellationToken cancellationToken)
+    {
+        var record = new ManifestRecord(coordinator, key);
+        var found = await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        var (stored, _) = await record.WriteAsync(manifest, found?.Version, cancellationToken).ConfigureAwait(false);
+        await record.Pages.SweepAsync(stored, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask WriteAsync(string key, byte[] value, CancellationToken cancellationToken)

@@ -24,6 +24,8 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>, naming ledgers and manifests.</exception>
     public async ValueTask<IReadOnlyList<FoundLedger>> RunAsync(CancellationToken cancellationToken)
     {
+        if (ledgers.ListsLocally && await RecentAudit.PassesAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false))
+            return [];
         var (unnamed, problems) = await ExamineAsync(cancellationToken).ConfigureAwait(false);
         return problems.Count == 0 ? unnamed : throw Mismatch(problems);
     }
@@ -35,10 +37,11 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
         if (!ledgers.ListsLocally && await AnyManifestAsync(cancellationToken).ConfigureAwait(false))
             return ([], []);
         var found = await FoundLedger.AllAsync(ledgers, cancellationToken).ConfigureAwait(false);
-        var manifests = await ReadManifestsAsync(coordinator, cancellationToken).ConfigureAwait(false);
         var problems = new List<string>();
+        var manifests = await ReadManifestsAsync(coordinator, problems.Add, cancellationToken).ConfigureAwait(false);
+        var byId = found.ToDictionary(ledger => ledger.Id);
         foreach (var (key, manifest) in manifests)
-            await CheckAsync(key, manifest, found, problems, cancellationToken).ConfigureAwait(false);
+            await CheckAsync(key, manifest, byId, problems, cancellationToken).ConfigureAwait(false);
         await CheckEpochsAsync(manifests, found, problems, cancellationToken).ConfigureAwait(false);
         var named = manifests.Values.SelectMany(manifest => manifest.Named).ToHashSet();
         var unnamed = found.Where(ledger => !named.Contains(ledger.Id)).ToList();
@@ -55,15 +58,28 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
         $"The ledgers and the coordination records do not belong together: {string.Join("; ", problems.Take(MostProblems))}"
         + $"{(problems.Count > MostProblems ? $"; and {problems.Count - MostProblems} more" : "")}.";
 
-    /// <summary>The manifests by their keys.</summary>
+    /// <summary>The manifests by their keys, each with its whole chain.</summary>
+    public static ValueTask<IReadOnlyDictionary<string, JournalManifest>> ReadManifestsAsync(
+        ICoordinator coordinator, CancellationToken cancellationToken) => ReadManifestsAsync(coordinator, null, cancellationToken);
+
+    /// <summary>The same, for a caller that can go on with the recent links alone if a page is lost or damaged.</summary>
     public static async ValueTask<IReadOnlyDictionary<string, JournalManifest>> ReadManifestsAsync(
-        ICoordinator coordinator, CancellationToken cancellationToken)
+        ICoordinator coordinator, Action<string>? pageLost, CancellationToken cancellationToken)
     {
         var manifests = new SortedDictionary<string, JournalManifest>(StringComparer.Ordinal);
         foreach (var key in await coordinator.ListAsync(JournalIdentity.Prefix, cancellationToken).ConfigureAwait(false))
         {
-            if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
-                manifests[key] = JournalManifest.Parse(key, record.Value.Span);
+            try
+            {
+                if (await new ManifestRecord(coordinator, key).ReadWholeAsync(cancellationToken).ConfigureAwait(false) is { } manifest)
+                    manifests[key] = manifest;
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.Corrupted && pageLost is not null)
+            {
+                if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
+                    manifests[key] = JournalManifest.Parse(key, record.Value.Span) with { Earlier = null };
+                pageLost($"a record in '{ChainPages.Prefix}' with older ledgers of the manifest '{key}' is lost or damaged");
+            }
         }
         return manifests;
     }
@@ -78,13 +94,15 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
         (await coordinator.ListAsync(JournalIdentity.Prefix, cancellationToken).ConfigureAwait(false)).Count > 0;
 
     private async ValueTask CheckAsync(
-        string key, JournalManifest manifest, List<FoundLedger> found, List<string> problems, CancellationToken cancellationToken)
+        string key, JournalManifest manifest, Dictionary<LedgerId, FoundLedger> found, List<string> problems,
+        CancellationToken cancellationToken)
     {
+        var pages = new ChainPages(coordinator, key);
         foreach (var link in manifest.Ledgers)
         {
-            var ledger = found.Find(each => each.Id == link.Stored)
+            var ledger = found.GetValueOrDefault(link.Stored)
                 ?? await FoundLedger.FindAsync(ledgers, link.Stored, cancellationToken).ConfigureAwait(false);
-            if (ledger is null && await IsStillNamedAsync(key, link, cancellationToken).ConfigureAwait(false))
+            if (ledger is null && await IsStillNamedAsync(key, pages, link, cancellationToken).ConfigureAwait(false))
                 problems.Add($"the manifest '{key}' names ledger {link.Stored}, which does not exist");
             else if (ledger?.Origin is { } origin && $"{JournalIdentity.Prefix}/{origin.Partition}" != key)
                 problems.Add($"the manifest '{key}' names {ledger}, which belongs to another partition");
@@ -108,9 +126,11 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
         }
     }
 
-    private async ValueTask<bool> IsStillNamedAsync(string key, JournalLedger link, CancellationToken cancellationToken) =>
+    private async ValueTask<bool> IsStillNamedAsync(
+        string key, ChainPages pages, JournalLedger link, CancellationToken cancellationToken) =>
         await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record
-        && JournalManifest.Parse(key, record.Value.Span).Find(link.Id) == link;
+        && (await new JournalChain(JournalManifest.Parse(key, record.Value.Span), pages).FindAsync(link.Id, cancellationToken)
+            .ConfigureAwait(false))?.Link == link;
 
     private async ValueTask<bool> HoldsRecordsAsync(FoundLedger ledger, CancellationToken cancellationToken)
     {

@@ -85,7 +85,7 @@ internal sealed partial class ExpiryWorker(
 
     private async ValueTask WorkAsync(PartitionOwner owner, Func<CancellationToken, ValueTask> pace, CancellationToken cancellationToken)
     {
-        var ledgers = owner.Journal.Manifest.Ledgers;
+        var ledgers = (await owner.Journal.Reader.WholeAsync(cancellationToken).ConfigureAwait(false)).Ledgers;
         CloseIfOld(owner, ledgers[^1].Id);
         foreach (var (link, next) in ledgers.Zip(ledgers.Skip(1))) // the last one is being written
         {

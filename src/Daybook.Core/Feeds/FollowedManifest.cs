@@ -13,6 +13,9 @@ internal sealed class FollowedManifest(ICoordinator coordinator, string key)
     /// <summary>The coordinator's key of it.</summary>
     public string Key => key;
 
+    /// <summary>Its older links.</summary>
+    public ChainPages Pages { get; } = new(coordinator, key);
+
     /// <summary>As it was read last; without ledgers before the first owner has listed one.</summary>
     public JournalManifest Now => Volatile.Read(ref _now);
 
@@ -25,7 +28,7 @@ internal sealed class FollowedManifest(ICoordinator coordinator, string key)
         var manifest = JournalManifest.Parse(key, record.Value.Span);
         lock (_lock)
         {
-            if (manifest.Ledgers.Count == 0 || manifest.Epoch < _now.Epoch || (manifest.Epoch == _now.Epoch && record.Version <= _version))
+            if (manifest.Recent.Count == 0 || manifest.Epoch < _now.Epoch || (manifest.Epoch == _now.Epoch && record.Version <= _version))
                 return false;
             _version = record.Version;
             Volatile.Write(ref _now, manifest);

@@ -26,9 +26,9 @@ internal sealed class LedgerFeed : IEventFeed
     private LedgerFeed(PartitionId partition, FollowedManifest manifest, ILedgerStore ledgers, Scheduler scheduler, TimeProvider time)
     {
         (Partition, _manifest, _scheduler, _time) = (partition, manifest, scheduler, time);
-        _journal = new JournalReader(ledgers, manifest.Key, manifest.Now);
+        _journal = new JournalReader(ledgers, manifest.Key, manifest.Now, manifest.Pages);
         _cursors = new IdleCursors(partition, _journal);
-        _head = manifest.Now.Ledgers[^1].First.Value;
+        _head = manifest.Now.Recent[^1].First.Value;
     }
 
     public PartitionId Partition { get; }
@@ -108,8 +108,8 @@ internal sealed class LedgerFeed : IEventFeed
 
     private async ValueTask<FeedRange?> TryMeasureAsync(CancellationToken cancellationToken)
     {
-        var (manifest, end) = (_journal.Manifest, _journal.Manifest.Ledgers[^1].First);
-        var reader = await _journal.OpenAsync(manifest.Ledgers[^1].Id, cancellationToken).ConfigureAwait(false);
+        var (manifest, end) = (_journal.Manifest, _journal.Manifest.Recent[^1].First);
+        var reader = await _journal.OpenAsync(manifest.Recent[^1].Id, cancellationToken).ConfigureAwait(false);
         if (reader.LastAddConfirmed is { Value: >= 0 } last)
             end = JournalReader.Verified(reader.Id, await reader.ReadAsync(last, cancellationToken).ConfigureAwait(false)).Frame.Next;
         Learn(end);

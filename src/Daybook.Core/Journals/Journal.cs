@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Records;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
@@ -10,7 +9,7 @@ namespace Daybook.Core.Journals;
 /// failed append or lost compare-and-set it is dead and the owner takes over anew.
 /// </summary>
 internal sealed class Journal(
-    ILedgerStore ledgers, ICoordinator coordinator, JournalIdentity identity, JournalReader reader, long version, ILedgerWriter writer,
+    ILedgerStore ledgers, ManifestRecord record, JournalIdentity identity, JournalReader reader, long version, ILedgerWriter writer,
     JournalOffset next,
     Scheduler scheduler)
     : IAsyncDisposable
@@ -50,7 +49,7 @@ internal sealed class Journal(
         var successor = await ledgers.CreateAsync(origin.ToBytes(), cancellationToken).ConfigureAwait(false);
         try
         {
-            await ChangeAsync(r => r with { Ledgers = [.. r.Ledgers, new JournalLedger(successor.Id, next)] }, cancellationToken)
+            await ChangeAsync((r, _) => new(r with { Recent = [.. r.Recent, new JournalLedger(successor.Id, next)] }), cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
@@ -83,9 +82,7 @@ internal sealed class Journal(
         await DeleteTruncatedAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (Manifest.Find(link.Id) != link)
-                throw new DaybookException(ErrorCode.Truncated, $"Ledger {link.Id} was truncated while it was rewritten.");
-            await ChangeAsync(r => r.WithRewritten(link, rewritten), cancellationToken).ConfigureAwait(false);
+            await ChangeAsync((r, edit) => edit.RewriteAsync(r, link, rewritten), cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch or ErrorCode.Truncated)
         {
@@ -99,11 +96,10 @@ internal sealed class Journal(
     /// Ledgers that the manifest names stay.</summary>
     public async ValueTask CollectAsync(IEnumerable<FoundLedger> unnamed, CancellationToken cancellationToken)
     {
-        var named = Manifest.Named.ToHashSet();
         foreach (var ledger in unnamed)
         {
             if (ledger.Origin is { } origin && origin.Book == identity.Book && origin.Partition == identity.Partition.Value
-                && origin.Epoch < Epoch && !named.Contains(ledger.Id))
+                && origin.Epoch < Epoch && !await IsNamedAsync(ledger.Id, origin, cancellationToken).ConfigureAwait(false))
                 await ledgers.DeleteAsync(ledger.Id, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -120,7 +116,7 @@ internal sealed class Journal(
     public async ValueTask SetRecoveryPointAsync(RecoveryPoint point, CancellationToken cancellationToken)
     {
         var before = Manifest.RecoveryPoint;
-        await ChangeAsync(r => r with { RecoveryPoint = point }, cancellationToken).ConfigureAwait(false);
+        await ChangeAsync((r, _) => new(r with { RecoveryPoint = point }), cancellationToken).ConfigureAwait(false);
         if (before is not null)
             await ledgers.DeleteAsync(before.Ledger, cancellationToken).ConfigureAwait(false);
     }
@@ -137,11 +133,16 @@ internal sealed class Journal(
     public async ValueTask<JournalOffset> TruncateAsync(JournalOffset before, JournalOffset states, CancellationToken cancellationToken)
     {
         using var turn = await _removing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        if (Manifest.LedgerOf(before).First <= Manifest.Start)
+        var kept = await Reader.SearchAsync(before, static (chain, offset, token) => chain.LedgerOfAsync(offset, token), cancellationToken)
+            .ConfigureAwait(false);
+        if (kept.First <= Manifest.Start)
             return Manifest.Start;
         await DeleteTruncatedAsync(cancellationToken).ConfigureAwait(false);
-        await ChangeAsync(r => r.TruncatedBefore(before, states), cancellationToken).ConfigureAwait(false);
-        await DeleteTruncatedAsync(cancellationToken).ConfigureAwait(false);
+        while (Manifest.Start < kept.First)
+        {
+            await ChangeAsync((r, edit) => edit.TruncateAsync(r, kept.First, states), cancellationToken).ConfigureAwait(false);
+            await DeleteTruncatedAsync(cancellationToken).ConfigureAwait(false);
+        }
         return Manifest.Start;
     }
 
@@ -160,12 +161,17 @@ internal sealed class Journal(
         }
     }
 
-    private async ValueTask ChangeAsync(Func<JournalManifest, JournalManifest> change, CancellationToken cancellationToken)
+    private async ValueTask<bool> IsNamedAsync(LedgerId ledger, LedgerOrigin origin, CancellationToken cancellationToken) =>
+        Manifest.RecoveryPoint?.Ledger == ledger || Manifest.Truncated?.Contains(ledger) == true
+        || (await Reader.FindLinkAsync(origin.Rewrites ?? ledger, cancellationToken).ConfigureAwait(false))?.Stored == ledger;
+
+    private async ValueTask ChangeAsync(
+        Func<JournalManifest, ChainEdit, ValueTask<JournalManifest>> change, CancellationToken cancellationToken)
     {
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        var changed = change(Manifest);
-        _version = await SettledWrite.WriteAsync(coordinator, identity.Key, changed.ToBytes(), _version,
-            cancellationToken).ConfigureAwait(false);
-        Reader.Manifest = changed;
+        var before = Manifest;
+        var changed = await change(before, record.Edit(Epoch, _version, cancellationToken)).ConfigureAwait(false);
+        (Reader.Manifest, _version) = await record.WriteAsync(changed, _version, cancellationToken).ConfigureAwait(false);
+        await record.SweepAsync(before, Manifest, cancellationToken).ConfigureAwait(false);
     }
 }

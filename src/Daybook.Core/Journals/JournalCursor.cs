@@ -67,8 +67,10 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
                 if (!await BeginRunAsync(cancellationToken).ConfigureAwait(false))
                     return false;
             }
-            catch (DaybookException e) when (_reader is not null && journal.HasMoved(e, _ledger, _reader))
+            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger && _reader is not null)
             {
+                if (!await journal.HasMovedAsync(_ledger, _reader.Id, cancellationToken).ConfigureAwait(false))
+                    throw;
                 await DisposeAsync().ConfigureAwait(false);
                 _reader = null; // and go on in the ledger that has the same entries
             }
@@ -78,10 +80,7 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
     /// <summary>Begins to read what is confirmed of the ledger that holds the next record.</summary>
     private async ValueTask<bool> BeginRunAsync(CancellationToken cancellationToken)
     {
-        var manifest = journal.Manifest;
-        if (Next < manifest.Start)
-            throw new DaybookException(ErrorCode.Truncated, $"Offset {Next} was truncated; the journal starts at {manifest.Start}.");
-        var link = manifest.LedgerOf(Next);
+        var (chain, link) = await journal.SearchAsync(Next, LinkOfAsync, cancellationToken).ConfigureAwait(false);
         _reader = await journal.OpenAsync(link.Id, cancellationToken).ConfigureAwait(false);
         if (_index is null || _ledger != link.Id)
             Enter(link.Id, Next == link.First ? new EntryId(0)
@@ -89,10 +88,16 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
         var isClosed = _reader.IsClosed; // before the last entry, which does not move once it is closed
         var last = _reader.LastAddConfirmed;
         if (_entry > last)
-            return isClosed && link != manifest.Ledgers[^1] ? throw Hole(link, manifest) : false;
+            return isClosed && link != chain.Manifest.Recent[^1]
+                ? throw Hole(link, await chain.WholeAsync(cancellationToken).ConfigureAwait(false)) : false;
         (_run, _runToken) = (_reader.ReadAsync(_entry, last, cancellationToken).GetAsyncEnumerator(cancellationToken), cancellationToken);
         return true;
     }
+
+    private static async ValueTask<(JournalChain Chain, JournalLedger Link)> LinkOfAsync(
+        JournalChain chain, JournalOffset offset, CancellationToken cancellationToken) => offset < chain.Manifest.Start
+        ? throw new DaybookException(ErrorCode.Truncated, $"Offset {offset} was truncated; the journal starts at {chain.Manifest.Start}.")
+        : (chain, await chain.LedgerOfAsync(offset, cancellationToken).ConfigureAwait(false));
 
     private void Enter(LedgerId ledger, EntryId entry) => (_index, _ledger, _entry) = (journal.IndexOf(ledger), ledger, entry);
 

@@ -5,21 +5,37 @@ namespace Daybook.Core.Journals;
 
 /// <summary>
 /// What the coordinator keeps of a journal: its writer's epoch, its ledgers in order, where it begins, and its newest recovery point.
-/// Changed only by compare-and-set; an owner that loses one stops (invariants J2, L20).
+/// Changed only by compare-and-set; an owner that loses one stops (invariants J2, L20). The older links of a long chain are in pages:
+/// <see cref="JournalChain"/> searches them, and <see cref="ManifestRecord"/> reads and writes the whole.
 /// </summary>
 internal sealed record JournalManifest
 {
     private const int RewrittenFormat = 2;
 
-    /// <summary>The newest that can be read: sealed journals.</summary>
-    private const int NewestFormat = 3;
+    private const int SealedFormat = 3;
+
+    /// <summary>The newest that can be read: chains with pages.</summary>
+    private const int NewestFormat = 4;
 
     /// <summary>The earliest format that has all that the manifest uses.</summary>
     public int Format { get; init; } = 1;
 
     public Epoch Epoch { get; init; }
 
-    public IReadOnlyList<JournalLedger> Ledgers { get; init; } = [];
+    /// <summary>The pages with the links before <see cref="Recent"/>; null when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ChainPart>? Earlier { get; init; }
+
+    /// <summary>The newest links, among them the last.</summary>
+    [JsonPropertyName("ledgers")]
+    public IReadOnlyList<JournalLedger> Recent { get; init; } = [];
+
+    /// <summary>All links. It throws for a manifest with pages, so that no caller takes a part of the chain for the whole.</summary>
+    internal IReadOnlyList<JournalLedger> Ledgers
+    {
+        get => Earlier is null ? Recent : throw new InvalidOperationException("The older links are in pages; read the whole manifest.");
+        init => (Earlier, Recent) = (null, value);
+    }
 
     /// <summary>The first offset that is still kept.</summary>
     public JournalOffset Start { get; init; }
@@ -42,59 +58,23 @@ internal sealed record JournalManifest
     public bool IsSealed { get; init; }
 
     /// <summary>Every ledger that must exist, or may, in any role.</summary>
-    [JsonIgnore]
-    public IEnumerable<LedgerId> Named =>
+    internal IEnumerable<LedgerId> Named =>
         [.. Ledgers.Select(ledger => ledger.Stored), .. Truncated ?? [],
             .. RecoveryPoint is { } point ? [point.Ledger] : (ReadOnlySpan<LedgerId>)[]];
 
     /// <summary>The ledger that holds an offset; the first or last for one before the start or after the end.</summary>
-    public JournalLedger LedgerOf(JournalOffset offset)
-    {
-        var at = Ledgers.Count - 1;
-        while (at > 0 && Ledgers[at].First > offset)
-            at--;
-        return Ledgers[at];
-    }
+    public JournalLedger LedgerOf(JournalOffset offset) => Ledgers.Holding(offset);
 
     /// <summary>A ledger of the chain; null for one that was truncated or never was in it.</summary>
-    public JournalLedger? Find(LedgerId ledger)
-    {
-        for (var i = Ledgers.Count - 1; i >= 0; i--)
-        {
-            if (Ledgers[i].Id == ledger)
-                return Ledgers[i];
-        }
-        return null;
-    }
+    public JournalLedger? Find(LedgerId ledger) => Ledgers.IndexOf(ledger) is var at and >= 0 ? Ledgers[at] : null;
 
     /// <summary>Whether no event was deleted since an earlier state of the manifest.</summary>
     public bool HasAllOf(JournalManifest earlier) =>
         Start == earlier.Start && Ledgers.All(ledger => earlier.Find(ledger.Id) is not { } before || before.Stored == ledger.Stored);
 
-    /// <summary>Without the ledgers before the one that holds an offset.</summary>
-    /// <param name="offset">The offset.</param>
-    /// <param name="states">The offset after the snapshots that stand for what was in them.</param>
-    public JournalManifest TruncatedBefore(JournalOffset offset, JournalOffset states)
-    {
-        var start = LedgerOf(offset).First;
-        return this with
-        {
-            Start = start,
-            States = states,
-            Ledgers = [.. Ledgers.Where(ledger => ledger.First >= start)],
-            Truncated = [.. Ledgers.Where(ledger => ledger.First < start).Select(ledger => ledger.Stored)],
-        };
-    }
-
-    /// <summary>With the records of one ledger in another.</summary>
-    public JournalManifest WithRewritten(JournalLedger link, LedgerId rewritten) => this with
-    {
-        Ledgers = [.. Ledgers.Select(ledger => ledger == link ? link with { Rewritten = rewritten } : ledger)],
-        Truncated = [link.Stored],
-    };
-
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(
-        IsSealed ? this with { Format = NewestFormat }
+        Earlier is not null ? this with { Format = NewestFormat }
+        : IsSealed ? this with { Format = SealedFormat }
         : Ledgers.Any(ledger => ledger.Rewritten is not null) ? this with { Format = RewrittenFormat }
         : this, JournalManifestJson.Default.JournalManifest);
 
@@ -112,8 +92,10 @@ internal sealed record JournalManifest
         if (manifest?.Format > NewestFormat)
             throw new DaybookException(ErrorCode.NewerFormat,
                 $"The coordination record '{key}' has format {manifest.Format}; this version reads up to {NewestFormat}.");
-        if (manifest?.Ledgers is null || manifest.Ledgers.Contains(null!))
+        if (manifest?.Recent is null || manifest.Recent.Contains(null!) || manifest is { Earlier: not null, Recent.Count: 0 })
             throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' names no ledgers.");
+        if (!ChainPart.AreValid(manifest.Earlier ?? []))
+            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' has a damaged reference to older ledgers.");
         return manifest;
     }
 }
@@ -143,6 +125,7 @@ internal sealed record RecoveryPoint(LedgerId Ledger, JournalOffset Offset);
     UseStringEnumConverter = true,
     Converters = [typeof(EpochConverter), typeof(LedgerIdConverter), typeof(JournalOffsetConverter)])]
 [JsonSerializable(typeof(JournalManifest))]
+[JsonSerializable(typeof(ChainPage))]
 [JsonSerializable(typeof(LedgerOrigin))]
 internal sealed partial class JournalManifestJson : JsonSerializerContext;
 

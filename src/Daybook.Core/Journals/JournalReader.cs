@@ -9,8 +9,11 @@ namespace Daybook.Core.Journals;
 /// <param name="store">Where the ledgers are.</param>
 /// <param name="key">Names the journal in messages.</param>
 /// <param name="manifest">The chain as it is known at first.</param>
-internal sealed class JournalReader(ILedgerStore store, string key, JournalManifest manifest)
+/// <param name="pages">The older links; null where every manifest that it gets is whole.</param>
+internal sealed class JournalReader(ILedgerStore store, string key, JournalManifest manifest, ChainPages? pages = null)
 {
+    private const int MostIndexes = 4096;
+
     private readonly OpenLedgers _open = new(store);
     private readonly ConcurrentDictionary<LedgerId, LedgerIndex> _indexes = new();
 
@@ -29,11 +32,37 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
         set => Volatile.Write(ref _manifest, value);
     }
 
+    /// <summary>Searches the chain. If a page was replaced meanwhile, it searches the manifest that is known by then.</summary>
+    public async ValueTask<T> SearchAsync<TArgument, T>(
+        TArgument argument, Func<JournalChain, TArgument, CancellationToken, ValueTask<T>> search, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var known = Manifest;
+            try
+            {
+                return await search(new JournalChain(known, pages), argument, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger && !ReferenceEquals(known, Manifest))
+            {
+                continue;
+            }
+        }
+    }
+
+    /// <summary>A link of the chain; null for one that was truncated or never was in it.</summary>
+    public async ValueTask<JournalLedger?> FindLinkAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+        (await SearchAsync(ledger, static (chain, id, token) => chain.FindAsync(id, token), cancellationToken).ConfigureAwait(false))?.Link;
+
+    /// <summary>The manifest with all of its links.</summary>
+    public ValueTask<JournalManifest> WholeAsync(CancellationToken cancellationToken) =>
+        SearchAsync(0, static (chain, _, token) => chain.WholeAsync(token), cancellationToken);
+
     /// <summary>Reads entries of one ledger, both ends included; used to follow locations.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/> when its ledger was truncated.</exception>
     public async ValueTask<List<JournalEntry>> ReadAsync(LedgerId ledger, uint first, uint last, CancellationToken cancellationToken)
     {
-        ExpectKept(ledger);
+        await ExpectKeptAsync(ledger, cancellationToken).ConfigureAwait(false);
         if (Replayed.Find(ledger, first, last) is { } replayed)
             return replayed;
         var reader = await OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
@@ -46,13 +75,11 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
                 entries.Add(Verified(ledger, entry));
             return entries;
         }
-        catch (DaybookException e) when (HasMoved(e, ledger, reader))
-        {
-            return await ReadAsync(ledger, first, last, cancellationToken).ConfigureAwait(false);
-        }
         catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
         {
-            ExpectKept(ledger);
+            if (await HasMovedAsync(ledger, reader.Id, cancellationToken).ConfigureAwait(false))
+                return await ReadAsync(ledger, first, last, cancellationToken).ConfigureAwait(false);
+            await ExpectKeptAsync(ledger, cancellationToken).ConfigureAwait(false);
             throw;
         }
     }
@@ -71,21 +98,22 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     /// <summary>Opens the ledger that has the records of a link of the chain.</summary>
     public async ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken)
     {
-        var stored = StoredOf(ledger);
+        var stored = await StoredOfAsync(ledger, cancellationToken).ConfigureAwait(false);
         try
         {
             return await _open.OpenAsync(stored, cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger && StoredOf(ledger) != stored)
+        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
         {
+            if (!await HasMovedAsync(ledger, stored, cancellationToken).ConfigureAwait(false))
+                throw;
             return await OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Whether a reader failed because its ledger was rewritten meanwhile:
-    /// another one has the same entries (invariant K6).</summary>
-    public bool HasMoved(DaybookException failure, LedgerId ledger, ILedgerReader reader) =>
-        failure.Code == ErrorCode.NoSuchLedger && StoredOf(ledger) != reader.Id;
+    /// <summary>Whether a stored ledger is gone because its link was rewritten: another one has the same entries (invariant K6).</summary>
+    public async ValueTask<bool> HasMovedAsync(LedgerId ledger, LedgerId stored, CancellationToken cancellationToken) =>
+        await StoredOfAsync(ledger, cancellationToken).ConfigureAwait(false) != stored;
 
     /// <summary>Takes a closed ledger that was opened elsewhere. A reader that was here before may not know its end.</summary>
     /// <param name="opened">The ledger.</param>
@@ -97,7 +125,12 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
         IndexOf(opened.Id).Note(opened.LastAddConfirmed, last);
     }
 
-    public LedgerIndex IndexOf(LedgerId ledger) => _indexes.GetOrAdd(ledger, static _ => new LedgerIndex());
+    public LedgerIndex IndexOf(LedgerId ledger)
+    {
+        if (!_indexes.ContainsKey(ledger) && _indexes.Count >= MostIndexes)
+            _indexes.Clear();
+        return _indexes.GetOrAdd(ledger, static _ => new LedgerIndex());
+    }
 
     /// <summary>Lets go of a ledger that is about to be deleted.</summary>
     public void Forget(LedgerId ledger)
@@ -129,13 +162,14 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     public static JournalEntry Verified(LedgerId ledger, LedgerEntry entry) =>
         new(ledger, (uint)entry.Id.Value, EntryFrame.Open(entry.Data.Span, ledger, entry.Id), SparseEntry.Fill(entry.Data));
 
-    private LedgerId StoredOf(LedgerId ledger) => Manifest.Find(ledger)?.Stored ?? ledger;
+    private async ValueTask<LedgerId> StoredOfAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+        (await FindLinkAsync(ledger, cancellationToken).ConfigureAwait(false))?.Stored ?? ledger;
 
-    private void ExpectKept(LedgerId ledger)
+    private async ValueTask ExpectKeptAsync(LedgerId ledger, CancellationToken cancellationToken)
     {
-        if (Manifest is { Start.Value: > 0 } now && now.Find(ledger) is null)
+        if (Manifest.Start.Value > 0 && await FindLinkAsync(ledger, cancellationToken).ConfigureAwait(false) is null)
             throw new DaybookException(
                 ErrorCode.Truncated,
-                $"The record lies in ledger {ledger}, which was truncated; the journal '{key}' starts at offset {now.Start}.");
+                $"The record lies in ledger {ledger}, which was truncated; the journal '{key}' starts at offset {Manifest.Start}.");
     }
 }

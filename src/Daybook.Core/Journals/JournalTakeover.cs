@@ -18,9 +18,14 @@ internal sealed class JournalTakeover(
     CoordinationRecord? known = null)
 {
     private readonly string _key = journal.Key;
-    private readonly JournalReader _reader = followed ?? new JournalReader(ledgers, journal.Key, new JournalManifest());
+    private readonly JournalReader _reader = followed
+        ?? new JournalReader(ledgers, journal.Key, new JournalManifest(), new ChainPages(coordinator, journal.Key));
+    private JournalManifest? _found;
     private ILedgerWriter? _writer;
     private ILease? _lease;
+
+    /// <summary>Writes the manifest.</summary>
+    public ManifestRecord Record { get; init; } = new(coordinator, journal.Key);
 
     /// <summary>Takes the journal over only if the lease is still valid once the manifest has been read.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/> when it is not; <see cref="ErrorCode.StaleEpoch"/> when another
@@ -46,6 +51,7 @@ internal sealed class JournalTakeover(
                         await ledgers.DeleteAsync(emptied, cancellationToken).ConfigureAwait(false);
                     foreach (var truncated in done.Manifest.Truncated ?? [])
                         await ledgers.DeleteAsync(truncated, cancellationToken).ConfigureAwait(false);
+                    await Record.SweepAsync(_found, done.Manifest, cancellationToken).ConfigureAwait(false);
                     return Taken(done);
                 case TakeoverEffect.StepDown down:
                     if (down.Orphan is { } orphan)
@@ -66,7 +72,7 @@ internal sealed class JournalTakeover(
     private Journal Taken(TakeoverEffect.Done done)
     {
         _reader.Manifest = done.Manifest;
-        return new Journal(ledgers, coordinator, journal, _reader, done.Version, _writer!, done.Next, scheduler);
+        return new Journal(ledgers, Record, journal, _reader, done.Version, _writer!, done.Next, scheduler);
     }
 
     private async ValueTask<TakeoverEffect> StepAsync(TakeoverMachine machine, TakeoverEffect effect, CancellationToken cancellationToken)
@@ -75,7 +81,7 @@ internal sealed class JournalTakeover(
         {
             case TakeoverEffect.ReadManifest:
                 var read = known ?? await coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false);
-                var manifest = read is null ? null : JournalManifest.Parse(_key, read.Value.Span);
+                var manifest = _found = read is null ? null : JournalManifest.Parse(_key, read.Value.Span);
                 if (manifest is { IsSealed: true })
                     await BookSuccession.SettleAsync(coordinator, cancellationToken).ConfigureAwait(false);
                 if (_lease is not null)
@@ -102,9 +108,8 @@ internal sealed class JournalTakeover(
     {
         try
         {
-            var version = await SettledWrite.WriteAsync(coordinator, _key, write.Manifest.ToBytes(), write.ExpectedVersion,
-                cancellationToken)
-                .ConfigureAwait(false);
+            var (stored, version) = await Record.WriteAsync(write.Manifest, write.ExpectedVersion, cancellationToken).ConfigureAwait(false);
+            machine.Stored(stored);
             known = null;
             return _writer is null ? machine.EpochRaised(version) : machine.LedgerListed(version);
         }

@@ -26,37 +26,40 @@ internal sealed class TakeoverMachine(Epoch leaseEpoch)
         return new TakeoverEffect.WriteManifest(_manifest, _version);
     }
 
+    /// <summary>The manifest was stored in this form: the write may have moved old links into pages.</summary>
+    public void Stored(JournalManifest manifest) => _manifest = manifest;
+
     /// <summary>The raised epoch stands: nobody with a lower one can change the list any more.</summary>
     public TakeoverEffect EpochRaised(long version)
     {
         _version = version;
-        return _manifest.Ledgers is [.., var last]
+        return _manifest.Recent is [.., var last]
             ? new TakeoverEffect.OpenLedger(last)
             : Create(null);
     }
 
     /// <summary>The last ledger may still be written.</summary>
-    public TakeoverEffect LedgerIsOpen() => new TakeoverEffect.RecoverLedger(_manifest.Ledgers[^1]);
+    public TakeoverEffect LedgerIsOpen() => new TakeoverEffect.RecoverLedger(_manifest.Recent[^1]);
 
     /// <summary>The last ledger is closed, by its writer or by recovery, which has fenced it.</summary>
     /// <param name="lastFrame">The frame of its last entry; null when it is empty.</param>
     public TakeoverEffect LedgerClosed(EntryFrame? lastFrame)
     {
-        var last = _manifest.Ledgers[^1];
+        var last = _manifest.Recent[^1];
         if (lastFrame is null)
             _emptied = last;
         else if (lastFrame.Value.Epoch >= _manifest.Epoch)
             _manifest = _manifest with { Epoch = lastFrame.Value.Epoch.Next };
         Next = lastFrame?.Next ?? last.First;
-        return Create(_manifest.Ledgers.LastOrDefault(ledger => ledger != _emptied)?.Id);
+        return Create(_manifest.Recent.LastOrDefault(ledger => ledger != _emptied)?.Id);
     }
 
     /// <summary>The next ledger exists but nobody knows of it yet.</summary>
     public TakeoverEffect LedgerCreated(LedgerId ledger)
     {
         _created = ledger;
-        var kept = _manifest.Ledgers.Where(x => x != _emptied);
-        _manifest = _manifest with { Ledgers = [.. kept, new JournalLedger(ledger, Next)] };
+        var kept = _manifest.Recent.Where(x => x != _emptied);
+        _manifest = _manifest with { Recent = [.. kept, new JournalLedger(ledger, Next)] };
         return new TakeoverEffect.WriteManifest(_manifest, _version);
     }
 

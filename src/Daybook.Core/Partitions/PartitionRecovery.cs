@@ -17,6 +17,9 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
     /// <summary>The offset after the last record that was replayed.</summary>
     public JournalOffset Next => _cursor?.Next ?? default;
 
+    /// <summary>Reports a recovery point that failed.</summary>
+    public void Warn(DaybookException failure) => warn(failure);
+
     /// <summary>Replays the rest.</summary>
     /// <param name="journal">The records.</param>
     /// <param name="end">The offset at which to stop; what is not known to be confirmed is left out as well.</param>

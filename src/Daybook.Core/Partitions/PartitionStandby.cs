@@ -1,5 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Core.Journals;
+using Daybook.Core.RecoveryPoints;
 using Daybook.Core.State;
 using Daybook.Scheduling;
 
@@ -43,9 +44,18 @@ internal sealed class PartitionStandby(BookStorage storage, JournalIdentity jour
     public async ValueTask<PartitionState> CompleteAsync(Journal taken, CancellationToken cancellationToken)
     {
         var state = await RunAsync(taken, cancellationToken).ConfigureAwait(false);
-        return _recovery.Next >= taken.RecoveredNext ? state : throw new DaybookException(
-            ErrorCode.StoreFailed,
-            $"The journal '{journal.Key}' could be read up to offset {_recovery.Next} only; it ends at {taken.RecoveredNext}.");
+        if (_recovery.Next < taken.RecoveredNext)
+            throw new DaybookException(ErrorCode.StoreFailed,
+                $"The journal '{journal.Key}' could be read up to offset {_recovery.Next} only; it ends at {taken.RecoveredNext}.");
+        try
+        {
+            await TakeoverPoint.TakeIfDueAsync(taken, state, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code != ErrorCode.VersionMismatch)
+        {
+            _recovery.Warn(e);
+        }
+        return state;
     }
 
     private async ValueTask<PartitionState> RunAsync(Journal taken, CancellationToken cancellationToken)
@@ -95,9 +105,9 @@ internal sealed class PartitionStandby(BookStorage storage, JournalIdentity jour
             return false;
         var (known, now) = (Reader.Manifest, JournalManifest.Parse(journal.Key, record.Value.Span));
         Reader.Manifest = now;
-        return now.Ledgers is [.., var last] && (known.Ledgers is not [.., var before] || before.Id != last.Id);
+        return now.Recent is [.., var last] && (known.Recent is not [.., var before] || before.Id != last.Id);
     }
 
     private static JournalReader NewReader(BookStorage storage, JournalIdentity journal) =>
-        new(storage.Ledgers, journal.Key, new JournalManifest());
+        new(storage.Ledgers, journal.Key, new JournalManifest(), new ChainPages(storage.Coordinator, journal.Key));
 }

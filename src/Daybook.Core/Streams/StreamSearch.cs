@@ -31,7 +31,8 @@ internal sealed class StreamSearch(JournalReader journal, string stream)
     /// <returns>Null when the version is near the mark, or no such record was found.</returns>
     public async ValueTask<StreamMark?> FindAsync(long version, StreamMark mark, Location before, CancellationToken cancellationToken)
     {
-        for (var low = before; mark.Version - version >= Near && Between(low, mark.At) is { } middle; low = middle)
+        for (var low = before; mark.Version - version >= Near
+            && await journal.SearchAsync((low, mark.At), BetweenAsync, cancellationToken).ConfigureAwait(false) is { } middle; low = middle)
         {
             if (await LookAsync(middle, mark.At, cancellationToken).ConfigureAwait(false) is { } found && found.Version >= version)
                 return mark.Version - found.Version >= Near / 2 ? found : null;
@@ -40,12 +41,14 @@ internal sealed class StreamSearch(JournalReader journal, string stream)
     }
 
     /// <summary>The entry halfway between two places; null when they are close.</summary>
-    private Location? Between(Location low, Location high)
+    private static async ValueTask<Location?> BetweenAsync(
+        JournalChain chain, (Location Low, Location High) places, CancellationToken cancellationToken)
     {
-        var ledgers = journal.Manifest.Ledgers;
-        var (first, last) = (Math.Max(0, IndexOf(ledgers, low.Ledger)), IndexOf(ledgers, high.Ledger));
+        var (low, high) = places;
+        var first = (await chain.FindAsync(low.Ledger, cancellationToken).ConfigureAwait(false))?.Index ?? 0;
+        var last = (await chain.FindAsync(high.Ledger, cancellationToken).ConfigureAwait(false))?.Index ?? -1;
         if (last > first)
-            return new Location(ledgers[(first + last + 1) / 2].Id, 0, 0);
+            return new Location((await chain.AtAsync((first + last + 1) / 2, cancellationToken).ConfigureAwait(false)).Id, 0, 0);
         var from = low.Ledger == high.Ledger ? low.Entry : 0;
         return last >= 0 && high.Entry > from + 1 ? new Location(high.Ledger, from + ((high.Entry - from) / 2), 0) : null;
     }
@@ -58,8 +61,10 @@ internal sealed class StreamSearch(JournalReader journal, string stream)
         {
             return await LookAsync(ledger, from, end, cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (journal.HasMoved(e, from.Ledger, ledger))
+        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
         {
+            if (!await journal.HasMovedAsync(from.Ledger, ledger.Id, cancellationToken).ConfigureAwait(false))
+                throw;
             return await LookAsync(from, end, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -92,13 +97,5 @@ internal sealed class StreamSearch(JournalReader journal, string stream)
             }
         }
         return null;
-    }
-
-    private static int IndexOf(IReadOnlyList<JournalLedger> ledgers, LedgerId ledger)
-    {
-        var at = ledgers.Count - 1;
-        while (at >= 0 && ledgers[at].Id != ledger)
-            at--;
-        return at;
     }
 }

@@ -23,7 +23,7 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
         if (before.Value < 0)
             throw new DaybookException(ErrorCode.InvalidArgument, $"Offset {before} is negative; a journal starts at 0.");
         var owner = router.OwnerOf(partition);
-        var request = new TruncationRequest(owner.Journal.Manifest, before);
+        var request = new TruncationRequest(await owner.Journal.Reader.WholeAsync(cancellationToken).ConfigureAwait(false), before);
         owner.Post(request);
         var plan = await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
         if (plan.Start == owner.Journal.Manifest.Start)
@@ -53,7 +53,9 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
     {
         if (services.Models.Now.AggregateOf(kept.Stream) is not { } model)
             return;
-        var stays = !kept.Snapshot.IsNone && owner.Journal.Manifest.Find(kept.Snapshot.Ledger) is { } ledger && ledger.First >= start;
+        var stays = !kept.Snapshot.IsNone
+            && await owner.Journal.Reader.FindLinkAsync(kept.Snapshot.Ledger, CancellationToken.None).ConfigureAwait(false) is { } ledger
+            && ledger.First >= start;
         await KeptState.KeepAsync(owner, kept.Stream, model, stays ? kept.Snapshot : Location.None).ConfigureAwait(false);
     }
 

@@ -39,8 +39,8 @@ internal sealed class ShownBook(IServiceProvider services, string? key)
     public async ValueTask<JournalManifest?> ManifestAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         var key = JournalIdentity.KeyOf(partition);
-        return Storage is { } storage && await storage.Coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record
-            ? JournalManifest.Parse(key, record.Value.Span)
+        return Storage is { } storage
+            ? await new ManifestRecord(storage.Coordinator, key).ReadWholeAsync(cancellationToken).ConfigureAwait(false)
             : null;
     }
 

@@ -185,7 +185,8 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
     private ActiveSegment Index(LastSegment last)
     {
         var segment = new Segment(_files.IdentityOf(last.Number), _files.PathOf(last.Number), last.File);
-        var active = new ActiveSegment(segment, options.SegmentBytes) { Position = last.End, DurableTo = last.End };
+        var limit = last.Catalogue.SegmentLimit(options.SegmentBytes);
+        var active = new ActiveSegment(segment, limit) { Position = last.End, DurableTo = last.End };
         foreach (var (ledger, entry, position) in last.Entries)
             if (_ledgers.TryGetValue(new LedgerId(ledger), out var state))
                 active.Add(state, entry, position);
@@ -198,7 +199,8 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
         file.Write(0, [beginning]);
         file.Sync();
         var segment = new Segment(identity, _files.PathOf(identity.Number), file);
-        return new ActiveSegment(segment, options.SegmentBytes) { Position = beginning.Length, DurableTo = beginning.Length };
+        var limit = catalogue.SegmentLimit(options.SegmentBytes);
+        return new ActiveSegment(segment, limit) { Position = beginning.Length, DurableTo = beginning.Length };
     }
 
     /// <summary>The header and the catalogue of a segment.</summary>

@@ -30,12 +30,12 @@ internal sealed class Sabotage(ClusterBug bug)
     };
 
     private static JournalManifest? Cut(JournalManifest manifest) =>
-        manifest.RecoveryPoint is { } point && manifest.Ledgers[^1].First is var rolled && point.Offset < rolled
+        manifest.RecoveryPoint is { } point && manifest.Recent[^1].First is var rolled && point.Offset < rolled
             ? manifest with { RecoveryPoint = point with { Offset = rolled } }
             : null;
 
     private static JournalManifest? Mistake(JournalManifest manifest) =>
-        manifest.Ledgers.FirstOrDefault(ledger => ledger.Rewritten is not null)?.Rewritten is { } needed
+        manifest.Recent.FirstOrDefault(ledger => ledger.Rewritten is not null)?.Rewritten is { } needed
             ? manifest with { Truncated = [needed] } : null;
 
     /// <summary>Passes events of the first partition of which some are done. Once is enough: what is noted never goes back.</summary>

@@ -17,6 +17,9 @@ internal sealed record BackupManifest
     private const int HeaderBytes = 16;
     private const int Version = 1;
 
+    /// <summary>The version of an object that only counts the objects in which the manifest is.</summary>
+    private const int SplitVersion = 2;
+
     /// <summary>The book that was backed up.</summary>
     public required Guid Book { get; init; }
 
@@ -63,16 +66,15 @@ internal sealed record BackupManifest
         return parsed.RootElement.Clone();
     }
 
-    public byte[] ToBytes()
-    {
-        var json = JsonSerializer.SerializeToUtf8Bytes(this, BackupJson.Default.BackupManifest);
-        var bytes = new byte[HeaderBytes + json.Length];
-        Mark.CopyTo(bytes);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(8), Version);
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(12), Crc32C.Compute(json));
-        json.CopyTo(bytes, HeaderBytes);
-        return bytes;
-    }
+    public byte[] ToBytes() => Frame(Version, JsonSerializer.SerializeToUtf8Bytes(this, BackupJson.Default.BackupManifest));
+
+    /// <summary>What takes the place of a manifest that is stored in several objects.</summary>
+    public static byte[] HeadOf(int parts) => Frame(SplitVersion, JsonSerializer.SerializeToUtf8Bytes(parts, BackupJson.Default.Int32));
+
+    /// <summary>How many objects hold the manifest; 0 when this object is the manifest itself.</summary>
+    public static int PartsOf(string place, string name, ReadOnlySpan<byte> bytes) => Open(place, name, bytes) != SplitVersion ? 0
+        : int.TryParse(bytes[HeaderBytes..], CultureInfo.InvariantCulture, out var parts) && parts > 0 ? parts
+        : throw UnderStoreErrors.Damaged(place, name);
 
     /// <param name="place">Where it is, for messages.</param>
     /// <param name="name">The object.</param>
@@ -80,15 +82,56 @@ internal sealed record BackupManifest
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/>, <see cref="ErrorCode.Corrupted"/>.</exception>
     public static BackupManifest Parse(string place, string name, ReadOnlySpan<byte> bytes)
     {
+        try
+        {
+            return Open(place, name, bytes) == Version
+                && JsonSerializer.Deserialize(bytes[HeaderBytes..], BackupJson.Default.BackupManifest) is { } manifest && manifest.IsValid()
+                ? manifest
+                : throw UnderStoreErrors.Damaged(place, name);
+        }
+        catch (JsonException)
+        {
+            throw UnderStoreErrors.Damaged(place, name);
+        }
+    }
+
+    /// <summary>Whether partitions and journals match, and every ledger has a copy.</summary>
+    private bool IsValid() => this is { Ends.Count: > 0, CutLedgers: not null, Records: not null } && Ends.All(end => end >= 0)
+        && NamesUnder(OffloadedLedgers.Prefix).All(number => number >= 0)
+        && NamesUnder(JournalIdentity.Prefix).All(number => number >= 0 && number < Ends.Count)
+        && Ends.Index().All(end => end.Item == 0 || Records.ContainsKey(JournalIdentity.KeyOf(new PartitionId(end.Index))))
+        && Journals.All(each => each.Journal is { Earlier: null, Recent.Count: > 0 }
+            && each.Journal.Named.All(ledger => Records.ContainsKey(OffloadedLedgers.KeyOf(ledger))));
+
+    /// <summary>The numbers that name the records below a prefix; -1 for a name that is not one.</summary>
+    private IEnumerable<long> NamesUnder(string prefix) =>
+        from key in Records.Keys
+        where CoordinationKey.IsChild(prefix, key)
+        select long.TryParse(key.AsSpan(prefix.Length + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            && key == string.Create(CultureInfo.InvariantCulture, $"{prefix}/{number}") ? number : -1;
+
+    private static byte[] Frame(int version, byte[] json)
+    {
+        var bytes = new byte[HeaderBytes + json.Length];
+        Mark.CopyTo(bytes);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(8), version);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(12), Crc32C.Compute(json));
+        json.CopyTo(bytes, HeaderBytes);
+        return bytes;
+    }
+
+    /// <returns>The version of an object whose frame is right.</returns>
+    private static int Open(string place, string name, ReadOnlySpan<byte> bytes)
+    {
         if (bytes.Length < HeaderBytes || !bytes.StartsWith(Mark))
             throw UnderStoreErrors.Damaged(place, name);
-        if (BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]) is var version and > Version)
+        var version = BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
+        if (version > SplitVersion)
             throw new DaybookException(ErrorCode.NewerFormat,
-                $"Object '{name}' in {place} is a backup of format {version}; this version reads up to {Version}. Use the version that " +
-                "made the backup, or a later one.");
-        var json = bytes[HeaderBytes..];
-        return BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]) == Crc32C.Compute(json)
-            ? JsonSerializer.Deserialize(json, BackupJson.Default.BackupManifest)!
+                $"Object '{name}' in {place} is a backup of format {version}; this version reads up to {SplitVersion}. Use the " +
+                "version that made the backup, or a later one.");
+        return BinaryPrimitives.ReadUInt32LittleEndian(bytes[12..]) == Crc32C.Compute(bytes[HeaderBytes..])
+            ? version
             : throw UnderStoreErrors.Damaged(place, name);
     }
 
@@ -97,5 +140,6 @@ internal sealed record BackupManifest
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(BackupManifest))]
+[JsonSerializable(typeof(int))]
 [JsonSerializable(typeof(JsonElement))]
 internal sealed partial class BackupJson : JsonSerializerContext;

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 
 namespace Daybook.Tiering.Backups;
@@ -14,6 +15,9 @@ internal sealed class BackupObjects(IUnderStore under)
     private const int PartBytes = 1 << 20;
 
     public IUnderStore Under => under;
+
+    /// <summary>A larger manifest is stored in several objects. An encrypted under-store needs some room itself.</summary>
+    public int ManifestObjectBytes { get; init; } = IUnderStore.MaxObjectBytes - (1 << 20);
 
     /// <summary>The prefix of a book's ledgers.</summary>
     public static string LedgersOf(Guid book) => $"{Ledgers}/{book:N}";
@@ -74,6 +78,8 @@ internal sealed class BackupObjects(IUnderStore under)
         try
         {
             var manifest = await ReadObjectAsync(ManifestOf(name), cancellationToken).ConfigureAwait(false);
+            if (BackupManifest.PartsOf(under.Place, ManifestOf(name), manifest.Span) is var parts and > 0)
+                manifest = await JoinAsync(name, parts, cancellationToken).ConfigureAwait(false);
             return BackupManifest.Parse(under.Place, ManifestOf(name), manifest.Span);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.NoSuchObject)
@@ -105,8 +111,18 @@ internal sealed class BackupObjects(IUnderStore under)
     }
 
     /// <summary>Makes a backup whole.</summary>
-    public ValueTask CompleteAsync(string name, BackupManifest manifest, CancellationToken cancellationToken) =>
-        under.PutAsync(ManifestOf(name), manifest.ToBytes(), cancellationToken);
+    public async ValueTask CompleteAsync(string name, BackupManifest manifest, CancellationToken cancellationToken)
+    {
+        var bytes = manifest.ToBytes();
+        if (bytes.Length > ManifestObjectBytes)
+        {
+            var parts = 0;
+            foreach (var part in bytes.Chunk(ManifestObjectBytes))
+                await under.PutAsync(PartOf(name, parts++), part, cancellationToken).ConfigureAwait(false);
+            bytes = BackupManifest.HeadOf(parts);
+        }
+        await under.PutAsync(ManifestOf(name), bytes, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Deletes a backup, and then the ledgers that no manifest names. Those are listed first, and nothing is deleted while a backup is
@@ -119,6 +135,8 @@ internal sealed class BackupObjects(IUnderStore under)
             throw NoSuchBackup(name);
         var copied = await under.ListAsync(Ledgers, cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
         await under.DeleteAsync(ManifestOf(name), cancellationToken).ConfigureAwait(false);
+        foreach (var part in await under.ListAsync(PartsOf(name), cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false))
+            await under.DeleteAsync(part, cancellationToken).ConfigureAwait(false);
         await under.DeleteAsync(MarkOf(name), cancellationToken).ConfigureAwait(false);
         if ((await ListAsync(cancellationToken).ConfigureAwait(false)).Any(backup => !backup.IsWhole))
             return;
@@ -128,6 +146,23 @@ internal sealed class BackupObjects(IUnderStore under)
         {
             if (each.Split('/') is not [_, _, var ledger, _, _] || !needed[ledger].Any(copy => copy.Has(each)))
                 await under.DeleteAsync(each, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A missing part is damage unless the backup was dropped meanwhile; otherwise its ledgers would look unused.</summary>
+    private async ValueTask<ReadOnlyMemory<byte>> JoinAsync(string name, int parts, CancellationToken cancellationToken)
+    {
+        var whole = new ArrayBufferWriter<byte>();
+        try
+        {
+            for (var i = 0; i < parts; i++)
+                whole.Write((await ReadObjectAsync(PartOf(name, i), cancellationToken).ConfigureAwait(false)).Span);
+            return whole.WrittenMemory;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchObject)
+        {
+            await ReadObjectAsync(ManifestOf(name), cancellationToken).ConfigureAwait(false);
+            throw new DaybookException(ErrorCode.Corrupted, e.Message, e);
         }
     }
 
@@ -150,4 +185,8 @@ internal sealed class BackupObjects(IUnderStore under)
     private static string MarkOf(string name) => $"{Top}/{name}/begun";
 
     private static string ManifestOf(string name) => $"{Top}/{name}/manifest";
+
+    private static string PartsOf(string name) => $"{Top}/{name}/parts";
+
+    private static string PartOf(string name, int number) => string.Create(CultureInfo.InvariantCulture, $"{PartsOf(name)}/{number}");
 }

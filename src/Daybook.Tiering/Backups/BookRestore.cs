@@ -49,9 +49,8 @@ internal sealed class BookRestore(ILedgerStore ledgers, ICoordinator coordinator
             await WriteAsync(key, Moved(SubscriptionState.Parse(new CoordinationRecord(key, value, 0)), plan.Ends).ToBytes(),
                 cancellationToken).ConfigureAwait(false);
         foreach (var (partition, journal) in plan.Journals)
-            await WriteAsync(
-                JournalIdentity.KeyOf(partition), (journal with { Epoch = new Epoch(journal.Epoch.Value + Epochs) }).ToBytes(),
-                cancellationToken).ConfigureAwait(false);
+            await new ManifestRecord(coordinator, JournalIdentity.KeyOf(partition)).WriteAsync(
+                journal with { Epoch = new Epoch(journal.Epoch.Value + Epochs) }, null, cancellationToken).ConfigureAwait(false);
         await WriteAsync(BookIdentity.Key, Encoding.ASCII.GetBytes(_book.ToString("D")), cancellationToken, version).ConfigureAwait(false);
         return new BookPosition(_book, PlacesAt(plan.Ends));
     }
@@ -127,7 +126,8 @@ internal sealed class BookRestore(ILedgerStore ledgers, ICoordinator coordinator
             await into.CopyAsync(await source.OpenAsync(ledger, cancellationToken).ConfigureAwait(false), end, metadata,
                 cancellationToken).ConfigureAwait(false);
         }
-        await into.PassAsync(copies.Keys.MaxBy(ledger => ledger.Value), cancellationToken).ConfigureAwait(false);
+        if (copies.Count > 0)
+            await into.PassAsync(copies.Keys.MaxBy(ledger => ledger.Value), cancellationToken).ConfigureAwait(false);
     }
 
     private byte[] MetadataOf(LedgerCopy copy) => LedgerOrigin.TryRead(copy.Metadata) is { } origin

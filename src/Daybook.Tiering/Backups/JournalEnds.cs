@@ -29,6 +29,9 @@ internal sealed class JournalEnds(
     /// <summary>By then a writer on another machine has reported what is durable.</summary>
     private static readonly TimeSpan s_report = TimeSpan.FromSeconds(1);
 
+    private readonly ManifestRecord[] _manifests =
+        [.. Enumerable.Range(0, partitions).Select(i => new ManifestRecord(coordinator, JournalIdentity.KeyOf(new PartitionId(i))))];
+
     /// <summary>The end of each journal, one after the other.</summary>
     public async ValueTask<JournalEnd[]> MeasureAsync(CancellationToken cancellationToken)
     {
@@ -99,7 +102,7 @@ internal sealed class JournalEnds(
         var least = owned(partition) ?? default; // a store may hear a little later than its writer of what is durable
         while (true)
         {
-            if (await TryMeasureAsync(JournalIdentity.KeyOf(partition), cancellationToken).ConfigureAwait(false) is { } end
+            if (await TryMeasureAsync(_manifests[partition.Value], cancellationToken).ConfigureAwait(false) is { } end
                 && end.Next >= least)
                 return end;
             await scheduler.DelayAsync(s_pause, time, cancellationToken).ConfigureAwait(false);
@@ -107,11 +110,9 @@ internal sealed class JournalEnds(
     }
 
     /// <returns>Null when the last ledger left the chain meanwhile, as an empty one does at a takeover.</returns>
-    private async ValueTask<JournalEnd?> TryMeasureAsync(string key, CancellationToken cancellationToken)
+    private async ValueTask<JournalEnd?> TryMeasureAsync(ManifestRecord record, CancellationToken cancellationToken)
     {
-        var manifest = await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record
-            ? JournalManifest.Parse(key, record.Value.Span)
-            : new JournalManifest();
+        var manifest = await record.ReadWholeAsync(cancellationToken).ConfigureAwait(false) ?? new JournalManifest();
         if (manifest.Ledgers is not [.., var last])
             return new JournalEnd(manifest, default);
         try
@@ -124,8 +125,7 @@ internal sealed class JournalEnds(
         }
         catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
         {
-            var now = await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false);
-            if (now is not null && JournalManifest.Parse(key, now.Value.Span).Find(last.Id) is not null)
+            if ((await record.ReadWholeAsync(cancellationToken).ConfigureAwait(false))?.Find(last.Id) is not null)
                 throw;
             return null;
         }

@@ -20,6 +20,7 @@ internal sealed partial class Offloader(ICoordinator coordinator, LedgerCopies c
     private readonly BackgroundPace _pace = new(options.Scheduler, options.Time);
     private readonly ConcurrentDictionary<string, Epoch> _owned = new();
     private readonly Dictionary<LedgerId, DateTimeOffset> _due = []; // when a ledger that was copied may leave its store
+    private readonly Dictionary<string, ManifestRecord> _manifests = [];
     private readonly AsyncLock _working = new(options.Scheduler);
     private readonly CancellationTokenSource _closing = new();
     private readonly Lock _starting = new();
@@ -103,12 +104,14 @@ internal sealed partial class Offloader(ICoordinator coordinator, LedgerCopies c
 
     private async ValueTask WorkAsync(string journal, Epoch epoch, CancellationToken cancellationToken)
     {
-        if (await coordinator.ReadAsync(journal, cancellationToken).ConfigureAwait(false) is not { } record)
+        if (!_manifests.TryGetValue(journal, out var record))
+            _manifests[journal] = record = new ManifestRecord(coordinator, journal);
+        if (await record.ReadWholeAsync(cancellationToken).ConfigureAwait(false) is not { } manifest)
             return;
-        var manifest = JournalManifest.Parse(journal, record.Value.Span);
         if (manifest.Epoch > epoch)
         {
             _owned.TryRemove(new(journal, epoch)); // another process owns it now
+            _manifests.Remove(journal);
             return;
         }
         DaybookException? damaged = null;

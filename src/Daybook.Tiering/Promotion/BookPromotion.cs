@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Auditing;
 using Daybook.Core.Clients;
 using Daybook.Core.Journals;
 using Daybook.Ledgers;
@@ -41,8 +42,8 @@ internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoo
         await CopyAsync(NamingRecord.Key, cancellationToken).ConfigureAwait(false);
         foreach (var carried in await CarriedRecords.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false))
             await WriteAsync(carried.Key, carried.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
-        foreach (var journal in journals)
-            await WriteAsync(journal.Key, journal.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
+        foreach (var (key, journal) in journals)
+            await new ManifestRecord(coordinator, key).WriteAsync(journal, null, cancellationToken).ConfigureAwait(false);
         foreach (var key in await from.Coordinator.ListAsync(SubscriptionRecords.Prefix, cancellationToken).ConfigureAwait(false))
             await CopyAsync(key, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
@@ -60,16 +61,14 @@ internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoo
     /// then it is copied, too.</summary>
     /// <returns>The manifests of the journals, which name no other ledgers than those that were copied.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: a ledger is lost.</exception>
-    private async ValueTask<IReadOnlyList<CoordinationRecord>> EndAsync(LedgerMirror mirror, CancellationToken cancellationToken)
+    private async ValueTask<IReadOnlyDictionary<string, JournalManifest>> EndAsync(
+        LedgerMirror mirror, CancellationToken cancellationToken)
     {
         for (var round = 0; round < Rounds; round++)
         {
             await mirror.CatchUpAsync(isLast: true, cancellationToken).ConfigureAwait(false);
-            var journals = new List<CoordinationRecord>();
-            foreach (var key in await from.Coordinator.ListAsync(JournalIdentity.Prefix, cancellationToken).ConfigureAwait(false))
-                journals.Add((await from.Coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false))!);
-            if (journals.SelectMany(journal => JournalManifest.Parse(journal.Key, journal.Value.Span).Ledgers)
-                .All(ledger => mirror.Has(ledger.Stored)))
+            var journals = await LedgerAudit.ReadManifestsAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
+            if (journals.Values.SelectMany(journal => journal.Ledgers).All(ledger => mirror.Has(ledger.Stored)))
                 return journals;
         }
         throw new DaybookException(ErrorCode.Corrupted,

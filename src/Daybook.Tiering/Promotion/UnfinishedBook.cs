@@ -8,7 +8,8 @@ namespace Daybook.Tiering.Promotion;
 /// <summary>What an interrupted promotion or re-partitioning has left in its target.</summary>
 internal static class UnfinishedBook
 {
-    private static readonly string[] s_prefixes = [JournalIdentity.Prefix, SubscriptionRecords.Prefix, "book", .. CarriedRecords.Prefixes];
+    private static readonly string[] s_prefixes =
+        [JournalIdentity.Prefix, ChainPages.Prefix, FormerPositions.Key, SubscriptionRecords.Prefix, "book", .. CarriedRecords.Prefixes];
 
     /// <summary>Removes everything but the mark that stands in for the book's id.</summary>
     public static async ValueTask ClearAsync(ILedgerStore ledgers, ICoordinator coordinator, Guid book, CancellationToken cancellationToken)

@@ -43,8 +43,12 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
     {
         var (key, manifest) = (JournalIdentity.KeyOf(journal.Partition), journal.Manifest.ToBytes());
         var (version, before) = _manifests.GetValueOrDefault(key);
-        if (before is null || !manifest.AsSpan().SequenceEqual(before))
-            _manifests[key] = (await WriteAsync(key, manifest, version, cancellationToken).ConfigureAwait(false), manifest);
+        if (before is not null && manifest.AsSpan().SequenceEqual(before))
+            return;
+        var record = new ManifestRecord(coordinator, key);
+        var written = await record.WriteAsync(journal.Manifest, version, cancellationToken).ConfigureAwait(false);
+        _manifests[key] = (written.Version, manifest);
+        await record.SweepAsync(null, written.Stored, cancellationToken).ConfigureAwait(false);
     }));
 
     /// <summary>Writes the other records, but for the id.</summary>
@@ -52,8 +56,7 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
     {
         await WriteAsync(BookStorage.PartitionsKey, Encoding.ASCII.GetBytes(partitions.ToString(CultureInfo.InvariantCulture)), null,
             cancellationToken).ConfigureAwait(false);
-        if (former.ToBytes() is { Length: <= CoordinationKey.MaxValueBytes } positions)
-            await WriteAsync(FormerPositions.Key, positions, null, cancellationToken).ConfigureAwait(false);
+        await former.WriteAsync(coordinator, cancellationToken).ConfigureAwait(false);
         if (await from.ReadAsync(BookStorage.PluginsKey, cancellationToken).ConfigureAwait(false) is { } plugins)
             await WriteAsync(BookStorage.PluginsKey, plugins.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
         foreach (var carried in await CarriedRecords.ReadAsync(from, cancellationToken).ConfigureAwait(false))

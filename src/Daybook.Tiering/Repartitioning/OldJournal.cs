@@ -17,6 +17,7 @@ internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator,
     private const int Attempts = 10;
 
     private readonly string _key = JournalIdentity.KeyOf(partition);
+    private readonly ManifestRecord _record = new(coordinator, JournalIdentity.KeyOf(partition));
     private JournalReader? _reader;
     private JournalCursor? _cursor;
     private JournalOffset _remembered;
@@ -45,8 +46,7 @@ internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator,
     /// <returns>False for a partition that never had an owner.</returns>
     public async ValueTask<bool> RefreshAsync(CancellationToken cancellationToken)
     {
-        if (await coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false) is not { } record
-            || JournalManifest.Parse(_key, record.Value.Span) is not { Ledgers.Count: > 0 } manifest)
+        if (await _record.ReadWholeAsync(cancellationToken).ConfigureAwait(false) is not { Ledgers.Count: > 0 } manifest)
             return false;
         if (_reader is null)
         {
@@ -120,14 +120,13 @@ internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator,
             try
             {
                 manifest = manifest with { Epoch = manifest.Epoch.Next, IsSealed = true };
-                await SettledWrite.WriteAsync(coordinator, _key, manifest.ToBytes(), record?.Version,
-                    cancellationToken).ConfigureAwait(false);
+                await _record.WriteAsync(manifest, record?.Version, cancellationToken).ConfigureAwait(false);
             }
             catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
             {
                 continue;
             }
-            if (manifest.Ledgers is [.., var last])
+            if (manifest.Recent is [.., var last])
                 await ledgers.RecoverAsync(last.Stored, cancellationToken).ConfigureAwait(false);
             return;
         }

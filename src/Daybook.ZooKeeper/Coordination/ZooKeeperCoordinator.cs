@@ -17,6 +17,9 @@ namespace Daybook.ZooKeeper.Coordination;
 /// </remarks>
 public sealed class ZooKeeperCoordinator : ICoordinator, IAsyncDisposable
 {
+    /// <summary>The longest reply, which is the listing of a shelf: about six million records of offloaded ledgers.</summary>
+    private const int ListingBytes = 64 * 1024 * 1024;
+
     private static readonly byte[] s_process = Encoding.UTF8.GetBytes($"process {Environment.ProcessId} on {Environment.MachineName}");
 
     private readonly SessionKeeper _sessions;
@@ -42,7 +45,7 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IAsyncDisposable
         ZooKeeperOptions options, string root = "/daybook", CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var sessions = new SessionKeeper(options);
+        var sessions = new SessionKeeper(WithLongListings(options));
         try
         {
             PathRules.Check(root);
@@ -137,6 +140,12 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IAsyncDisposable
 
     /// <summary>Closes the session; every lease ends with it.</summary>
     public ValueTask DisposeAsync() => _sessions.DisposeAsync();
+
+    /// <summary>A server limits requests, not replies. No request here is much longer than a record, so a limit above that can be raised
+    /// without effect on what is sent.</summary>
+    private static ZooKeeperOptions WithLongListings(ZooKeeperOptions options) =>
+        options.MaxFrameBytes is > 2 * CoordinationKey.MaxValueBytes and < ListingBytes ? options with { MaxFrameBytes = ListingBytes }
+            : options;
 
     private StoredRecord Checked(string key, ReadOnlyMemory<byte> value)
     {

@@ -267,7 +267,9 @@ public sealed class ExpiryTests : IAsyncLifetime
             await foreach (var entry in old.ReadAsync(new EntryId(0), old.LastAddConfirmed))
                 await rewritten.AppendAsync(entry.Data);
             await rewritten.CloseAsync();
-            await _book.Coordinator.UpdateAsync(key, manifest.WithRewritten(manifest.Ledgers[^1], rewritten.Id).ToBytes(), record.Version);
+            var edit = new ManifestRecord(_book.Coordinator, key).Edit(manifest.Epoch, record.Version, default);
+            manifest = await edit.RewriteAsync(manifest, manifest.Ledgers[^1], rewritten.Id);
+            await _book.Coordinator.UpdateAsync(key, manifest.ToBytes(), record.Version);
             await _book.Ledgers.DeleteAsync(old.Id);
         }
         await _book.OpenAsync();

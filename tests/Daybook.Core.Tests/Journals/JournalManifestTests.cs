@@ -33,19 +33,20 @@ public sealed class JournalManifestTests
     {
         var refused = Assert.Throws<DaybookException>(() => JournalManifest.Parse(Key, new JournalManifest { Format = 9 }.ToBytes()));
         Assert.Equal(ErrorCode.NewerFormat, refused.Code);
-        Assert.Contains("has format 9; this version reads up to 3", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("has format 9; this version reads up to 4", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Manifest_with_a_rewritten_ledger_has_the_json_of_format_2()
+    public async Task Manifest_with_a_rewritten_ledger_has_the_json_of_format_2()
     {
         var (one, two) = (new JournalLedger(new LedgerId(1), default), new JournalLedger(new LedgerId(5), new JournalOffset(1200)));
-        var manifest = new JournalManifest { Epoch = new Epoch(7), Ledgers = [one, two] }.WithRewritten(one, new LedgerId(9));
+        var edit = new ManifestRecord(_coordinator, Key).Edit(new Epoch(7), null, default);
+        var manifest = await edit.RewriteAsync(new JournalManifest { Epoch = new Epoch(7), Ledgers = [one, two] }, one, new LedgerId(9));
         const string json =
             """{"format":2,"epoch":7,"ledgers":[{"id":1,"first":0,"rewritten":9},{"id":5,"first":1200}],"start":0,"checkpoint":null,"truncated":[1]}""";
         Assert.Equal(json, System.Text.Encoding.UTF8.GetString(manifest.ToBytes()));
         var read = JournalManifest.Parse(Key, manifest.ToBytes());
         Assert.Equal([new LedgerId(9), new LedgerId(5), new LedgerId(1)], read.Named);
-        Assert.Equal([new LedgerId(9)], read.TruncatedBefore(new JournalOffset(1200), default).Truncated);
+        Assert.Equal([new LedgerId(9)], (await edit.TruncateAsync(read, new JournalOffset(1200), default)).Truncated);
     }
 }

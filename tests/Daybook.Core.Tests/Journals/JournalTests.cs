@@ -142,8 +142,9 @@ public sealed class JournalTests
         await WriteThreeLedgersAsync();
         var record = await _coordinator.ReadAsync(s_journal.Key);
         var manifest = JournalManifest.Parse(s_journal.Key, record!.Value.Span);
-        await _coordinator.UpdateAsync(s_journal.Key, manifest.TruncatedBefore(manifest.Ledgers[1].First, default).ToBytes(),
-            record.Version);
+        var edit = new ManifestRecord(_coordinator, s_journal.Key).Edit(manifest.Epoch, record.Version, default);
+        var truncated = await edit.TruncateAsync(manifest, manifest.Ledgers[1].First, default);
+        await _coordinator.UpdateAsync(s_journal.Key, truncated.ToBytes(), record.Version);
         var journal = await TakeOverAsync(1);
         Assert.DoesNotContain(manifest.Ledgers[0].Id, await AllLedgersAsync());
         Assert.Equal(journal.Manifest.Ledgers.Select(ledger => ledger.Id), await AllLedgersAsync());

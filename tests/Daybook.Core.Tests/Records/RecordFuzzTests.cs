@@ -3,15 +3,16 @@ using Daybook.Core.Journals;
 using Daybook.Core.State;
 using Daybook.Core.Records;
 using Daybook.Core.Streams;
+using Daybook.Ledgers;
 using Daybook.Memory;
-using Daybook.Scheduling;
+using Daybook.Servers.Fuzzing;
 
 namespace Daybook.Core.Tests.Records;
 
 /// <summary>Damaged bytes of any kind are reported as damage: never as another exception, never as a result.</summary>
 public sealed class RecordFuzzTests
 {
-    private const int Rounds = 400;
+    private static readonly int s_rounds = Tier.Size(1500, 100_000);
     private readonly List<(string Name, byte[] Bytes)> _entries =
         [.. new[] { FormatOne.File, FormatThree.File, FormatFour.File }.SelectMany(file => JournalFixture.Read(file).Entries)];
 
@@ -44,20 +45,18 @@ public sealed class RecordFuzzTests
     [Fact]
     public async Task J10_damage_that_the_checksum_does_not_show_is_reported_as_damage()
     {
-        var random = new Random(20260101);
-        var reported = 0;
-        for (var round = 0; round < Rounds; round++)
-        {
-            foreach (var (name, bytes) in _entries)
-            {
-                var failure = await Record.ExceptionAsync(
-                    () => DecodeAsync(Damaged(bytes, random), name.StartsWith("checkpoint", StringComparison.Ordinal)));
-                Assert.True(failure is null or DaybookException { Code: ErrorCode.Corrupted or ErrorCode.NewerFormat },
-                    $"Round {round}, {name}: {failure}");
-                reported += failure is null ? 0 : 1;
-            }
-        }
-        Assert.True(reported > Rounds, $"Only {reported} of the damaged entries were found to be damaged.");
+        var fuzzer = new Fuzzer(s_rounds) { Seal = Sealed };
+        foreach (var entries in _entries.GroupBy(entry => entry.Name.StartsWith("checkpoint", StringComparison.Ordinal), e => e.Bytes))
+            await fuzzer.RunAsync([.. entries], bytes => DecodeAsync(bytes, entries.Key));
+    }
+
+    /// <summary>An entry without its expired events may stand for up to 64 MiB.</summary>
+    [Fact]
+    public Task Damage_in_an_entry_without_expired_events_is_reported_as_damage()
+    {
+        var entry = new JournalEntry(default, 0, EntryFrame.Open(_entries[0].Bytes, default, default), _entries[0].Bytes);
+        return new Fuzzer(s_rounds / 5) { Seal = Sealed, MostBytes = 65 << 20 }.RunAsync([SparseEntry.Write(entry, [(40, 4), (50, 2)])],
+            bytes => JournalReader.Verified(default, new LedgerEntry(default, bytes)));
     }
 
     [Theory]
@@ -84,21 +83,17 @@ public sealed class RecordFuzzTests
         var frame = Assert.Throws<DaybookException>(() => EntryFrame.Open(entry, new LedgerId(1), new EntryId(0)));
         Assert.Equal(ErrorCode.NewerFormat, frame.Code);
         Assert.Contains("format 6; this version reads up to 5", frame.Message, StringComparison.Ordinal);
-        var record = Assert.Throws<DaybookException>(() => JournalManifest.Parse("journals/3", "{\"format\":4}"u8));
+        var record = Assert.Throws<DaybookException>(() => JournalManifest.Parse("journals/3", "{\"format\":5}"u8));
         Assert.Equal(ErrorCode.NewerFormat, record.Code);
     }
 
-    /// <summary>One to four bytes changed behind the frame, the frame sealed again.</summary>
-    private static byte[] Damaged(byte[] entry, Random random)
+    /// <summary>Gives an entry the length and checksum that fit its damaged bytes.</summary>
+    private static byte[] Sealed(byte[] entry)
     {
-        var damaged = (byte[])entry.Clone();
-        for (var changes = random.Next(1, 5); changes > 0; changes--)
-        {
-            byte[] tempting = [0x00, 0x01, 0x7F, 0x80, 0xFF, (byte)random.Next(256)];
-            damaged[random.Next(EntryFrame.HeaderBytes, damaged.Length)] = tempting[random.Next(tempting.Length)];
-        }
-        EntryFrame.Open(entry, default, default).Seal(damaged, entry[1]);
-        return damaged;
+        if (entry.Length >= EntryFrame.HeaderBytes)
+            new EntryFrame(new Epoch(BitConverter.ToInt64(entry, 8)), new JournalOffset(BitConverter.ToInt64(entry, 16)),
+                BitConverter.ToInt32(entry, 24)).Seal(entry, entry[1]);
+        return entry;
     }
 
     /// <summary>Reads an entry in every way that there is.</summary>
@@ -112,6 +107,7 @@ public sealed class RecordFuzzTests
         }
         var entry = new JournalEntry(new LedgerId(1), 0, frame, bytes);
         RecordParts.ReadAll(entry);
+        entry.Places();
         new Replay(new PartitionState(1000)).Apply(entry, default);
         foreach (var (kind, place) in Places(bytes))
             await ReadAsync(entry, kind, place);
@@ -123,7 +119,7 @@ public sealed class RecordFuzzTests
             OutcomeReader.Read(entry.RecordAt(place), default, out _);
         if (kind == RecordKind.Resolved)
             return;
-        var reader = new RecordReader(await JournalAsync());
+        var reader = new RecordReader(new JournalReader(new MemoryLedgerStore(), "journals/0", new JournalManifest()));
         foreach (var slice in await reader.SlicesAsync(entry, new Location(entry.Ledger, entry.Entry, place), entry.Frame.First,
             CancellationToken.None))
             _ = slice.Events(default);
@@ -137,9 +133,4 @@ public sealed class RecordFuzzTests
             places.Add((cursor.Kind, cursor.Start));
         return places;
     }
-
-    private static async Task<Journal> JournalAsync() =>
-        await new JournalTakeover(new MemoryLedgerStore(), new MemoryCoordinator(), new JournalIdentity(default, 1, default),
-            Scheduler.ThreadPool)
-            .RunAsync(new Epoch(1), CancellationToken.None);
 }

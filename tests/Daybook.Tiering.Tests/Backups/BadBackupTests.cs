@@ -129,7 +129,7 @@ public sealed class BadBackupTests : IDisposable
     public async Task Manifest_of_a_newer_format_is_refused()
     {
         var name = await BackUpAsync();
-        await ChangeAsync($"backups/{name}/manifest", at: 8, by: 2);
+        await ChangeAsync($"backups/{name}/manifest", at: 8, by: 8);
         await ExpectRefusedAsync(new RestoreOptions(), ErrorCode.NewerFormat, name);
         Assert.Contains("Use the version that made the backup", Assert.Single(await new BackupPlace(_under).VerifyAsync()),
             StringComparison.Ordinal);

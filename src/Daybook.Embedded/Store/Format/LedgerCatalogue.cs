@@ -25,6 +25,7 @@ internal sealed class LedgerCatalogue
 {
     private const int FixedSize = 16;
     private const int LedgerSize = 24;
+    private const long LongestSegment = 1536L * 1024 * 1024; // an opening reads it into one array
     private readonly Dictionary<long, CataloguedLedger> _ledgers = [];
 
     /// <summary>The highest ledger id ever given, -1 at first; ids are never used again. They begin at 0 as those of BookKeeper do,
@@ -32,6 +33,14 @@ internal sealed class LedgerCatalogue
     public long LastLedger { get; private set; } = -1;
 
     public IReadOnlyDictionary<long, CataloguedLedger> Ledgers => _ledgers;
+
+    /// <summary>
+    /// How long a segment that begins with this catalogue may get. With very many ledgers that is more than was reserved: otherwise the
+    /// catalogue would fill the segment, and every write would begin another.
+    /// </summary>
+    public long SegmentLimit(int reserved) => Math.Clamp((2 * Bytes) + (reserved / 2), reserved, LongestSegment);
+
+    private long Bytes => FixedSize + _ledgers.Values.Sum(ledger => (long)LedgerSize + ledger.Metadata.Length);
 
     /// <summary>Moves the catalogue over one record.</summary>
     /// <returns>Null, or what is wrong with a record that cannot follow.</returns>
@@ -67,7 +76,7 @@ internal sealed class LedgerCatalogue
     public byte[] ToBytes()
     {
         var table = FixedSize + LedgerSize * _ledgers.Count;
-        var bytes = new byte[table + _ledgers.Values.Sum(ledger => ledger.Metadata.Length)];
+        var bytes = new byte[Bytes];
         WriteInt64LittleEndian(bytes, LastLedger);
         WriteInt32LittleEndian(bytes.AsSpan(8), _ledgers.Count);
         var to = bytes.AsSpan(FixedSize);

@@ -136,7 +136,8 @@ internal sealed class LogWriter(
         var number = _active.Segment.Number + 1;
         var file = supply.Take(number);
         Seal();
-        _active = new ActiveSegment(new Segment(files.IdentityOf(number), files.PathOf(number), file), segmentBytes);
+        _active = new ActiveSegment(
+            new Segment(files.IdentityOf(number), files.PathOf(number), file), catalogue.SegmentLimit(segmentBytes));
         _group.AddSegmentHeader(_active.Segment.Identity);
         _active.Position = SegmentHeader.Size;
         var listed = catalogue.ToBytes();

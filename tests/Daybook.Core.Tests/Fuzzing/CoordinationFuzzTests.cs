@@ -1,0 +1,109 @@
+using System.Text;
+using Daybook.Coordination;
+using Daybook.Core.Journals;
+using Daybook.Core.State;
+using Daybook.Core.Subjects;
+using Daybook.Core.Subscriptions;
+using Daybook.Memory;
+using Daybook.Servers.Fuzzing;
+
+namespace Daybook.Core.Tests.Fuzzing;
+
+/// <summary>A damaged record of JSON is reported as damage when it is read, not as another exception when it is used.</summary>
+public sealed class CoordinationFuzzTests
+{
+    private const string Book = "6f2d2a5e-0000-4000-8000-000000000001";
+    private const string Key = "journals/0";
+    private readonly Fuzzer _fuzzer = new(Tier.Size(300, 50_000)) { Mutate = Mutations.OfJson };
+
+    [Fact]
+    public async Task Manifest_with_pages()
+    {
+        var coordinator = new MemoryCoordinator();
+        var whole = new JournalManifest
+        {
+            Ledgers = [.. Enumerable.Range(0, 9).Select(i => new JournalLedger(new LedgerId(i), new JournalOffset(i)))],
+            RecoveryPoint = new RecoveryPoint(new LedgerId(9), default),
+            Truncated = [new LedgerId(10)],
+        };
+        var (stored, version) = await new ManifestRecord(coordinator, Key) { Limits = new(2, 2) }.WriteAsync(whole, null, default);
+        await _fuzzer.RunAsync([stored.ToBytes(), whole.ToBytes()], async bytes =>
+        {
+            version = (await coordinator.UpdateAsync(Key, bytes, version)).Version;
+            var read = (await new ManifestRecord(coordinator, Key).ReadWholeAsync(default))!;
+            var chain = new JournalChain(JournalManifest.Parse(Key, bytes), new ChainPages(coordinator, Key));
+            foreach (var (index, link) in read.Ledgers.Index())
+            {
+                Assert.Equal(link, await chain.AtAsync(index, default));
+                Assert.NotNull(await chain.FindAsync(link.Id, default));
+                Assert.Contains(await chain.LedgerOfAsync(link.First, default), read.Ledgers);
+            }
+        });
+    }
+
+    [Fact]
+    public Task Page_of_a_chain() => RunAsync(bytes => ChainPage.Parse("chains/0-1-a", bytes).Describe("1-a"),
+        """{"parts":[],"ledgers":[{"id":1,"first":0,"rewritten":3},{"id":2,"first":5}],"format":1,"basis":4}""",
+        """{"parts":[{"name":"1-b","level":0,"count":2,"first":0,"low":1,"high":2,"sum":5}],"ledgers":[],"format":1,"basis":null}""");
+
+    [Fact]
+    public Task Metadata_of_a_ledger() => RunAsync(
+        bytes => _ = LedgerOrigin.TryRead(bytes) ?? throw new DaybookException(ErrorCode.Corrupted, "It has no origin."),
+        $$"""{"format":1,"purpose":"Rewritten","book":"{{Book}}","partitions":8,"partition":3,"epoch":7,"first":12,"rewrites":5}""");
+
+    [Fact]
+    public Task Key_naming() => RunAsync(bytes => NamingRecord.Parse(bytes), """{"format":1,"naming":"Exact","mixed":false}""");
+
+    [Fact]
+    public Task Body_with_personal_data() =>
+        RunAsync(bytes => SealedBody.Read(bytes, out _), """{"$p":{"ann":"AAEC","bob":"AA=="},"a":1}""");
+
+    [Fact]
+    public Task Number_of_partitions() => new Fuzzer(100).RunAsync(["16"u8.ToArray()], async bytes =>
+        Assert.InRange((await BookStorage.ReadPartitionsAsync(await HoldingAsync(BookStorage.PartitionsKey, bytes), default))!.Value,
+            1, 4096));
+
+    [Fact]
+    public Task Subscription()
+    {
+        var state = new SubscriptionState
+        {
+            Filter = "all",
+            Position = new BookPosition(new Guid(Book), [default, default]).ToString(),
+            Members = [new SubscriptionMember("a", 1, [0, 1])],
+            Parked = [new ParkedRecord(1, 2, "wallet/a", 3, "why", DateTimeOffset.UnixEpoch)],
+        };
+        return _fuzzer.RunAsync([state.ToBytes()], bytes =>
+        {
+            var read = SubscriptionState.Parse(new CoordinationRecord("subscriptions/a", bytes, 0));
+            _ = read.Holds("a", default);
+            _ = read.Passed(read.Parked.Select(parked => KeyValuePair.Create(new PartitionId(parked.Partition), default(ReadPlace))));
+        });
+    }
+
+    [Fact]
+    public Task Former_positions()
+    {
+        var former = new FormerPositions
+        {
+            Book = new Guid(Book), Partitions = 1, Marks = [[0, 0, 0], [5, 2, 3]],
+            Reactions = new Dictionary<string, long[]> { ["r"] = [1, 1] },
+        };
+        return _fuzzer.RunAsync([former.ToBytes()], async bytes =>
+        {
+            var read = (await FormerPositions.ReadAsync(await HoldingAsync(FormerPositions.Key, bytes), default))!;
+            read.Find(new BookPosition(read.Book, new ReadPlace[read.Partitions]), default);
+            read.StartOf("r", default, new JournalOffset(2));
+        });
+    }
+
+    private static async Task<ICoordinator> HoldingAsync(string key, byte[] value)
+    {
+        var coordinator = new MemoryCoordinator();
+        await coordinator.CreateAsync(key, value);
+        return coordinator;
+    }
+
+    private Task RunAsync(Action<byte[]> decode, params string[] samples) =>
+        _fuzzer.RunAsync([.. samples.Select(Encoding.UTF8.GetBytes)], decode);
+}
