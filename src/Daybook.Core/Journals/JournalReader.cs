@@ -137,6 +137,7 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     {
         _open.Close(ledger);
         _indexes.TryRemove(ledger, out _);
+        Replayed.Clear(); // it may have events that have just expired
     }
 
     /// <summary>
