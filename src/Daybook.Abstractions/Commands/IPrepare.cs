@@ -15,7 +15,7 @@ public interface IPrepare<TCommand, TResult>
     where TCommand : notnull
     where TResult : class
 {
-    /// <summary>Prepares one command. An exception goes to the sender as it is, and nothing is sent.</summary>
+    /// <summary>Prepares one command. An exception goes to the sender as it is, unless the command has a recorded outcome.</summary>
     /// <param name="command">The command.</param>
     /// <param name="id">Its id.</param>
     /// <param name="options">Its options.</param>

@@ -4,10 +4,16 @@ namespace Daybook;
 /// nothing.</summary>
 public readonly record struct ExpectedVersion
 {
+    internal const long Unreachable = long.MaxValue - 1;
     private const long AnyValue = -1;
     private readonly long _value;
 
     private ExpectedVersion(long value) => _value = value;
+
+    internal ExpectedVersion(string set) => (_value, Set) = (Unreachable, set);
+
+    /// <summary>Several allowed versions, as <c>,1,7,</c>; or all but some, as <c>!,0,</c>. Usually null.</summary>
+    internal string? Set { get; }
 
     /// <summary>No belief: the append is never a conflict.</summary>
     public static ExpectedVersion Any => new(AnyValue);
@@ -28,8 +34,10 @@ public readonly record struct ExpectedVersion
     internal StreamVersion? Named => IsAny ? null : new StreamVersion(_value);
 
     /// <summary>Whether a stream at <paramref name="actual"/> is as expected.</summary>
-    public bool Allows(StreamVersion actual) => IsAny || _value == actual.Value;
+    public bool Allows(StreamVersion actual) => IsAny || _value == actual.Value || (Set is not null && IsInSet(actual));
 
     /// <inheritdoc/>
-    public override string ToString() => IsAny ? "any" : _value == 0 ? "no stream" : new StreamVersion(_value).ToString();
+    public override string ToString() => Set ?? (IsAny ? "any" : _value == 0 ? "no stream" : new StreamVersion(_value).ToString());
+
+    private bool IsInSet(StreamVersion actual) => Set!.Contains($",{actual},", StringComparison.Ordinal) != Set.StartsWith('!');
 }

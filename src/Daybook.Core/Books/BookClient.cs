@@ -19,9 +19,12 @@ namespace Daybook;
 internal sealed class BookClient(CurrentModel models, IPartitionClient partitions, IEventStore streams, int maxStreams,
     CommandTelemetry telemetry)
 {
-    private CommandPipeline Pipeline => field ??= new(models, Send);
+    private CommandPipeline Pipeline => field ??= new(models, Recorded, Send);
 
     private KeyedStreams Keys => field ??= new(models, partitions);
+
+    /// <summary>Finds the outcomes of earlier attempts.</summary>
+    public RecordedOutcomes Recorded => field ??= new(models, partitions);
 
     /// <summary>What is registered now.</summary>
     public CurrentModel Models => models;
@@ -81,17 +84,21 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         CancellationToken cancellationToken)
         where TCommand : notnull
     {
+        CommandOptions? given = null;
         try
         {
-            var given = RequestCheck.Command(id, options);
+            given = RequestCheck.Command(id, options);
             var model = models.Now;
             return models.MayChange || model.Behaviors.Length > 0 || model.TryCommand<TCommand>() is not { IsPlain: true } binding
+                || FormerIds.Of(id) is not null
                 ? SendThroughPipelineAsync(command, id, given, cancellationToken)
                 : Send(new CommandRequest<TCommand>(binding.For(command, given), command, id, given));
         }
         catch (DaybookException e)
         {
-            return ValueTask.FromException<Outcome>(e);
+            // the pipeline meets the same failure, and then looks for a recorded outcome
+            return given is null || e.IsTransient ? ValueTask.FromException<Outcome>(e)
+                : SendThroughPipelineAsync(command, id, given, cancellationToken);
         }
     }
 
@@ -109,15 +116,15 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
 
         ValueTask<Outcome> SendPlainAsync() =>
             SendAsync(model => model.Names.Find(name).Accept(new CommandBody(body, model.Codec.Serializer)), id, options,
-                cancellationToken);
+                name, cancellationToken);
     }
 
     /// <summary>Sends a command that is looked for again when the model has changed meanwhile.</summary>
     public ValueTask<Outcome> SendAsync(Func<BookModel, SentCommand> find, CommandId id, CommandOptions? options,
-        CancellationToken cancellationToken)
+        string? name, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return Pipeline.SendAsync(find, id, RequestCheck.Command(id, options), cancellationToken);
+        return Pipeline.SendAsync(find, name, id, RequestCheck.Command(id, options), cancellationToken);
     }
 
     /// <inheritdoc cref="IDaybook.OutcomeOfAsync(CommandId, StreamId?, CancellationToken)"/>
@@ -200,10 +207,10 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     private ValueTask<Outcome> SendThroughPipelineAsync<TCommand>(TCommand command, CommandId id, CommandOptions given,
         CancellationToken cancellationToken)
         where TCommand : notnull =>
-        Pipeline.SendAsync(model => Found(model, command), id, given, cancellationToken);
+        Pipeline.SendAsync(model => Found(model, command), command.GetType().Name, id, given, cancellationToken);
 
     /// <summary>A command that was sent as an <see cref="object"/> or a base type is looked for by its own type.</summary>
-    private static SentCommand Found<TCommand>(BookModel model, TCommand command)
+    public static SentCommand Found<TCommand>(BookModel model, TCommand command)
         where TCommand : notnull => model.TryCommand<TCommand>() is { } binding
         ? new SentCommand<TCommand>(binding, command)
         : model.Command(command.GetType()).Accept(new CommandObject(command));

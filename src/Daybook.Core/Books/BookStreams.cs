@@ -36,6 +36,8 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
     {
         if (cancellationToken.IsCancellationRequested)
             return ValueTask.FromCanceled<Outcome>(cancellationToken);
+        if (FormerIds.Of(id) is { } former)
+            return AppendAsync(former, stream, expected, events, id, options, cancellationToken);
         try
         {
             var given = RequestCheck.Command(id, options);
@@ -49,8 +51,18 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         }
         catch (DaybookException e)
         {
-            return ValueTask.FromException<Outcome>(e);
+            return new RecordedOutcomes(models, partitions).OfAppendAsync(e, stream, events, id, options, cancellationToken);
         }
+    }
+
+    /// <summary>Appends under the id that earlier releases gave the request, if its tenant has used that id.</summary>
+    private async ValueTask<Outcome> AppendAsync(CommandId former, StreamId stream, ExpectedVersion expected,
+        ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options, CancellationToken cancellationToken)
+    {
+        FormerIds.Clear();
+        var isUsed = await new RecordedOutcomes(models, partitions).HasUsedAsync(stream, events, former, options, cancellationToken)
+            .ConfigureAwait(false);
+        return await AppendPlainAsync(stream, expected, events, isUsed ? former : id, options, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Appends once the keys of data subjects are loaded.</summary>

@@ -52,6 +52,11 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
         object? state = null;
         if (decider.AnswerDuplicate(write))
             return true;
+        if (write is RetryProbe probe)
+        {
+            context.Output.Replies.Add(new Reply(probe, probe.NotRecorded, IsFromMemory: true));
+            return true;
+        }
         if (write.NeedsState && !StateCache.TryGet(head, write.First.Model, out state))
             return Load(write, head, write.First.Model);
         if (decider.TryDecide(write, head, state))

@@ -1,14 +1,21 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Core.Injection;
 
 /// <summary>The objects that a book has made of the application's classes, one of each for each container. Those of a plugin
 /// are kept as long as its container.</summary>
 /// <param name="services">The host's container; null when there is none.</param>
-internal sealed class InjectedObjects(IServiceProvider? services)
+/// <param name="logging">Where their failures are logged; null for the container's log.</param>
+internal sealed class InjectedObjects(IServiceProvider? services, ILoggerFactory? logging = null)
 {
     private readonly ConditionalWeakTable<object, ConcurrentDictionary<Type, object>> _made = [];
+
+    /// <summary>Takes their failures that reach no caller.</summary>
+    public ILogger Logger => field ??=
+        (logging ?? services?.GetService(typeof(ILoggerFactory)) as ILoggerFactory)?.CreateLogger("Daybook.Book") ?? NullLogger.Instance;
 
     /// <summary>Calls the object of a class; a new one each time if the class is scoped.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be made;

@@ -52,6 +52,9 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>Whether it names aggregates by keys that the two namings may spell differently.</summary>
     public bool HasTwoSpellings { get; protected init; }
 
+    /// <summary>Whether it was answered from the record of an earlier attempt.</summary>
+    public bool IsRetry { get; set; }
+
     /// <summary>The aggregates that it names, under a naming.</summary>
     public virtual Target[] TargetsUnder(KeyNaming naming) => [First];
 

@@ -32,6 +32,9 @@ internal sealed class AggregateModel
 
     public string Category { get; }
 
+    /// <summary>The types of the keys by which commands and tags name it; several in one entry where they form a key together.</summary>
+    public List<Type[]> KeyTypes { get; } = [];
+
     /// <summary>How states are kept between events; chosen when the model is built.</summary>
     public StateForm Form { get; private set; } = StateForm.AsObjects;
 

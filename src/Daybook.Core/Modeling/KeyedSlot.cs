@@ -6,6 +6,8 @@ namespace Daybook.Core.Modeling;
 /// <param name="property">Their names, for messages.</param>
 internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCommand>
 {
+    private Type[] _keyTypes = [];
+
     /// <summary>The name of the property, or those of several.</summary>
     public string Property => property;
 
@@ -28,14 +30,14 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     /// <param name="required">Whether a command without the key, or without the aggregate, is refused.</param>
     /// <exception cref="DaybookException">The type of the key has no text that distinguishes its values.</exception>
     public static KeyedSlot<TCommand> Single<TKey>(string property, Func<TCommand, TKey?> key, AggregateModel model, bool required) =>
-        new SingleSlot<TKey>(property, key, model, required);
+        new SingleSlot<TKey>(property, key, model, required).Announce(model, typeof(TKey));
 
     /// <summary>The slot for one aggregate whose key is made of several properties.</summary>
     /// <param name="parts">The slots of the properties.</param>
     /// <param name="model">The aggregate.</param>
     /// <param name="required">Whether a command without the key, or without the aggregate, is refused.</param>
     public static KeyedSlot<TCommand> Joined(KeyedSlot<TCommand>[] parts, AggregateModel model, bool required) =>
-        parts is [var only] ? only : new JoinedSlot(parts, model, required);
+        parts is [var only] ? only : new JoinedSlot(parts, model, required).Announce(model, [.. parts.SelectMany(part => part._keyTypes)]);
 
     /// <summary>The slot for a dictionary of aggregates.</summary>
     /// <param name="property">The name of the property that holds the keys.</param>
@@ -47,7 +49,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     public static KeyedSlot<TCommand> Many<TKey, TState>(
         string property, Func<TCommand, IEnumerable<TKey>?> keys, bool isOptional, AggregateModel model, bool required)
         where TKey : notnull
-        where TState : class => new ManySlot<TKey, TState>(property, keys, isOptional, model, required);
+        where TState : class => new ManySlot<TKey, TState>(property, keys, isOptional, model, required).Announce(model, typeof(TKey));
 
     /// <summary>The aggregate that it names by several properties, and by how many; null where one does.</summary>
     public virtual (AggregateModel Aggregate, int Properties)? JoinedKey => null;
@@ -62,6 +64,15 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
 
     protected DaybookException NamesNone(Exception e) =>
         new(ErrorCode.InvalidArgument, $"'{typeof(TCommand).Name}.{property}' does not name an aggregate: {ExceptionText.Of(e)}", e);
+
+    /// <summary>Tells an aggregate by which types of keys it is named, for readers that have a key as text.</summary>
+    private KeyedSlot<TCommand> Announce(AggregateModel model, params Type[] keyTypes)
+    {
+        _keyTypes = keyTypes;
+        if (!model.KeyTypes.Exists(known => known.SequenceEqual(keyTypes)))
+            model.KeyTypes.Add(keyTypes);
+        return this;
+    }
 
     private static DaybookException Null() => new(ErrorCode.InvalidArgument, "the key is null.");
 

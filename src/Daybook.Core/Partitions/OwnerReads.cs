@@ -51,12 +51,10 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, Partiti
         try
         {
             var reading = new RecordReader(journal).ReadCommandAsync(partition, lookup.Record, ended);
-            var (outcome, fingerprint) = await reading.AsTask().WaitAsync(ended).ConfigureAwait(false);
+            var (outcome, header) = await reading.AsTask().WaitAsync(ended).ConfigureAwait(false);
             if (services.Models.Now.Codec.Personal.Values is { } personal)
                 outcome = await personal.OpenAsync(outcome, ended).ConfigureAwait(false);
-            return lookup.Request is WriteRequest retry && CommandFingerprint.Differ(fingerprint, retry.Fingerprint)
-                ? PartitionErrors.Reused(retry, services.Models.Now.NameOf(fingerprint))
-                : outcome;
+            return RecordAnswers.For(lookup.Request, outcome, header, services.Models.Now);
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {

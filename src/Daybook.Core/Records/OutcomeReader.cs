@@ -27,6 +27,19 @@ internal static class OutcomeReader
         }
     }
 
+    /// <summary>The header of a record that holds an outcome.</summary>
+    public static CommandHeader HeaderOf(RecordCursor record)
+    {
+        var command = record.Kind switch
+        {
+            RecordKind.Events => EventsRecord.Read(record.Body).Command,
+            RecordKind.Decision => DecisionRecord.Read(record.Body).Own.Command,
+            RecordKind.Rejected => RejectedRecord.Read(record.Body).Command,
+            _ => ConflictRecord.Read(record.Body).Command,
+        };
+        return CommandHeader.Of(command.Metadata(), command.Fingerprint);
+    }
+
     private static Outcome.Accepted Accepted(in EventsRecord record, Position position, out ulong fingerprint)
     {
         fingerprint = record.Command.Fingerprint;

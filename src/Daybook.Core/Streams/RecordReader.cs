@@ -54,13 +54,13 @@ internal sealed class RecordReader(JournalReader journal)
     public async ValueTask<Outcome> ReadOutcomeAsync(PartitionId partition, Location at, CancellationToken cancellationToken) =>
         (await ReadCommandAsync(partition, at, cancellationToken).ConfigureAwait(false)).Outcome;
 
-    /// <summary>The outcome of a command and its fingerprint, 0 when its record has none.</summary>
-    public async ValueTask<(Outcome Outcome, ulong Fingerprint)> ReadCommandAsync(PartitionId partition, Location at,
+    /// <summary>The outcome of a command, and the header of its record.</summary>
+    public async ValueTask<(Outcome Outcome, CommandHeader Header)> ReadCommandAsync(PartitionId partition, Location at,
         CancellationToken cancellationToken)
     {
         var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
-        return (OutcomeReader.Read(entry.RecordAt(at.Byte), new Position(partition, OffsetOf(entry, at)), out var fingerprint),
-            fingerprint);
+        return (OutcomeReader.Read(entry.RecordAt(at.Byte), new Position(partition, OffsetOf(entry, at)), out _),
+            OutcomeReader.HeaderOf(entry.RecordAt(at.Byte)));
     }
 
     private async ValueTask<JournalEntry> EntryAsync(Location at, CancellationToken cancellationToken)

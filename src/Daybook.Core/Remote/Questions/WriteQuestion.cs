@@ -19,8 +19,10 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
         var partition = new PartitionId(decoder.ReadCount());
         var expected = decoder.ReadVarint() is var named and not 0 ? ExpectedVersion.Exactly(new StreamVersion(named - 1))
             : ExpectedVersion.Any;
-        var header = CommandHeader.Read(ref decoder);
+        var header = VersionConditions.Unpack(CommandHeader.Read(ref decoder), ref expected);
         var name = decoder.ReadText();
+        if (name == RetryProbe.SentName)
+            return new WriteQuestion(partition, RetryProbe.Read(ref decoder, header), model);
         var request = name.Length == 0
             ? ReadAppend(ref decoder, model, header, expected)
             : model.Names.Find(name).Accept(new CommandBody(decoder.ReadBlock().ToArray(), model.Codec.Serializer))
@@ -34,7 +36,7 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
     {
         encoder.WriteVarint(partition.Value);
         encoder.WriteVarint(request.Expected.Named is { } version ? version.Value + 1 : 0);
-        (request.Header(0) with { Options = request.Options, Result = null }).Write(encoder);
+        VersionConditions.Pack(request.Header(0) with { Options = request.Options, Result = null }, request.Expected).Write(encoder);
         request.Write(encoder, model.Codec);
         if (request.HasTwoSpellings)
             WriteSpellings(encoder, request.All is { } all ? all[..request.Named] : [request.First]);
@@ -42,12 +44,22 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
 
     public override ValueTask<Outcome> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) => owner.SendAsync(request);
 
-    public override Outcome ReadAnswer(ref RecordDecoder decoder) => SentOutcome.Read(ref decoder, request.Id)
-        ?? throw new DaybookException(ErrorCode.Corrupted, "The answer to a command from another process holds no outcome.");
+    public override Outcome ReadAnswer(ref RecordDecoder decoder)
+    {
+        var outcome = SentOutcome.Read(ref decoder, request.Id)
+            ?? throw new DaybookException(ErrorCode.Corrupted, "The answer to a command from another process holds no outcome.");
+        request.IsRetry = !decoder.AtEnd && decoder.ReadByte() == 1;
+        return outcome;
+    }
 
     public override Outcome InDoubt(InDoubtException why) => new Outcome.InDoubt(request.Id, why.Message);
 
-    protected override void WriteAnswer(RecordEncoder encoder, Outcome answer) => SentOutcome.Write(encoder, answer);
+    protected override void WriteAnswer(RecordEncoder encoder, Outcome answer)
+    {
+        SentOutcome.Write(encoder, answer);
+        if (request.IsRetry)
+            encoder.WriteByte(1); // earlier releases stop reading before it
+    }
 
     /// <summary>The sender's streams follow the command if one has a preview name, which may depend on the sender's time zone.</summary>
     private static void WriteSpellings(RecordEncoder encoder, Target[] targets)

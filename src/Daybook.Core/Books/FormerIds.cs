@@ -1,0 +1,21 @@
+namespace Daybook;
+
+/// <summary>
+/// The id that earlier releases derived from the idempotency key of the current request. It flows with the execution context, because
+/// applications pass on only the current id, and a command that was recorded under the former one must not take effect again.
+/// </summary>
+internal static class FormerIds
+{
+    private static readonly AsyncLocal<Pair?> s_current = new();
+
+    /// <summary>The former id of a command; null when it has none.</summary>
+    public static CommandId? Of(CommandId id) => s_current.Value is { } pair && pair.Id == id ? pair.Former : null;
+
+    /// <summary>Holds until the calling async method returns.</summary>
+    public static void Set(CommandId id, CommandId former) => s_current.Value = new Pair(id, former);
+
+    /// <inheritdoc cref="Set"/>
+    public static void Clear() => s_current.Value = null;
+
+    private sealed record Pair(CommandId Id, CommandId Former);
+}

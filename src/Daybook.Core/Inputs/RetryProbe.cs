@@ -1,0 +1,69 @@
+using Daybook.Core.Modeling;
+using Daybook.Core.Records;
+using Daybook.Core.Serialization;
+
+namespace Daybook.Core.Inputs;
+
+/// <summary>
+/// Asks whether a command is the retry of a recorded one, without deciding it. It takes the path of a command, so it waits behind an
+/// earlier attempt that is queued for the same stream. The answer is the recorded outcome, or <see cref="NotRecorded"/>.
+/// </summary>
+/// <param name="stream">The first stream that the command names, or any other in its partition.</param>
+/// <param name="id">The id of the command.</param>
+/// <param name="options">Its tenant, and the headers that must not contradict the recorded ones.</param>
+/// <param name="fingerprint">Its fingerprint; 0 to match any content.</param>
+/// <param name="command">The name of its type; empty to match any.</param>
+/// <param name="requiresTenant">Whether the tenants must be equal even if one of the two commands has none.</param>
+internal sealed class RetryProbe(
+    StreamId stream, CommandId id, CommandOptions options, ulong fingerprint, string command, bool requiresTenant)
+    : WriteRequest(id, options)
+{
+    /// <summary>Takes the place of a command's name between processes. A release without probes reports it as unknown.</summary>
+    public const string SentName = "?";
+
+    private const string NoRecord = "daybook.not-recorded";
+
+    public override Target First => new(stream, null!, false);
+
+    public override ExpectedVersion Expected => ExpectedVersion.Any;
+
+    public override ulong Fingerprint => fingerprint;
+
+    public override string Name => SentName;
+
+    /// <summary>The answer when no matching command is recorded.</summary>
+    public Outcome NotRecorded => new Outcome.Rejected(Id, NoRecord, null);
+
+    /// <summary>The recorded outcome in an answer; null when there is none.</summary>
+    public static Outcome? OutcomeIn(Outcome answer) => answer is Outcome.Rejected { Reason: NoRecord } ? null : answer;
+
+    /// <summary>Reads what follows <see cref="SentName"/>.</summary>
+    public static RetryProbe Read(ref RecordDecoder decoder, in CommandHeader header) =>
+        new(decoder.ReadStream(), header.CommandId, header.Options, header.Fingerprint, decoder.ReadText(), decoder.ReadByte() != 0);
+
+    /// <summary>Whether two commands were sent for different tenants. A command without a tenant conflicts with none.</summary>
+    public static bool TenantsDiffer(string? one, string? other) => one is not null && other is not null && one != other;
+
+    /// <summary>Whether a recorded command is the one that it asks for.</summary>
+    public bool Matches(in CommandHeader recorded) =>
+        !CommandFingerprint.Differ(recorded.Fingerprint, fingerprint)
+        && (command.Length == 0 || recorded.Fingerprint == 0 || CommandFingerprint.IsOf(command, recorded.Fingerprint))
+        && (requiresTenant ? recorded.Options.Tenant == Options.Tenant : !TenantsDiffer(recorded.Options.Tenant, Options.Tenant))
+        && !Contradicts(recorded.Options.Headers);
+
+    public override Decision Decide(ReadOnlySpan<StreamState> states, CommandContext context) =>
+        throw new InvalidOperationException("A probe decides nothing.");
+
+    public override void Write(RecordEncoder encoder, EventCodec codec)
+    {
+        encoder.WriteText(SentName);
+        encoder.WriteText(stream.Value);
+        encoder.WriteText(command);
+        encoder.WriteByte(requiresTenant ? (byte)1 : (byte)0);
+    }
+
+    // A header that only one of the two has proves nothing: behaviors add and remove headers on the way.
+    private bool Contradicts(IReadOnlyDictionary<string, string>? recorded) => recorded is not null && Options.Headers is { } sent
+        && sent.Any(header => !header.Key.StartsWith("daybook.", StringComparison.Ordinal)
+            && recorded.TryGetValue(header.Key, out var value) && value != header.Value);
+}

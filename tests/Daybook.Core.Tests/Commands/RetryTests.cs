@@ -1,0 +1,196 @@
+using Daybook.Core.Injection;
+using Daybook.Core.Inputs;
+using Daybook.Core.Modeling;
+using Daybook.Core.Remote;
+using Daybook.Core.Tests.Engine;
+using Daybook.Memory;
+using Daybook.Servers;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Daybook.Core.Tests.Commands;
+
+/// <summary>A retry gets the recorded outcome whatever fails on its way, unless access is denied. Also from another process.</summary>
+public sealed class RetryTests
+{
+    private static readonly CommandOptions s_ann = new CommandOptions { Tenant = "north" }.With("user", "ann");
+    private readonly Script _script = new();
+    private readonly CommandId _id = Books.NewId();
+    private readonly Buy _buy = new("a");
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task J5_outcome_overrules_a_preparation_or_behavior_that_fails_now(bool isRemote)
+    {
+        await using var book = await Builder().OpenAsync(Services());
+        var client = ClientOf(book, isRemote);
+        var first = await client.SendAsync(_buy, _id, s_ann, default);
+        Assert.Equal(new Quote(7), Assert.IsType<Outcome.Accepted>(first).Result);
+
+        _script.HasExpired = true;
+        Assert.Equal(first, await client.SendAsync(_buy, _id, s_ann, default));
+        await Assert.ThrowsAsync<TimeoutException>(async () => await client.SendAsync(_buy, Books.NewId(), s_ann, default));
+        _script.HasExpired = false;
+        foreach (var failing in new Step[] { Reject("limit"), (_, _, _) => throw new TimeoutException(), FailAfterwards })
+        {
+            _script.Outer = failing;
+            Assert.Equal(first, await client.SendAsync(_buy, _id, s_ann.With("attempt", "2"), default));
+        }
+        Assert.Equal(1, (await book.ReadAsync<Cart>("a")).Version.Value);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Rejection_stands_for_another_command_tenant_or_user(bool isRemote)
+    {
+        await using var book = await Builder().OpenAsync(Services());
+        var client = ClientOf(book, isRemote);
+        await client.SendAsync(_buy, _id, s_ann, default);
+        _script.Outer = Reject("no");
+        Assert.IsType<Outcome.Rejected>(await client.SendAsync(_buy with { Count = 2 }, _id, s_ann, default));
+        foreach (var stranger in new[] { s_ann with { Tenant = "south" }, s_ann with { Tenant = null }, s_ann.With("user", "eve") })
+            Assert.IsType<Outcome.Rejected>(await client.SendAsync(_buy, _id, stranger, default));
+    }
+
+    [Fact]
+    public async Task Authorization_denies_access_also_behind_a_behavior_that_fails()
+    {
+        await using var book = await Builder().OpenAsync(Services());
+        await book.SendAsync(_buy, _id, s_ann);
+        (_script.Outer, _script.Inner) = (Reject("limit"), Reject("Not_Authorized"));
+        Assert.Equal("Not_Authorized", Assert.IsType<Outcome.Rejected>(await book.SendAsync(_buy, _id, s_ann)).Reason);
+        (_script.Outer, _script.Inner) = (null, (_, _, _) => throw new UnauthorizedAccessException());
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(async () => await book.SendAsync(_buy, _id, s_ann));
+    }
+
+    [Fact]
+    public async Task Exception_after_the_first_attempt_reaches_the_sender_and_is_logged_for_the_retry()
+    {
+        using var log = new LogLines();
+        await using var book = await Builder().OpenAsync(Services(), logging: log);
+        _script.Inner = FailAfterwards;
+        await Assert.ThrowsAsync<TimeoutException>(async () => await book.SendAsync(_buy, _id));
+        Assert.IsType<Outcome.Accepted>(await book.SendAsync(_buy, _id));
+        Assert.Single(log.Lines, line => line.Contains("replaced by its recorded outcome", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Id_of_another_tenant_is_refused()
+    {
+        await using var book = await Builder().OpenAsync(Services());
+        await book.SendAsync(_buy, _id, s_ann);
+        var south = s_ann with { Tenant = "south" };
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await book.SendAsync(_buy, _id, south));
+        Assert.Equal(ErrorCode.CommandIdReused, refused.Code);
+    }
+
+    [Fact]
+    public async Task J5_outcome_overrules_lower_limits_and_a_removed_handler()
+    {
+        var (ledgers, coordinator) = (new MemoryLedgerStore(), new MemoryCoordinator());
+        var (stream, large, spread) = (new StreamId("raw/1"), new[] { new EventData("t", new byte[9000]) }, new Spread("a", ["b", "c"], 0));
+        var (appendId, spreadId, first) = (Books.NewId(), Books.NewId(), new List<Outcome>());
+        await using (var book = await Books.Builder(ledgers, coordinator).AddHandlers(typeof(CartHandlers))
+            .AddPreparation<Quotes>().OpenAsync(Services()))
+        {
+            first.Add(await book.Streams.AppendAsync(stream, ExpectedVersion.Any, large, appendId));
+            first.Add(await book.SendAsync(spread, spreadId));
+            await book.SendAsync(_buy, _id);
+        }
+        await using var next = await Books.Builder(ledgers, coordinator).AddAggregate<Cart>()
+            .Configure(options => (options.MaxRecordBytes, options.MaxStreamsPerTransaction) = (8192, 2)).OpenAsync();
+        Assert.Equal(first[0], await next.Streams.AppendAsync(stream, ExpectedVersion.Any, large, appendId));
+        Assert.Equal(first[1], await next.SendAsync(spread, spreadId));
+        Assert.IsType<Outcome.Accepted>(await next.SendAsync(_buy, _id));
+        Assert.IsType<Outcome.Accepted>(await next.SendAsync(nameof(Buy), "{}"u8.ToArray(), _id));
+        await Assert.ThrowsAsync<DaybookException>(async () => await next.SendAsync("Other", "{}"u8.ToArray(), _id));
+        await Assert.ThrowsAsync<DaybookException>(async () => await next.Streams.AppendAsync(stream, ExpectedVersion.Any, large, _id));
+    }
+
+    [Fact]
+    public async Task Set_of_expected_versions_reaches_another_process_and_is_not_recorded()
+    {
+        await using var book = await Builder().OpenAsync(Services());
+        var (client, exists) = (ClientOf(book, isRemote: true), new CommandOptions { ExpectedVersion = VersionConditions.NoneOf([0]) });
+        Assert.IsType<Outcome.Conflict>(await client.SendAsync(_buy, Books.NewId(), exists, default));
+        await client.SendAsync(_buy, Books.NewId(), null, default);
+        Assert.IsType<Outcome.Accepted>(await client.SendAsync(_buy, Books.NewId(), exists, default));
+        Assert.Equal([PreparedAttribute.Header], (await book.Streams.ReadAsync(new StreamId("cart/a")).LastAsync()).Metadata.Headers!.Keys);
+    }
+
+    private delegate ValueTask<Outcome> Step(CommandId id, CommandOptions options, NextBehavior next);
+
+    private static Step Reject(string reason) => (id, _, _) => new(new Outcome.Rejected(id, reason, null));
+
+    private static async ValueTask<Outcome> FailAfterwards(CommandId id, CommandOptions options, NextBehavior next)
+    {
+        await next(options);
+        throw new TimeoutException($"{id}");
+    }
+
+    private static DaybookBuilder Builder() => new DaybookBuilder().UseMemory().AddHandlers(typeof(CartHandlers)).AddPreparation<Quotes>()
+        .AddBehavior<Outer>().AddBehavior<Inner>();
+
+    private ServiceProvider Services() => new ServiceCollection().AddSingleton(_script).BuildServiceProvider();
+
+    private BookClient ClientOf(Book book, bool isRemote) => !isRemote ? book.Client : BookClient.Remote(
+        new CurrentModel(Builder().BuildModel(), new InjectedObjects(Services())), book.Node.Book, new Network(book.Node),
+        new BookClosing(), book.Options, book.Scheduler, book.Time, observedAs: null);
+
+    private sealed class Network(BookNode node) : IPartitionNetwork
+    {
+        public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] question, TimeSpan patience) => node.AnswerAsync(question);
+
+        public void Send(PartitionId to, byte[] message) => node.Receive(message);
+    }
+
+    private sealed class Script
+    {
+        public bool HasExpired { get; set; }
+
+        public Step? Outer { get; set; }
+
+        public Step? Inner { get; set; }
+    }
+
+    private sealed class Outer(Script script) : ICommandBehavior
+    {
+        public ValueTask<Outcome> HandleAsync(
+            object command, CommandId id, CommandOptions options, NextBehavior next, CancellationToken cancellationToken) =>
+            script.Outer?.Invoke(id, options, next) ?? next(options);
+    }
+
+    private sealed class Inner(Script script) : ICommandBehavior
+    {
+        public ValueTask<Outcome> HandleAsync(
+            object command, CommandId id, CommandOptions options, NextBehavior next, CancellationToken cancellationToken) =>
+            script.Inner?.Invoke(id, options, next) ?? next(options);
+    }
+
+    private sealed record Buy(string Cart, int Count = 1);
+
+    private sealed record Quote(int Price);
+
+    [EventType("tests.retried.v1")]
+    private sealed record Bought(int Amount);
+
+    private sealed record Cart(int Total)
+    {
+        public static Cart Create(Bought e) => new(e.Amount);
+
+        public Cart Apply(Bought e) => new(Total + e.Amount);
+    }
+
+    private sealed class Quotes(Script script) : IPrepare<Buy, Quote>
+    {
+        public ValueTask<Quote> PrepareAsync(Buy command, CommandId id, CommandOptions options, CancellationToken cancellationToken) =>
+            script.HasExpired ? throw new TimeoutException() : new(new Quote(7));
+    }
+
+    private static class CartHandlers
+    {
+        public static Decision<Quote> Handle(Buy c, Cart? cart, [Prepared] Quote quote) =>
+            Decision.Emit(new Bought(c.Count * quote.Price)).Return(quote);
+    }
+}
