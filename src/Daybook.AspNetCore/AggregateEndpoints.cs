@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Reflection;
-using System.Text.Json;
 using Daybook.Core.Modeling;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -8,36 +7,63 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Daybook.AspNetCore;
 
-/// <summary>Maps one endpoint for each category of aggregates.</summary>
-internal sealed class AggregateEndpoints(JsonSerializerOptions json)
+/// <summary>Maps the endpoints of each category of aggregates.</summary>
+internal sealed class AggregateEndpoints(AggregateModel aggregate, GatewayJson json)
 {
     private static readonly string[] s_reading = [HttpMethods.Get, HttpMethods.Head];
     private static readonly MethodInfo s_handler = typeof(AggregateEndpoints).GetMethod(nameof(Handler),
         BindingFlags.NonPublic | BindingFlags.Instance)!;
 
-    public static void Map(RouteGroupBuilder group, IReadOnlyList<AggregateModel> aggregates, DaybookHttpOptions options,
-        JsonSerializerOptions json)
+    private readonly TypedKeys _keys = new(aggregate, json.Strict);
+
+    public static void Map(RouteGroupBuilder group, IReadOnlyList<AggregateModel> aggregates, DaybookHttpOptions options, GatewayJson json)
     {
-        var endpoints = new AggregateEndpoints(json);
         foreach (var aggregate in aggregates)
         {
-            var handler = (Delegate)s_handler.MakeGenericMethod(aggregate.StateType).Invoke(endpoints, null)!;
-            group.MapMethods($"aggregates/{aggregate.Category}/{{**key}}", s_reading, handler)
-                .WithMetadata(options.PoliciesOf(aggregate.StateType))
-                .Produces(StatusCodes.Status200OK, aggregate.StateType).Produces(StatusCodes.Status304NotModified).ProducesProblems(400,
-                    404, 503);
+            var handler = (Delegate)s_handler.MakeGenericMethod(aggregate.StateType).Invoke(new AggregateEndpoints(aggregate, json), null)!;
+            var (pattern, policies) = ($"aggregates/{aggregate.Category}/{{**key}}", options.PoliciesOf(aggregate.StateType));
+            group.MapGet(pattern, handler).WithMetadata(policies)
+                .Produces(StatusCodes.Status200OK, aggregate.StateType).Produces(StatusCodes.Status304NotModified)
+                .ProducesProblems(400, 404, 410, 412, 503);
+            // a generated client would expect the state as the body
+            group.MapMethods(pattern, [HttpMethods.Head], handler).WithMetadata(policies).ExcludeFromDescription();
         }
         group.MapMethods("aggregates/{category}/{**key}", s_reading, void (string category) => throw Unknown(category, aggregates))
             .ExcludeFromDescription();
+    }
+
+    /// <summary>The address of an aggregate, relative to the gateway.</summary>
+    public static string AddressOf(Target target)
+    {
+        var (category, key) = ($"aggregates/{RouteKey.Escape(target.Model.Category)}", target.Key.ToString());
+        return key is "." or ".." ? $"{category}?key={key}" : $"{category}/{RouteKey.Escape(key)}";
     }
 
     private Delegate Handler<TState>()
         where TState : class => ReadAsync<TState>;
 
     private async Task<IResult> ReadAsync<TState>(HttpContext context, string? key, string? version, CancellationToken cancellationToken)
-        where TState : class =>
-        new AggregateResult<TState>(await ServedBook.Of(context).ReadAsync<TState>(key ?? "", VersionOf(version),
-            cancellationToken).ConfigureAwait(false), json: json);
+        where TState : class
+    {
+        var text = string.IsNullOrEmpty(key) ? context.Request.Query[nameof(key)].ToString() : RouteKey.Of(context.Request, nameof(key));
+        var read = await FindAsync<TState>(ServedBook.Of(context), text, VersionOf(version), cancellationToken).ConfigureAwait(false);
+        return new AggregateResult<TState>(read, json: json.Responses) { AcceptsVersion = !aggregate.HoldsPersonalData };
+    }
+
+    /// <summary>The aggregate whose stream has the text as it is, if there is one; otherwise that of the same key in another
+    /// spelling.</summary>
+    private async ValueTask<Aggregate<TState>> FindAsync<TState>(
+        IDaybook book, string text, StreamVersion? at, CancellationToken cancellationToken)
+        where TState : class
+    {
+        foreach (var key in _keys.Exist ? _keys.Of(text).Prepend(text) : [])
+        {
+            var found = await book.ReadAsync<TState>(key, null, cancellationToken).ConfigureAwait(false);
+            if (found.Version.Value > 0)
+                return at is null ? found : await book.ReadAsync<TState>(key, at, cancellationToken).ConfigureAwait(false);
+        }
+        return await book.ReadAsync<TState>(text, at, cancellationToken).ConfigureAwait(false);
+    }
 
     private static StreamVersion? VersionOf(string? version) => version is null ? null
         : long.TryParse(version, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? new StreamVersion(number)

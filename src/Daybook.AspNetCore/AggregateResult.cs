@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 namespace Daybook.AspNetCore;
 
 /// <summary>
-/// An aggregate as HTTP: 200 with its state, and with its version as <c>ETag</c>; 304 if the client has that version already
-/// (<c>If-None-Match</c>); 404 if it does not exist.
+/// An aggregate as HTTP: 200 with its state, and an <c>ETag</c> of its version and a hash of the body; 304 if the client has that body
+/// already (<c>If-None-Match</c>); 412 if <c>If-Match</c> names another; 404 if it does not exist.
 /// </summary>
 /// <param name="aggregate">What <see cref="IDaybook.ReadAsync"/> returned.</param>
 /// <param name="view">Makes the answer; null for the state as it is.</param>
@@ -14,22 +14,46 @@ public sealed class AggregateResult<TState>(Aggregate<TState> aggregate, Func<TS
     JsonSerializerOptions? json = null) : IResult
     where TState : class
 {
+    /// <summary>Whether <c>If-None-Match</c> may hold the version alone. Only where the address determines the aggregate, and nothing can
+    /// be erased from its state.</summary>
+    internal bool AcceptsVersion { get; init; }
+
     /// <inheritdoc/>
-    public Task ExecuteAsync(HttpContext httpContext)
+    public async Task ExecuteAsync(HttpContext httpContext)
     {
         ArgumentNullException.ThrowIfNull(httpContext);
-        return ResultFor(httpContext).ExecuteAsync(httpContext);
+        await (await ResultForAsync(httpContext).ConfigureAwait(false)).ExecuteAsync(httpContext).ConfigureAwait(false);
     }
 
-    private IResult ResultFor(HttpContext context)
+    private async Task<IResult> ResultForAsync(HttpContext context)
     {
         if (aggregate.State is not { } state)
             return ProblemResult.Of(NotFound());
-        context.Response.Headers.ETag = VersionTag.Of(aggregate.Version);
+        using var body = new MemoryStream();
+        await JsonSerializer.SerializeAsync(body, view?.Invoke(state) ?? state, json ?? GatewayJson.OfApplication(context.RequestServices),
+            context.RequestAborted).ConfigureAwait(false);
+        try
+        {
+            return ResultFor(context, body.GetBuffer().AsSpan(0, (int)body.Length));
+        }
+        catch (HttpProblemException e)
+        {
+            return ProblemResult.Of(e);
+        }
+    }
+
+    private IResult ResultFor(HttpContext context, ReadOnlySpan<byte> body)
+    {
+        var (tag, version, request) = (EntityTags.Of(aggregate.Version, body), EntityTags.Of(aggregate.Version), context.Request);
+        var isRead = HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method); // other conditions are the command's
+        if (isRead && !EntityTags.Allows(request.Headers, tag, version))
+            throw new HttpProblemException(StatusCodes.Status412PreconditionFailed, "Precondition failed",
+                $"The entity tag of '{aggregate.Stream}' is {tag}, which is not in 'If-Match'.{EntityTags.AdviceOn(request.Headers)}");
+        context.Response.Headers.ETag = tag;
         context.Response.Headers.CacheControl = "private, no-cache";
-        return VersionTag.IsKnown(context.Request, aggregate.Version)
+        return isRead && EntityTags.IsKnown(request, tag, AcceptsVersion ? version : tag)
             ? TypedResults.StatusCode(StatusCodes.Status304NotModified)
-            : TypedResults.Json(view?.Invoke(state) ?? state, json);
+            : TypedResults.Text(body, "application/json; charset=utf-8");
     }
 
     private HttpProblemException NotFound()

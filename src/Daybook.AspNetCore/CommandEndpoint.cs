@@ -1,5 +1,4 @@
-using System.Text.Json;
-using System.Text.Json.Serialization;
+using Daybook.Core.Modeling;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -8,40 +7,59 @@ namespace Daybook.AspNetCore;
 
 /// <summary>An endpoint that sends the commands of one type.</summary>
 /// <param name="commandOf">Makes the command of a body and the id that the client chose.</param>
-/// <param name="json">How the body is read.</param>
-internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, TCommand> commandOf, JsonSerializerOptions json)
+/// <param name="json">How the body is read, and the result written.</param>
+internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, TCommand> commandOf, GatewayJson json)
     where TBody : notnull
     where TCommand : notnull
 {
-    private readonly JsonSerializerOptions _json = CommandJson.Strict(json);
-
     /// <summary>The address of what a command creates; null when it creates nothing.</summary>
-    public Func<TCommand, string>? Created { get; init; }
+    public Func<HttpRequest, TCommand, string>? Created { get; init; }
 
-    public RouteHandlerBuilder Map(RouteGroupBuilder group, string pattern) => group.MapPost(pattern, SendAsync)
-        .WithMetadata(Descriptions.OfCommand<TBody>())
-        .Produces<AcceptedCommand>(Created is null ? StatusCodes.Status200OK : StatusCodes.Status201Created)
-        .ProducesProblems(400, 412, 422, 429, 503, 504);
+    public RouteHandlerBuilder Map(RouteGroupBuilder group, string pattern)
+    {
+        DescribedBodies.Add(GatewayJson.OfApplication(((IEndpointRouteBuilder)group).ServiceProvider), typeof(TBody), json.Strict);
+        return group.MapPost(pattern, SendAsync)
+            .WithMetadata(Descriptions.OfCommand<TBody>())
+            .ProducesOutcome(typeof(TCommand), Created is null ? StatusCodes.Status200OK : StatusCodes.Status201Created)
+            .ProducesProblems(400, 412, 413, 415, 422, 429, 500, 503, 504);
+    }
 
     private async Task<IResult> SendAsync(HttpContext context, CancellationToken cancellationToken)
     {
-        var id = CommandHeaders.IdOf(context.Request);
-        var options = CommandHeaders.OptionsOf(context.Request) with { Tenant = ServedBook.TenantOf(context) };
-        var command = commandOf(await JsonBody.ReadAsync<TBody>(context.Request, _json).ConfigureAwait(false), id);
-        return new OutcomeResult(await ServedBook.Of(context).SendAsync(command, id, options, cancellationToken).ConfigureAwait(false),
-            Created?.Invoke(command));
+        var tenant = ServedBook.TenantOf(context);
+        var key = RequestKey.Of(context.Request, tenant ?? ServedBook.KeyScopeOf(context));
+        var options = CommandHeaders.OptionsOf(context.Request) with { Tenant = tenant };
+        var retries = new CommandRetries(context, key, options);
+        using var body = await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false);
+        (TCommand Command, CommandId Id) sent;
+        try
+        {
+            var read = JsonBody.Parse<TBody>(body, json.Strict);
+            sent.Id = await retries.IdAsync(id => commandOf(read, id)).ConfigureAwait(false);
+            sent.Command = commandOf(read, sent.Id);
+        }
+        catch (HttpProblemException e) when (e.IsAboutJson)
+        {
+            if (await retries.RecordedAsync(LenientReadings(body)).ConfigureAwait(false) is not { } recorded)
+                throw;
+            sent = recorded;
+        }
+        catch (Exception e) when (e is not DaybookException { IsTransient: true } && RecordedOutcomes.MayOverrule(e, cancellationToken))
+        {
+            var name = typeof(TCommand).IsAbstract || typeof(TCommand) == typeof(object) ? "" : CommandFingerprint.NameOf(typeof(TCommand));
+            if (await retries.OutcomeAsync(name).ConfigureAwait(false) is not { } recorded)
+                throw;
+            return new OutcomeResult(recorded) { Json = json.Responses, IsCreating = Created is not null };
+        }
+        if (!ServedBook.IsConnected(context))
+            key.Announce(); // the book behind the application's own IDaybook looks up the former id
+        var outcome = await ServedBook.Of(context).SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false);
+        return new OutcomeResult(outcome, outcome is Outcome.Accepted ? Created?.Invoke(context.Request, sent.Command) : null)
+        {
+            Json = json.Responses,
+        };
     }
-}
 
-/// <summary>How commands are read.</summary>
-internal static class CommandJson
-{
-    /// <summary>A command comes from outside: a field that is misspelt or missing is an error and no default value.</summary>
-    public static JsonSerializerOptions Strict(JsonSerializerOptions json) => new(json)
-    {
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        RespectRequiredConstructorParameters = true,
-        RespectNullableAnnotations = true,
-        AllowDuplicateProperties = false,
-    };
+    private IEnumerable<Func<CommandId, TCommand>> LenientReadings(MemoryStream body) =>
+        json.Lenient.Select(lenient => (Func<CommandId, TCommand>)(id => commandOf(JsonBody.Deserialize<TBody>(body, lenient), id)));
 }

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Security.Claims;
 using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
@@ -16,39 +14,48 @@ public static class CommandHeaders
     /// <summary>The header for <see cref="CommandOptions.CausationId"/>.</summary>
     public const string CausationId = "X-Causation-Id";
 
-    private const int MaxKey = 200;
-
     /// <summary>
-    /// The id that the client chose for the command. A GUID is taken as it is. Any other text of up to 200 characters is the key of its
-    /// sender alone: two authenticated users with the same text have two ids.
+    /// The id that the client chose for the command. A GUID is taken as it is. Any other text of up to 200 characters belongs to its
+    /// sender: the same text from two authenticated users, or for two tenants, gives two ids. The tenant is that of the gateway
+    /// (<see cref="DaybookHttpOptions.TenantOf"/>), and elsewhere the header <see cref="DaybookHttpOptions.TenantHeader"/>.
     /// </summary>
+    /// <remarks>Call it in the method that sends the command. Then a retry is also recognized if a release up to 0.1.0 recorded the
+    /// command, under an id that ignored the tenant. If the command contains its id, use <see cref="IdOfAsync"/>.</remarks>
     /// <exception cref="HttpProblemException">400: the header is missing, empty or too long, or there are several.</exception>
     public static CommandId IdOf(HttpRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        var values = request.Headers[IdempotencyKey];
-        if (values.Count == 0)
-            throw new HttpProblemException(StatusCodes.Status400BadRequest, "Header missing",
-                $"The header '{IdempotencyKey}' is required: a GUID or another text, the same for every retry of one command.");
-        var key = values.Count == 1 ? Unquoted(values[0]!) : "";
-        if (key.Length is 0 or > MaxKey)
-            throw Malformed(IdempotencyKey, $"one text of 1 to {MaxKey} characters", values.ToString());
-        if (!Guid.TryParse(key, out var id))
-            return CommandId.From(SenderOf(request.HttpContext.User), key);
-        return id != Guid.Empty ? new CommandId(id) : throw Malformed(IdempotencyKey, "another GUID than the empty one", key);
+        return RequestKey.Of(request, ServedBook.KeyScopeOf(request.HttpContext)).Announce();
+    }
+
+    /// <summary>Like <see cref="IdOf"/>, for a command that contains its id, or whose tenant the endpoint determines itself.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="options">The options that the command will be sent with. The key belongs to their tenant, if they have one.</param>
+    /// <param name="commandOf">Makes the command for an id, to find out whether an earlier release has recorded it.</param>
+    /// <exception cref="HttpProblemException">400: the header is missing, empty or too long, or there are several.</exception>
+    /// <exception cref="DaybookException">The book cannot be asked at the moment.</exception>
+    public static ValueTask<CommandId> IdOfAsync(HttpRequest request, CommandOptions options, Func<CommandId, object> commandOf)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentNullException.ThrowIfNull(commandOf);
+        var key = RequestKey.Of(request, options.Tenant ?? ServedBook.KeyScopeOf(request.HttpContext));
+        return ServedBook.IsConnected(request.HttpContext)
+            ? new CommandRetries(request.HttpContext, key, options).IdAsync(commandOf)
+            : new(key.Announce());
     }
 
     /// <summary>
-    /// The options of the command: the version in <c>If-Match</c>, which its aggregate must have, or <c>If-None-Match: *</c> if it must not
-    /// exist; and the ids in <see cref="CorrelationId"/> and <see cref="CausationId"/>. Each header may be missing.
+    /// The options of the command: the versions that <c>If-Match</c> and <c>If-None-Match</c> allow for its aggregate (RFC 9110), and the
+    /// ids in <see cref="CorrelationId"/> and <see cref="CausationId"/>. Each header may be missing.
     /// </summary>
-    /// <exception cref="HttpProblemException">400: <c>If-Match</c> is no version, or <c>If-None-Match</c> is not <c>*</c>.</exception>
+    /// <exception cref="HttpProblemException">400: a precondition is neither <c>*</c> nor a list of entity tags.</exception>
     public static CommandOptions OptionsOf(HttpRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
         return new CommandOptions
         {
-            ExpectedVersion = ExpectedBy(request.Headers.IfMatch.ToString(), request.Headers.IfNoneMatch.ToString()),
+            ExpectedVersion = EntityTags.ExpectedBy(request.Headers),
             CorrelationId = TextOf(request, CorrelationId),
             CausationId = TextOf(request, CausationId),
         };
@@ -58,26 +65,6 @@ public static class CommandHeaders
     internal static string? TextOf(HttpRequest request, string header) => request.Headers[header].ToString() is { Length: > 0 } text ? text
         : null;
 
-    private static ExpectedVersion ExpectedBy(string match, string noneMatch)
-    {
-        if (match.Length == 0)
-            return noneMatch switch
-            {
-                "" => ExpectedVersion.Any,
-                "*" => ExpectedVersion.NoStream,
-                _ => throw Malformed("If-None-Match", "* with a command", noneMatch),
-            };
-        return long.TryParse(Unquoted(match), NumberStyles.None, CultureInfo.InvariantCulture, out var version)
-            ? ExpectedVersion.Exactly(new StreamVersion(version))
-            : throw Malformed("If-Match", "one version of the aggregate, such as \"7\"", match);
-    }
-
-    private static string SenderOf(ClaimsPrincipal user) =>
-        ((user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Identity?.Name) is { } name ? $"http/{name}"
-            : "http";
-
-    private static string Unquoted(string text) => text is ['"', .. var quoted, '"'] ? quoted : text;
-
-    private static HttpProblemException Malformed(string header, string expected, string actual) =>
+    internal static HttpProblemException Malformed(string header, string expected, string actual) =>
         new(StatusCodes.Status400BadRequest, "Header malformed", $"The header '{header}' must hold {expected}; it was '{actual}'.");
 }

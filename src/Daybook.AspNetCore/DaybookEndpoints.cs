@@ -5,10 +5,8 @@ using Daybook.Core.Serialization;
 using Daybook.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Json;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 
 namespace Daybook.AspNetCore;
 
@@ -20,8 +18,9 @@ public static class DaybookEndpoints
     /// <c>GET {prefix}/aggregates/{category}/{key}</c>, which reads the state of an aggregate. Works in every host that has an
     /// <see cref="IDaybook"/>, wherever its partitions are owned.
     /// </summary>
-    /// <remarks>Without <c>RequireAuthorization</c> on what this returns, or policies in the options, everybody who reaches the server can
-    /// send every command.</remarks>
+    /// <remarks>Choose what is served with <see cref="DaybookHttpOptions.Expose"/>, and to whom with <c>RequireAuthorization</c>. Without
+    /// either, everybody who reaches the server can send every command, and outside Development a warning is logged. Bodies are read
+    /// and written with the JSON options of the application (<c>ConfigureHttpJsonOptions</c>).</remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="prefix">The path before all endpoints. Default <c>/daybook</c>.</param>
     /// <param name="configure">Chooses what is served, and to whom.</param>
@@ -40,8 +39,9 @@ public static class DaybookEndpoints
             $"call builder.{nameof(DaybookHostingExtensions.AddDaybook)}(…) before the application is built.");
         options.Check(model.Commands.Select(command => command.CommandType)
             .Concat(model.Aggregates.Select(aggregate => aggregate.StateType)).ToHashSet());
+        OpenGatewayWarning.Register(endpoints.ServiceProvider, prefix, options);
 
-        var json = JsonOf(model);
+        var json = new GatewayJson(endpoints.ServiceProvider, model);
         var group = endpoints.MapGroup(prefix).WithTags("Daybook").WithMetadata(options);
         group.AddEndpointFilter(ProblemFilter.InvokeAsync);
         CommandEndpoints.Map(group, model.Commands.Where(command => options.ServesCommand(command.CommandType)), options, json);
@@ -54,13 +54,13 @@ public static class DaybookEndpoints
     /// <summary>
     /// Maps an endpoint of your own that sends a command, for an address or a body that <see cref="MapDaybook"/> does not have. It takes
     /// the same headers and gives the same answers. The body is read with the JSON options of the application
-    /// (<c>ConfigureHttpJsonOptions</c>); a field that is missing, unknown or there twice is an error.
+    /// (<c>ConfigureHttpJsonOptions</c>); it is validated like those of the gateway.
     /// </summary>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned, whose book, tenant and answers to errors then hold here too;
     /// or another one, in an application that answers exceptions itself (<see cref="ProblemResult"/>).</param>
     /// <param name="pattern">The address.</param>
-    /// <param name="commandOf">Makes the command of a body and the id that the client chose.
-    /// An <see cref="HttpProblemException"/> refuses the body.</param>
+    /// <param name="commandOf">Makes the command of a body and the id that the client chose. It may be called more than once.
+    /// An <see cref="HttpProblemException"/> refuses the body, unless the command has a recorded outcome.</param>
     /// <param name="created">The address of what the command has created, for an answer with 201; null when it creates nothing.</param>
     public static RouteHandlerBuilder MapCommand<TBody, TCommand>(
         this RouteGroupBuilder group, string pattern, Func<TBody, CommandId, TCommand> commandOf, Func<TCommand, string>? created = null)
@@ -69,14 +69,17 @@ public static class DaybookEndpoints
     {
         ArgumentNullException.ThrowIfNull(group);
         ArgumentNullException.ThrowIfNull(commandOf);
-        var json = ((IEndpointRouteBuilder)group).ServiceProvider.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
-        return new CommandEndpoint<TBody, TCommand>(commandOf, json) { Created = created }.Map(group, pattern);
+        return new CommandEndpoint<TBody, TCommand>(commandOf, new GatewayJson(((IEndpointRouteBuilder)group).ServiceProvider, null))
+        {
+            Created = created is null ? null : (_, command) => created(command),
+        }.Map(group, pattern);
     }
 
     /// <summary>
     /// Maps an endpoint that sends the events of all streams to other programs, as server-sent events: those that there are, then each that
     /// becomes durable. The id of an event is the place after it; a client that connects again names its last one,
-    /// and misses none and gets none twice.
+    /// and misses none and gets none twice. While there is no event, a comment keeps the connection open
+    /// (<see cref="DaybookHttpOptions.EventHeartbeat"/>).
     /// </summary>
     /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
     /// <param name="pattern">The address.</param>
@@ -89,7 +92,7 @@ public static class DaybookEndpoints
             .Produces<StreamedEvent>(StatusCodes.Status200OK, "text/event-stream").ProducesProblems(400, 410, 503);
     }
 
-    /// <summary>How the values of a model are read and written. What it remembers of their types ends with the model.</summary>
+    /// <summary>How the values of a model are stored. What it remembers of their types ends with the model.</summary>
     internal static JsonSerializerOptions JsonOf(BookModel model) => model.Codec.Serializer is JsonEventSerializer serializer
         ? serializer.Options
         : new JsonSerializerOptions(JsonSerializerDefaults.Web) { TypeInfoResolver = new DefaultJsonTypeInfoResolver() };

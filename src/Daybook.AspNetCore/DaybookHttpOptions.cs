@@ -12,6 +12,9 @@ public sealed class DaybookHttpOptions
     private readonly List<AuthorizeAttribute> _pluginPolicies = [];
     private bool _exposesAggregates;
     private bool _exposesPlugins;
+    private bool _isRestricted;
+
+    internal static TimeSpan DefaultHeartbeat => TimeSpan.FromSeconds(15);
 
     /// <summary>The header from which <see cref="TenantOf"/> takes the tenant by default.</summary>
     public const string TenantHeader = "X-Tenant-Id";
@@ -23,6 +26,10 @@ public sealed class DaybookHttpOptions
     /// <summary>The largest body of a command, in bytes. Default 1 MiB. It replaces the server's own limit.</summary>
     public long MaxBodyBytes { get; set; } = 1024 * 1024;
 
+    /// <summary>How long <see cref="DaybookEndpoints.MapEvents"/> stays silent before it sends a comment, so that proxies keep the
+    /// connection open. Default 15 seconds.</summary>
+    public TimeSpan EventHeartbeat { get; set; } = DefaultHeartbeat;
+
     /// <summary>
     /// On whose behalf a command is sent (<see cref="CommandOptions.Tenant"/>); null for nobody's. A client can write what it
     /// likes into a header, so take the tenant from the authenticated user where handlers rely on it. Default:
@@ -32,11 +39,19 @@ public sealed class DaybookHttpOptions
 
     /// <summary>
     /// Serves a command, or an aggregate by the type of its state. Once something was exposed, nothing else is served. Default: all that is
-    /// registered with the book.
+    /// registered with the book, except commands that are marked with <see cref="InternalCommandAttribute"/>.
     /// </summary>
     public DaybookHttpOptions Expose<T>()
     {
         _exposed.Add(typeof(T));
+        return this;
+    }
+
+    /// <summary>Serves no command and no aggregate that is not exposed by another call. Alone, it makes a group for events and for
+    /// endpoints of your own.</summary>
+    public DaybookHttpOptions ExposeNothing()
+    {
+        _isRestricted = true;
         return this;
     }
 
@@ -94,15 +109,21 @@ public sealed class DaybookHttpOptions
     internal bool IsCreating(Type command) => _creating.Contains(command);
 
     /// <summary>Whether a command is served.</summary>
-    internal bool ServesCommand(Type type) => _exposed.Contains(type) || ServesAll;
+    internal bool ServesCommand(Type type) => (_exposed.Contains(type) || ServesAll) && !IsInternal(type);
+
+    /// <summary>Whether a command of a plugin is served.</summary>
+    internal bool ServesPluginCommand(Type type) => ServesPlugins && !IsInternal(type);
 
     /// <summary>Whether the aggregates of a state are served.</summary>
     internal bool ServesAggregate(Type state) => _exposed.Contains(state) || _exposesAggregates || ServesAll;
 
-    private bool ServesAll => _exposed.Count == 0 && !_exposesAggregates && !_exposesPlugins;
+    /// <summary>Whether the application has left open what is served.</summary>
+    internal bool ServesAll => _exposed.Count == 0 && !_exposesAggregates && !_exposesPlugins && !_isRestricted;
+
+    private static bool IsInternal(Type command) => command.IsDefined(typeof(InternalCommandAttribute), inherit: true);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: a type is neither a command nor a state of the
-    /// book.</exception>
+    /// book. <see cref="ErrorCode.InvalidArgument"/>: another option is wrong.</exception>
     internal void Check(IReadOnlySet<Type> known)
     {
         if (_exposed.Concat(_creating).Concat(_policies.Select(required => required.Type))
@@ -110,5 +131,11 @@ public sealed class DaybookHttpOptions
             throw new DaybookException(ErrorCode.UnknownType,
                 $"'{unknown}' cannot be exposed, authorized or created: it is neither a command nor the state of an aggregate of the " +
                 "book. Register its handlers with the book.");
+        if (_exposed.FirstOrDefault(IsInternal) is { } hidden)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"'{hidden}' cannot be exposed: it is marked [InternalCommand]. Remove the attribute, or the call of {nameof(Expose)}.");
+        if (EventHeartbeat <= TimeSpan.Zero || EventHeartbeat > TimeSpan.FromDays(1))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The option {nameof(EventHeartbeat)} must be positive and at most a day; it was {EventHeartbeat}.");
     }
 }

@@ -1,10 +1,12 @@
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
+using Daybook.Core.Modeling;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.AspNetCore;
 
@@ -22,6 +24,21 @@ internal static class Descriptions
         where TBody : notnull =>
         [.. s_command.MakeGenericMethod(typeof(TBody)).GetParameters().Select(parameter => new Described(parameter))];
 
+    /// <summary>States the response to an accepted command, with the type of its result. The book is known only when the endpoint is
+    /// built, from the group that it is in.</summary>
+    public static RouteHandlerBuilder ProducesOutcome(this RouteHandlerBuilder endpoint, Type command, int status)
+    {
+        endpoint.Add(built =>
+        {
+            var book = built.Metadata.OfType<DaybookHttpOptions>().LastOrDefault()?.Book;
+            var result = built.ApplicationServices.GetKeyedService<BookModel>(book)?.Commands
+                .FirstOrDefault(binding => binding.CommandType == command)?.Result?.Type;
+            var body = result is null ? typeof(AcceptedCommand) : typeof(AcceptedCommand<>).MakeGenericType(result);
+            built.Metadata.Add(new ProducesResponseTypeMetadata(status, body, ["application/json"]));
+        });
+        return endpoint;
+    }
+
     /// <summary>States the errors that an endpoint answers with.</summary>
     public static RouteHandlerBuilder ProducesProblems(this RouteHandlerBuilder endpoint, params ReadOnlySpan<int> statuses)
     {
@@ -35,7 +52,7 @@ internal static class Descriptions
         [FromBody] TBody body,
         [FromHeader(Name = CommandHeaders.IdempotencyKey), Required,
             Description("A GUID or another text, the same for every retry of one command.")] string key,
-        [FromHeader(Name = "If-Match"), Description("The version that the aggregate must have, such as \"3\".")] string? version)
+        [FromHeader(Name = "If-Match"), Description("The ETag or version that the aggregate must have, such as \"3\".")] string? version)
         where TBody : notnull => throw new NotSupportedException($"{body}{key}{version}");
 
     private sealed class Described(ParameterInfo parameter) : IParameterBindingMetadata

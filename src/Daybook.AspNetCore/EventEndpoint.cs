@@ -1,6 +1,7 @@
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Daybook.Scheduling;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -51,10 +52,10 @@ internal sealed class EventEndpoint(EventFilter? filter)
         {
             var stopping = httpContext.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, httpContext.RequestAborted);
+            httpContext.Response.Headers["X-Accel-Buffering"] = "no"; // nginx would hold events back until its buffer is full
             try
             {
-                await TypedResults.ServerSentEvents(EventsAsync(httpContext.Response, ended.Token)).ExecuteAsync(httpContext)
-                    .ConfigureAwait(false);
+                await TypedResults.ServerSentEvents(EventsAsync(httpContext, ended.Token)).ExecuteAsync(httpContext).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (ended.IsCancellationRequested)
             {
@@ -62,28 +63,43 @@ internal sealed class EventEndpoint(EventFilter? filter)
             }
         }
 
-        private async IAsyncEnumerable<SseItem<StreamedEvent>> EventsAsync(HttpResponse response,
+        private async IAsyncEnumerable<SseItem<StreamedEvent>> EventsAsync(HttpContext context,
             [EnumeratorCancellation] CancellationToken cancellationToken)
         {
-            await response.Body.FlushAsync(cancellationToken).ConfigureAwait(false); // the client learns now that it is connected
-            await foreach (var next in streams.SubscribeAsync(from, filter, cancellationToken).ConfigureAwait(false))
+            await context.Response.Body.FlushAsync(cancellationToken).ConfigureAwait(false); // the client learns now that it is connected
+            using var reading = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var events = streams.SubscribeAsync(from, filter, reading.Token).GetAsyncEnumerator(reading.Token);
+            await using var disposing = events.ConfigureAwait(false);
+            while (await BeatUntilAsync(events.MoveNextAsync().AsTask(), context, reading).ConfigureAwait(false))
             {
-                var recorded = next.Recorded;
-                var sent = new StreamedEvent(recorded.Stream.Value, recorded.Version.Value, recorded.Metadata.Time, BodyOf(recorded.Data));
-                yield return new SseItem<StreamedEvent>(sent, recorded.Type) { EventId = next.Checkpoint.ToString() };
+                var recorded = events.Current.Recorded;
+                var sent = new StreamedEvent(
+                    recorded.Stream.Value, recorded.Version.Value, recorded.Metadata.Time, GatewayJson.OfStored(recorded.Data));
+                yield return new SseItem<StreamedEvent>(sent, recorded.Type) { EventId = events.Current.Checkpoint.ToString() };
             }
         }
 
-        private static JsonElement BodyOf(ReadOnlyMemory<byte> data)
+        /// <summary>Sends comments until the next event is there. The previous event is written completely by now.</summary>
+        private static async Task<bool> BeatUntilAsync(Task<bool> next, HttpContext context, CancellationTokenSource reading)
         {
             try
             {
-                return JsonElement.Parse(data.Span);
+                while (!next.IsCompleted)
+                {
+                    var interval = ServedBook.OptionsOf(context)?.EventHeartbeat ?? DaybookHttpOptions.DefaultHeartbeat;
+                    await ((Task)next).WaitAsync(interval, context.RequestServices.GetRequiredService<TimeProvider>())
+                        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    if (!next.IsCompleted)
+                        await context.Response.WriteAsync(":\n\n", reading.Token).ConfigureAwait(false);
+                }
             }
-            catch (JsonException)
+            catch
             {
-                return JsonSerializer.SerializeToElement(data);
+                await Scheduler.ThreadPool.CancelAsync(reading).ConfigureAwait(false); // it cannot be disposed while it waits
+                await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw;
             }
+            return await next.ConfigureAwait(false);
         }
     }
 }

@@ -8,9 +8,13 @@ namespace Daybook.AspNetCore;
 /// <summary>Reads the JSON body of a request, and refuses any other in the terms of its sender.</summary>
 public static class JsonBody
 {
+    private const string MalformedTitle = "Malformed body";
+
     /// <summary>The body as a value.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="json">How it is read. The stricter, the more mistakes of a sender are found.</param>
+    /// <param name="json">How it is read. The stricter, the more mistakes of a sender are found. With
+    /// <c>RespectRequiredConstructorParameters</c>, properties without a default value are required too, and enum values must be defined.
+    /// With <c>RespectNullableAnnotations</c>, the elements of collections are checked too.</param>
     /// <exception cref="HttpProblemException">400: the body is not JSON, or no such value; the message names the field. 413: it is larger
     /// than the server allows. 415: it is not sent as <c>application/json</c> in UTF-8, without a content encoding.</exception>
     public static async ValueTask<T> ReadAsync<T>(HttpRequest request, JsonSerializerOptions json)
@@ -26,10 +30,11 @@ public static class JsonBody
     internal static T Parse<T>(MemoryStream body, JsonSerializerOptions json)
         where T : notnull
     {
-        body.Position = 0;
         try
         {
-            var value = JsonSerializer.Deserialize<T>(body, json) ?? throw Malformed("The body is null.", "$");
+            var value = Deserialize<T>(body, json);
+            if (json.RespectRequiredConstructorParameters || json.RespectNullableAnnotations)
+                new BodyCheck(json).Run(body, typeof(T));
             return UnsettableMembers.Loss(value, body, json.GetTypeInfo(typeof(T))) is { } loss ? throw Malformed(loss, null) : value;
         }
         catch (JsonException e)
@@ -38,8 +43,16 @@ public static class JsonBody
         }
         catch (Exception e) when (e is not (HttpProblemException or OutOfMemoryException)) // constructors of values run here too
         {
-            throw Malformed($"The body is not valid: {e.Message}", null);
+            throw new HttpProblemException(StatusCodes.Status400BadRequest, MalformedTitle, $"The body is not valid: {e.Message}");
         }
+    }
+
+    /// <summary>The same with no check but those of the options, and with the exceptions of System.Text.Json.</summary>
+    internal static T Deserialize<T>(MemoryStream body, JsonSerializerOptions json)
+        where T : notnull
+    {
+        body.Position = 0;
+        return JsonSerializer.Deserialize<T>(body, json) ?? throw Malformed("The body is null.", "$");
     }
 
     /// <summary>The body in memory.</summary>
@@ -75,6 +88,6 @@ public static class JsonBody
     private static HttpProblemException Unsupported(string what, string detail) =>
         new(StatusCodes.Status415UnsupportedMediaType, $"Unsupported {what}", detail);
 
-    private static HttpProblemException Malformed(string detail, string? field) =>
-        new(StatusCodes.Status400BadRequest, "Malformed body", detail, field);
+    internal static HttpProblemException Malformed(string detail, string? field) =>
+        new(StatusCodes.Status400BadRequest, MalformedTitle, detail, field) { IsAboutJson = true };
 }

@@ -17,11 +17,10 @@ internal static class JsonProblem
     ];
 
     /// <summary>The problem as a sentence that begins with the path of the field.</summary>
-    public static string Of(JsonException e)
-    {
-        var problem = Problem(e.Message);
-        return e.Path is null or "$" ? $"{problem}." : $"{e.Path}: {problem}.";
-    }
+    public static string Of(JsonException e) => Of(e.Path, Problem(e.Message));
+
+    /// <inheritdoc cref="Of(JsonException)"/>
+    public static string Of(string? path, string problem) => path is null or "$" ? $"{problem}." : $"{path}: {problem}.";
 
     private static string Problem(string message)
     {

@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -11,8 +13,20 @@ namespace Daybook.AspNetCore;
 /// <param name="Position">Its position in the book.</param>
 /// <param name="Result">What the handler returned (<see cref="Decision{TResult}"/>); left out for nothing.</param>
 public sealed record AcceptedCommand(
-    Guid CommandId, string Outcome, long Version, string Position,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] object? Result);
+    Guid CommandId, string Outcome, [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] long Version, string Position,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] object? Result = null);
+
+/// <summary>Describes an <see cref="AcceptedCommand"/> with the type of its result, in OpenAPI documents and for clients.</summary>
+/// <param name="CommandId">Its id.</param>
+/// <param name="Outcome"><c>accepted</c>.</param>
+/// <param name="Version">The version of the first aggregate that it names; use it as <c>If-Match</c>.</param>
+/// <param name="Position">Its position in the book.</param>
+public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, long Version, string Position)
+    where TResult : notnull
+{
+    /// <summary>What the handler returned. It is missing only if the command was recorded before its handler had a result.</summary>
+    public TResult Result { get; init; } = default!;
+}
 
 /// <summary>
 /// An outcome as HTTP: 200 or 201 for an accepted command, 422 for a rejected one, 412 or 409 for a conflict with or without
@@ -22,6 +36,12 @@ public sealed record AcceptedCommand(
 /// <param name="created">The path of the resource that the command created; null when it created none.</param>
 public sealed class OutcomeResult(Outcome outcome, string? created = null) : IResult
 {
+    /// <summary>How the result is written; null for the JSON options of the application.</summary>
+    internal JsonSerializerOptions? Json { get; init; }
+
+    /// <summary>Whether the command creates a resource, even if its path is not known.</summary>
+    internal bool IsCreating { get => field || created is not null; init; }
+
     /// <inheritdoc/>
     public Task ExecuteAsync(HttpContext httpContext)
     {
@@ -36,21 +56,28 @@ public sealed class OutcomeResult(Outcome outcome, string? created = null) : IRe
             StatusCodes.Status422UnprocessableEntity, "rejected", "The command was rejected", x.Detail ?? x.Reason, ("reason", x.Reason)),
         Outcome.Conflict x => Problem(
             HasCondition(context.Request.Headers) ? StatusCodes.Status412PreconditionFailed : StatusCodes.Status409Conflict, "conflict",
-            "The command was in conflict", $"'{x.Stream}' is at version {x.Actual}, not at the expected one.", ("stream", x.Stream.Value),
-            ("version", x.Actual.Value)),
+            "The command was in conflict",
+            $"'{x.Stream}' is at version {x.Actual}, not at the expected one.{EntityTags.AdviceOn(context.Request.Headers)}",
+            ("stream", x.Stream.Value), ("version", x.Actual.Value)),
         Outcome.InDoubt => InDoubt(context.Response),
         _ => throw new InvalidOperationException($"unknown outcome {outcome}"),
     };
 
     private static bool HasCondition(IHeaderDictionary headers) => headers.IfMatch.Count > 0 || headers.IfNoneMatch.Count > 0;
 
-    private IResult Accepted(Outcome.Accepted accepted, HttpResponse response)
+    private JsonHttpResult<AcceptedCommand> Accepted(Outcome.Accepted accepted, HttpResponse response)
     {
-        response.Headers.ETag = VersionTag.Of(accepted.Version);
+        response.Headers.ETag = EntityTags.Of(accepted.Version);
+        if (created is not null)
+            response.Headers.Location = string.Concat(created.EnumerateRunes().Select(Escaped));
         var body = new AcceptedCommand(accepted.CommandId.Value, "accepted", accepted.Version.Value, accepted.Position.ToString(),
-            accepted.Result);
-        return created is null ? TypedResults.Ok(body) : TypedResults.Created(created, body);
+            accepted.Result is EventData stored ? GatewayJson.OfStored(stored.Data) : accepted.Result);
+        return TypedResults.Json(body, Json, statusCode: IsCreating ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
+
+    /// <summary>A server refuses to send other characters in a header, and the command has taken effect by then.</summary>
+    private static string Escaped(Rune character) =>
+        character.Value is > ' ' and <= '~' ? character.ToString() : Uri.EscapeDataString(character.ToString());
 
     private ProblemHttpResult InDoubt(HttpResponse response)
     {

@@ -1,3 +1,4 @@
+using Daybook.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -9,8 +10,24 @@ internal static class ServedBook
 {
     public static IDaybook Of(HttpContext context) => context.RequestServices.GetRequiredKeyedService<IDaybook>(OptionsOf(context)?.Book);
 
+    /// <summary>False in a client of silos whose application has replaced the injected book.</summary>
+    public static bool IsConnected(HttpContext context) => ConnectionOf(context) is not null;
+
+    /// <summary>What reaches its partitions; null unless <see cref="IsConnected"/>.</summary>
+    public static async ValueTask<BookClient?> ClientAsync(HttpContext context) =>
+        ConnectionOf(context) is { } book ? await book.ConnectedAsync(context.RequestAborted).ConfigureAwait(false) : null;
+
     /// <summary>On whose behalf a command is sent; null for nobody's.</summary>
     public static string? TenantOf(HttpContext context) => OptionsOf(context)?.TenantOf(context);
 
-    private static DaybookHttpOptions? OptionsOf(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<DaybookHttpOptions>();
+    /// <summary>The tenant that an idempotency key belongs to. Outside of a gateway it is taken from the default header.</summary>
+    public static string? KeyScopeOf(HttpContext context) => OptionsOf(context) is { } options
+        ? options.TenantOf(context)
+        : CommandHeaders.TextOf(context.Request, DaybookHttpOptions.TenantHeader);
+
+    /// <summary>The options of the gateway; null for an endpoint outside of one.</summary>
+    public static DaybookHttpOptions? OptionsOf(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<DaybookHttpOptions>();
+
+    private static IConnectedBook? ConnectionOf(HttpContext context) =>
+        Of(context) as IConnectedBook ?? context.RequestServices.GetKeyedService<HostedBook>(OptionsOf(context)?.Book);
 }

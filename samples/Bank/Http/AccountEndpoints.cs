@@ -35,9 +35,10 @@ internal static class AccountEndpoints
         return new AccountsPage(page, null);
     }
 
-    private static async Task<IResult> AccountAsync(string account, string? at, IDaybook book, CancellationToken cancellationToken)
+    private static async Task<IResult> AccountAsync(HttpRequest request, string? at, IDaybook book, CancellationToken cancellationToken)
     {
-        var read = await book.ReadAsync<Account>(IdOf(account, "account"), QueryCheck.Version(at), cancellationToken);
+        var account = IdOf(RouteKey.Of(request, "account"), "account");
+        var read = await book.ReadAsync<Account>(account, QueryCheck.Version(at), cancellationToken);
         return new AggregateResult<Account>(read, state =>
             new AccountView(state.Id, read.Version.Value, [.. state.Balances.OrderBy(x => x.Key).Select(x => new Money(x.Value, x.Key))]));
     }

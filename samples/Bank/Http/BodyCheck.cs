@@ -79,7 +79,5 @@ internal static class BodyCheck
             ? throw Malformed(field, problem)
             : Violation.OfCurrency(field, currency, account);
 
-    /// <summary>Slashes in the name stay, since <c>%2F</c> is not read as one.</summary>
-    private static string PathOf(AccountId account) =>
-        "/accounts/" + string.Join('/', account.Value.Split('/').Select(Uri.EscapeDataString));
+    private static string PathOf(AccountId account) => $"/accounts/{RouteKey.Escape(account.Value)}";
 }

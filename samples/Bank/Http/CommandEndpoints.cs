@@ -42,8 +42,11 @@ internal static class CommandEndpoints
         where TBody : notnull =>
         app.MapPost(pattern, async (HttpRequest request, IDaybook book, Throughput throughput, CancellationToken cancellationToken) =>
         {
-            var (id, options) = (CommandHeaders.IdOf(request), CommandHeaders.OptionsOf(request));
-            var command = check(await JsonBody.ReadAsync<TBody>(request, s_json), id);
+            CommandHeaders.IdOf(request); // a bad key is reported before the body is read
+            var options = CommandHeaders.OptionsOf(request);
+            var body = await JsonBody.ReadAsync<TBody>(request, s_json);
+            var id = await CommandHeaders.IdOfAsync(request, options, id => check(body, id).Command);
+            var command = check(body, id);
             await AdmitAsync(command, id, book, cancellationToken);
             var outcome = await book.SendAsync(command.Command, id, options, cancellationToken);
             throughput.Count();

@@ -93,7 +93,7 @@ public sealed class BadRequestTests : IAsyncLifetime
     public async Task A_malformed_expected_version_is_refused()
     {
         var request = Request(new StringContent("{}", null, "application/json"));
-        request.Headers.TryAddWithoutValidation("If-Match", "\"x\"");
+        request.Headers.TryAddWithoutValidation("If-Match", "x");
         Assert.StartsWith("The header 'If-Match'", (await _bank.SendAsync(request)).Problem(400), StringComparison.Ordinal);
     }
 

@@ -65,8 +65,29 @@ public sealed class CommandTests : IAsyncLifetime
     {
         var answer = await _bank.GetAsync("/accounts/alice?at=1");
         Assert.Equal("0", answer.Body.GetProperty("balances")[0].GetProperty("amount").GetString());
-        Assert.Equal("\"1\"", answer.Response.Headers.ETag?.Tag);
+        Assert.StartsWith("\"1-", answer.Response.Headers.ETag?.Tag, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_key_belongs_to_its_tenant_and_one_without_a_tenant_still_counts_once()
+    {
+        const string Entry = """
+            {"date":"2024-02-29","description":"","legs":[
+              {"account":"alice","amount":"-1","currency":"EUR"},{"account":"bob","amount":"1","currency":"EUR"}]}
+            """;
+        foreach (var tenant in new[] { "north", "south", "north" })
+            Assert.Equal(201, (await _bank.Client.PostAsync("/entries", Entry, "new", ("X-Tenant-Id", tenant))).Status);
+        Assert.Equal("98.00", await BalanceAsync("alice"));
+
+        var earlier = await _bank.Client.PostAsync("/entries", Entry, "old"); // the id that earlier releases gave all tenants
+        var retried = await _bank.Client.PostAsync("/entries", Entry, "old", ("X-Tenant-Id", "north"));
+        Assert.Equal((earlier.Body.ToString(), "97.00"), (retried.Body.ToString(), await BalanceAsync("alice")));
+    }
+
+    [Fact]
+    public async Task A_posting_without_an_amount_is_refused() => Assert.Equal("$.legs[0]: The body lacks 'amount'.",
+        (await _bank.PostAsync("/entries", """{"date":"2024-02-29","description":"","legs":[{"account":"bob","currency":"EUR"}]}"""))
+        .Problem(400));
 
     [Fact]
     public async Task A_command_for_an_older_version_fails_its_precondition()

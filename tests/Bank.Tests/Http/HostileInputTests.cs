@@ -124,12 +124,9 @@ public sealed class HostileInputTests : IAsyncLifetime
 
     [Theory]
     [InlineData("-1")]
-    [InlineData("\"-1\"")]
-    [InlineData("*")]
-    [InlineData("W/\"1\"")]
-    [InlineData("\"1\", \"2\"")]
-    [InlineData("\"99999999999999999999\"")]
-    [InlineData("\" 1\"")]
+    [InlineData("\"1")]
+    [InlineData("W/1")]
+    [InlineData("\"1\" \"2\"")]
     public async Task A_malformed_version_is_a_bad_request(string version)
     {
         var request = new HttpRequestMessage(HttpMethod.Post, "/deposits")

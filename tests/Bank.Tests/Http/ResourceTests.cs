@@ -21,6 +21,7 @@ public sealed class ResourceTests : IAsyncLifetime
     [InlineData("dave")]
     [InlineData("Assets:US:ETrade")]
     [InlineData("a b/c d?e#f%20")]
+    [InlineData("/a//b%2Fc/")]
     [InlineData("f\u00fcr \u2603")]
     public async Task A_new_account_is_created_where_it_can_be_read(string name)
     {
@@ -28,6 +29,7 @@ public sealed class ResourceTests : IAsyncLifetime
         var answer = await _bank.PostAsync("/accounts", json, key);
         Assert.Equal(201, answer.Status);
         Assert.Equal(name, (await _bank.GetAsync(answer.Response.Headers.Location!.OriginalString)).Text("account"));
+        Assert.Equal(name, (await _bank.GetAsync($"/accounts/{Uri.EscapeDataString(name)}")).Text("account"));
         Assert.Equal(201, (await _bank.PostAsync("/accounts", json, key)).Status);
     }
 
@@ -48,8 +50,8 @@ public sealed class ResourceTests : IAsyncLifetime
     [Fact]
     public async Task An_account_that_the_client_has_is_not_sent_again()
     {
-        var request = new HttpRequestMessage(HttpMethod.Get, "/accounts/alice") { Headers = { { "If-None-Match", "\"1\"" } } };
-        Assert.Equal(304, (await _bank.SendAsync(request)).Status);
+        var known = (await _bank.GetAsync("/accounts/alice")).Response.Headers.ETag!.Tag;
+        Assert.Equal(304, (await _bank.Client.GetAsync("/accounts/alice", ("If-None-Match", known))).Status);
     }
 
     [Fact]

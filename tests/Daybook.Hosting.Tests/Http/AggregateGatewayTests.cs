@@ -17,13 +17,13 @@ public sealed class AggregateGatewayTests : IAsyncLifetime
     public async Task DisposeAsync() => await _gateway.DisposeAsync();
 
     [Theory]
-    [InlineData("", 3, "\"2\"")]
-    [InlineData("?version=1", 1, "\"1\"")]
+    [InlineData("", 3, "\"2-")]
+    [InlineData("?version=1", 1, "\"1-")]
     public async Task State_is_read_as_json_with_its_version(string query, int amount, string tag)
     {
         var answer = await _gateway.ReadAsync($"jar/a/b%20c{query}");
         Assert.Equal((200, $$"""{"amount":{{amount}}}"""), (answer.Status, answer.Body.ToString()));
-        Assert.Equal(tag, answer.Response.Headers.ETag?.ToString());
+        Assert.StartsWith(tag, answer.Response.Headers.ETag?.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -34,7 +34,7 @@ public sealed class AggregateGatewayTests : IAsyncLifetime
     public async Task State_that_the_client_has_is_not_sent_again(string known, int status)
     {
         var answer = await _gateway.ReadAsync("jar/a/b%20c", ("If-None-Match", known));
-        Assert.Equal((status, "\"2\""), (answer.Status, answer.Response.Headers.ETag?.ToString()));
+        Assert.Equal((status, await TagAsync()), (answer.Status, answer.Response.Headers.ETag?.ToString()));
     }
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class AggregateGatewayTests : IAsyncLifetime
     {
         using var request = new HttpRequestMessage(HttpMethod.Head, "/daybook/aggregates/jar/a/b%20c");
         var answer = await _gateway.Client.SendAsync(request);
-        Assert.Equal((HttpStatusCode.OK, "\"2\""), (answer.Response.StatusCode, answer.Response.Headers.ETag?.ToString()));
+        Assert.Equal((HttpStatusCode.OK, await TagAsync()), (answer.Response.StatusCode, answer.Response.Headers.ETag?.ToString()));
     }
 
     [Theory]
@@ -57,4 +57,6 @@ public sealed class AggregateGatewayTests : IAsyncLifetime
     [Fact]
     public async Task Version_that_lies_in_the_future_is_refused() =>
         Assert.Contains("version 7", (await _gateway.ReadAsync("jar/a/b%20c?version=7")).Problem(400), StringComparison.Ordinal);
+
+    private async Task<string?> TagAsync() => (await _gateway.ReadAsync("jar/a/b%20c")).Response.Headers.ETag?.ToString();
 }

@@ -75,8 +75,6 @@ public sealed class CommandGatewayTests : IAsyncLifetime
         Assert.Equal(200, (await _gateway.PutAsync("a", 1, null, ("If-None-Match", "*"))).Status);
         Assert.Equal("'jar/a' is at version 1, not at the expected one.",
             (await _gateway.PutAsync("a", 1, null, ("If-None-Match", "*"))).Problem(412));
-        Assert.StartsWith("The header 'If-None-Match' must hold *",
-            (await _gateway.PutAsync("a", 1, null, ("If-None-Match", "\"1\""))).Problem(400), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -152,8 +150,8 @@ public sealed class CommandGatewayTests : IAsyncLifetime
     public async Task Malformed_key_of_an_aggregate_and_malformed_version_are_refused()
     {
         Assert.Contains("must not be empty", (await _gateway.PutAsync("", 1)).Problem(400), StringComparison.Ordinal);
-        var refused = await _gateway.PutAsync("a", 1, null, ("If-Match", "*"));
-        Assert.StartsWith("The header 'If-Match' must hold one version", refused.Problem(400), StringComparison.Ordinal);
+        var refused = await _gateway.PutAsync("a", 1, null, ("If-Match", "one"));
+        Assert.StartsWith("The header 'If-Match' must hold * or a list", refused.Problem(400), StringComparison.Ordinal);
     }
 
     [Fact]

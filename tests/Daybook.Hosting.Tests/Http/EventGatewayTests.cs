@@ -46,6 +46,21 @@ public sealed class EventGatewayTests : IAsyncLifetime
         Assert.Equal("", await reading);
     }
 
+    [Fact]
+    public async Task Silent_stream_sends_comments_and_then_the_next_event()
+    {
+        await using var gateway = await Gateway.StartAsync(
+            options => options.EventHeartbeat = TimeSpan.FromMilliseconds(5), all => all.MapEvents());
+        using var response = await gateway.Client.Http.GetAsync("/daybook/events", HttpCompletionOption.ResponseHeadersRead);
+        Assert.Equal(["no"], response.Headers.GetValues("X-Accel-Buffering"));
+        await using var stream = await response.Content.ReadAsStreamAsync();
+        var beats = new byte[6];
+        await stream.ReadExactlyAsync(beats);
+        Assert.Equal(":\n\n:\n\n"u8.ToArray(), beats);
+        await gateway.PutAsync("a", 1);
+        Assert.Equal("hosting.put-in", (await SseParser.Create(stream).EnumerateAsync().FirstAsync()).EventType);
+    }
+
     [Theory]
     [InlineData("7", 400, "is not a position of a book")]
     [InlineData("00000000000000000000000000000001-7", 410, "The position belongs to book")]

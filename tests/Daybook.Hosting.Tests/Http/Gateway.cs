@@ -51,12 +51,16 @@ internal sealed class Gateway : IAsyncDisposable
     private readonly WebApplication _app;
 
     private Gateway(Action<DaybookHttpOptions>? configure, Action<RouteGroupBuilder>? conventions, Action<IServiceCollection>? replace,
-        string environment)
+        string environment, Action<DaybookBuilder>? more)
     {
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { EnvironmentName = environment });
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders().AddProvider(Log);
-        builder.AddDaybook(book => book.UseMemory().AddHandlers(typeof(JarHandlers)).AddHandlers(typeof(GatewayHandlers)));
+        builder.AddDaybook(book =>
+        {
+            book.UseMemory().AddHandlers(typeof(JarHandlers)).AddHandlers(typeof(GatewayHandlers));
+            more?.Invoke(book);
+        });
         builder.Services.AddAuthentication(NamedUser.Scheme).AddScheme<AuthenticationSchemeOptions, NamedUser>(NamedUser.Scheme, null);
         builder.Services.AddAuthorizationBuilder().AddPolicy("keepers", policy => policy.RequireRole("keeper"));
         replace?.Invoke(builder.Services);
@@ -73,17 +77,20 @@ internal sealed class Gateway : IAsyncDisposable
 
     public IDaybook Book => _app.Services.GetRequiredService<IDaybook>();
 
+    public IServiceProvider Services => _app.Services;
+
     /// <summary>Starts an application.</summary>
     /// <param name="configure">Sets the options of the gateway.</param>
     /// <param name="conventions">What holds for all of its endpoints.</param>
     /// <param name="replace">Replaces services.</param>
     /// <param name="environment">Where it runs.</param>
+    /// <param name="book">Registers more with the book.</param>
     public static async Task<Gateway> StartAsync(
         Action<DaybookHttpOptions>? configure = null, Action<RouteGroupBuilder>? conventions = null,
         Action<IServiceCollection>? replace = null,
-        string environment = "Production")
+        string environment = "Production", Action<DaybookBuilder>? book = null)
     {
-        var gateway = new Gateway(configure, conventions, replace, environment);
+        var gateway = new Gateway(configure, conventions, replace, environment, book);
         await gateway._app.StartAsync();
         gateway.Client = new ApiClient(new Uri(gateway._app.Urls.Single()));
         return gateway;

@@ -1,0 +1,75 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using Daybook.Core.Inputs;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
+
+namespace Daybook.AspNetCore;
+
+/// <summary>
+/// Entity tags, and the preconditions of RFC 9110, section 13. A tag begins with the version of the aggregate, which is what commands
+/// compare. The tag of a state adds a hash of the body, because the body can change while the version does not.
+/// </summary>
+internal static class EntityTags
+{
+    /// <summary>The tag in the response to a command.</summary>
+    public static string Of(StreamVersion version) => $"\"{version}\"";
+
+    /// <summary>The tag of a state.</summary>
+    public static string Of(StreamVersion version, ReadOnlySpan<byte> body) =>
+        $"\"{version}-{Convert.ToHexStringLower(SHA256.HashData(body).AsSpan(0, 8))}\"";
+
+    /// <summary>The versions at which the preconditions of a command hold.</summary>
+    /// <exception cref="HttpProblemException">400: a header is malformed.</exception>
+    public static ExpectedVersion ExpectedBy(IHeaderDictionary headers)
+    {
+        var (match, noneMatch) = (Parse(HeaderNames.IfMatch, headers.IfMatch), Parse(HeaderNames.IfNoneMatch, headers.IfNoneMatch));
+        var allowed = match.Count == 0 || HasAny(match) ? null : VersionsOf(match.Where(tag => !tag.IsWeak));
+        var excluded = VersionsOf(noneMatch);
+        if (HasAny(match))
+            excluded.Add(0);
+        if (HasAny(noneMatch))
+            (allowed ??= [0]).IntersectWith([0]);
+        allowed?.ExceptWith(excluded);
+        return allowed is null ? VersionConditions.NoneOf(excluded) : VersionConditions.OneOf(allowed);
+    }
+
+    /// <summary>Whether <c>If-Match</c> of a read is absent or matches. The comparison is strong.</summary>
+    /// <exception cref="HttpProblemException">400: the header is malformed.</exception>
+    public static bool Allows(IHeaderDictionary headers, params string[] tags) =>
+        Parse(HeaderNames.IfMatch, headers.IfMatch) is var match
+        && (match.Count == 0 || HasAny(match) || match.Any(given => !given.IsWeak && tags.Contains(given.Tag.Value)));
+
+    /// <summary>Whether the client has the body already (<c>If-None-Match</c>). The comparison is weak.</summary>
+    public static bool IsKnown(HttpRequest request, params string[] tags) =>
+        request.GetTypedHeaders().IfNoneMatch is var known && (HasAny(known) || known.Any(given => tags.Contains(given.Tag.Value)));
+
+    /// <summary>What to add to the error if a proxy has weakened the client's tag; usually empty.</summary>
+    public static string AdviceOn(IHeaderDictionary headers) => headers.IfMatch.ToString().Contains("W/\"", StringComparison.Ordinal)
+        ? " A weak tag never matches in 'If-Match'; send it without 'W/'."
+        : "";
+
+    private static bool HasAny(IList<EntityTagHeaderValue> tags) => tags.Contains(EntityTagHeaderValue.Any);
+
+    /// <summary>A version without quotes is accepted, too.</summary>
+    private static IList<EntityTagHeaderValue> Parse(string header, StringValues values) => values.ToString() switch
+    {
+        "" => [],
+        var text when text.All(char.IsAsciiDigit) => [new EntityTagHeaderValue($"\"{text}\"")],
+        var text => EntityTagHeaderValue.TryParseStrictList([text], out var tags) ? tags
+            : throw CommandHeaders.Malformed(header, "* or a list of entity tags, such as \"7\"", text),
+    };
+
+    /// <summary>Tags of other origins have no version, and match nothing.</summary>
+    private static SortedSet<long> VersionsOf(IEnumerable<EntityTagHeaderValue> tags)
+    {
+        var versions = new SortedSet<long>();
+        foreach (var tag in tags)
+        {
+            if (long.TryParse(tag.Tag.ToString().Trim('"').Split('-')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var version))
+                versions.Add(Math.Min(version, long.MaxValue - 1));
+        }
+        return versions;
+    }
+}

@@ -1,0 +1,82 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Daybook.Core.Modeling;
+using Daybook.Core.Serialization;
+using Microsoft.AspNetCore.Http.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
+namespace Daybook.AspNetCore;
+
+/// <summary>How the gateway reads and writes JSON: with the options of the application, which its OpenAPI document is made of, too.
+/// The cached contracts of a model's types end with this object, so that a plugin can leave memory.</summary>
+internal sealed class GatewayJson
+{
+    /// <param name="services">The container of the application.</param>
+    /// <param name="model">The book's model; null for bodies that are not its commands.</param>
+    public GatewayJson(IServiceProvider services, BookModel? model)
+    {
+        var application = OfApplication(services);
+        var book = (model?.Codec.Serializer as JsonEventSerializer)?.Options;
+        var resolver = ResolverOf(application, book?.TypeInfoResolver);
+        Strict = new JsonSerializerOptions(application)
+        {
+            TypeInfoResolver = resolver.WithAddedModifier(BodyRules.AllowOmissions),
+            UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+            RespectRequiredConstructorParameters = true,
+            RespectNullableAnnotations = true,
+            AllowDuplicateProperties = false,
+            AllowOutOfOrderMetadataProperties = true,
+        };
+        Responses = new JsonSerializerOptions(application) { TypeInfoResolver = resolver.WithAddedModifier(WriteRequiredMembers) };
+        Lenient = [Responses, .. book is null ? [] : new[] { book }];
+    }
+
+    /// <summary>Reads bodies. A command comes from outside: a field that is misspelled or missing is an error, not a default.</summary>
+    public JsonSerializerOptions Strict { get; }
+
+    /// <summary>Writes states and results.</summary>
+    public JsonSerializerOptions Responses { get; }
+
+    /// <summary>The ways in which an earlier release may have read a body, to recognize the retry of a command that it accepted.</summary>
+    public IReadOnlyList<JsonSerializerOptions> Lenient { get; }
+
+    /// <summary>What <c>ConfigureHttpJsonOptions</c> has set.</summary>
+    public static JsonSerializerOptions OfApplication(IServiceProvider services) =>
+        (services.GetService<IOptions<JsonOptions>>()?.Value ?? new JsonOptions()).SerializerOptions;
+
+    /// <summary>Stored bytes as JSON; as text in base 64 if they are not JSON.</summary>
+    public static JsonElement OfStored(ReadOnlyMemory<byte> data)
+    {
+        try
+        {
+            return JsonElement.Parse(data.Span);
+        }
+        catch (JsonException)
+        {
+            return JsonSerializer.SerializeToElement(data);
+        }
+    }
+
+    /// <summary>The application's own resolvers come first, then the book's. Plain reflection knows every type, so it comes last.</summary>
+    private static IJsonTypeInfoResolver ResolverOf(JsonSerializerOptions application, IJsonTypeInfoResolver? book)
+    {
+        var all = application.TypeInfoResolverChain.Where(resolver => resolver is not DescribedBodies).ToArray();
+        var own = all.TakeWhile(resolver => resolver.GetType() != typeof(DefaultJsonTypeInfoResolver)
+            || ((DefaultJsonTypeInfoResolver)resolver).Modifiers.Count > 0).ToArray();
+        return JsonTypeInfoResolver.Combine([.. own, book, .. all[own.Length..], new DefaultJsonTypeInfoResolver()]);
+    }
+
+    /// <summary>The OpenAPI document calls these members required, even if the application omits nulls or default values.</summary>
+    private static void WriteRequiredMembers(JsonTypeInfo type)
+    {
+        if (type.Options.DefaultIgnoreCondition == JsonIgnoreCondition.Never)
+            return;
+        foreach (var property in type.Properties)
+        {
+            if (property.IsRequired || property.AssociatedParameter is { HasDefaultValue: false } || BodyRules.NeedsValue(type, property))
+                property.ShouldSerialize ??= static (_, _) => true;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using System.Globalization;
+using System.Security.Claims;
+using Microsoft.AspNetCore.Http;
+
+namespace Daybook.AspNetCore;
+
+/// <summary>The command id that an idempotency key stands for.</summary>
+/// <param name="Id">The id.</param>
+/// <param name="Former">The id that releases up to 0.1.0 derived, which ignored the tenant; null if it is the same.</param>
+internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
+{
+    private const int MaxLength = 200;
+
+    /// <summary>The ids under which the command may be recorded.</summary>
+    public CommandId[] Ids => Former is { } former ? [Id, former] : [Id];
+
+    /// <exception cref="HttpProblemException">400: the header is missing, empty or too long, or there are several.</exception>
+    public static RequestKey Of(HttpRequest request, string? tenant)
+    {
+        const string Header = CommandHeaders.IdempotencyKey;
+        var values = request.Headers[Header];
+        if (values.Count == 0)
+            throw new HttpProblemException(StatusCodes.Status400BadRequest, "Header missing",
+                $"The header '{Header}' is required: a GUID or another text, the same for every retry of one command.");
+        var key = values.Count != 1 ? "" : values[0] is ['"', .. var quoted, '"'] ? quoted : values[0]!;
+        if (key.Length is 0 or > MaxLength)
+            throw CommandHeaders.Malformed(Header, $"one text of 1 to {MaxLength} characters", values.ToString());
+        if (Guid.TryParse(key, out var id))
+            return id != Guid.Empty ? new(new CommandId(id), null)
+                : throw CommandHeaders.Malformed(Header, "another GUID than the empty one", key);
+        var sender = SenderOf(request.HttpContext.User);
+        return string.IsNullOrEmpty(tenant) ? new(CommandId.From(sender, key), null) : new(
+            CommandId.From(string.Create(CultureInfo.InvariantCulture, $"tenant/{tenant.Length}/{tenant}/{sender}"), key),
+            CommandId.From(sender, key));
+    }
+
+    /// <summary>The id. Until the calling async method returns, the book looks up the former id of commands sent with it.</summary>
+    public CommandId Announce()
+    {
+        if (Former is { } former)
+            FormerIds.Set(Id, former);
+        return Id;
+    }
+
+    private static string SenderOf(ClaimsPrincipal user) =>
+        ((user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Identity?.Name) is { } name ? $"http/{name}"
+            : "http";
+}
