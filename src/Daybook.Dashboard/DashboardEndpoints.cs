@@ -26,13 +26,15 @@ public static class DashboardEndpoints
     /// Maps a page that shows the book while it runs: its processes, partitions, projections, streams and what does not get on. Any process
     /// of a cluster shows all of it, a client of silos too. Nothing is measured while nobody looks.
     /// </summary>
-    /// <remarks>The page shows events and states. Until <c>RequireAuthorization</c> is called on what this returns, only browsers on the
-    /// same machine get it; with <c>AllowAnonymous</c> everybody does.</remarks>
+    /// <remarks>The page shows events and states. In Development, browsers on the same machine get it. Otherwise it needs
+    /// <c>RequireAuthorization</c> on what this returns, a <see cref="DashboardOptions.Token"/>, or an explicit opt-out:
+    /// <see cref="DashboardOptions.AllowLocalRequests"/> or <c>AllowAnonymous</c>.</remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="prefix">The address of the page. Default <c>/dashboard</c>.</param>
     /// <param name="configure">Chooses the book, and who may change something.</param>
     /// <returns>The group of all endpoints, for conventions such as <c>RequireAuthorization</c>.</returns>
-    /// <exception cref="DaybookException">The host has no such book (<see cref="ErrorCode.InvalidArgument"/>).</exception>
+    /// <exception cref="DaybookException">The host has no such book, or the token is too short
+    /// (<see cref="ErrorCode.InvalidArgument"/>).</exception>
     public static RouteGroupBuilder MapDaybookDashboard(
         this IEndpointRouteBuilder endpoints, string prefix = "/dashboard", Action<DashboardOptions>? configure = null)
     {
@@ -49,7 +51,7 @@ public static class DashboardEndpoints
         var book = new ShownBook(services, options.Book);
         var watch = new BookWatch(book);
         var group = endpoints.MapGroup(prefix).WithTags("Daybook dashboard").ExcludeFromDescription();
-        group.AddEndpointFilter(PageGuard.InvokeAsync).AddEndpointFilter(ProblemFilter.InvokeAsync);
+        group.AddEndpointFilter(PageGuard.Of(options, services).InvokeAsync).AddEndpointFilter(ProblemFilter.InvokeAsync);
         PageAssets.Map(group);
         OverviewEndpoints.Map(group, book, watch, services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped);
         StreamEndpoints.Map(group, book);

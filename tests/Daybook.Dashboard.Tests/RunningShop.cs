@@ -18,9 +18,9 @@ public sealed class RunningShop : IAsyncDisposable
     private bool _isClosed;
 
     private RunningShop(Action<WebApplicationBuilder>? services, Action<WebApplication>? map, int partitions,
-        Action<DaybookBuilder>? configure)
+        Action<DaybookBuilder>? configure, string environment)
     {
-        var builder = WebApplication.CreateSlimBuilder();
+        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { EnvironmentName = environment });
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton<Superstition>();
@@ -52,9 +52,9 @@ public sealed class RunningShop : IAsyncDisposable
 
     public static async Task<RunningShop> StartAsync(
         Action<WebApplicationBuilder>? services = null, Action<WebApplication>? map = null, int partitions = 4,
-        Action<DaybookBuilder>? configure = null)
+        Action<DaybookBuilder>? configure = null, string environment = "Development")
     {
-        var shop = new RunningShop(services, map, partitions, configure);
+        var shop = new RunningShop(services, map, partitions, configure, environment);
         await shop._app.StartAsync();
         await shop.Services.GetRequiredService<IBookStatus>().ReadyAsync();
         shop.Client.BaseAddress = shop.Address = new Uri($"{shop._app.Urls.Single()}/dashboard/");

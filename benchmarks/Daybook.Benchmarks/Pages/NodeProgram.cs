@@ -34,7 +34,7 @@ internal static class NodeProgram
         builder.AddDaybook(book => book.UseEmbedded(args[0]).UseAccounts().AddProjection<AccountTotals, AccountTotal>()
             .Configure(options => options.Partitions = int.Parse(args[1], CultureInfo.InvariantCulture)));
         await using var app = builder.Build();
-        app.MapDaybookDashboard();
+        app.MapDaybookDashboard(configure: options => options.AllowLocalRequests = true);
         await app.StartAsync();
         await app.Services.GetRequiredService<IBookStatus>().ReadyAsync();
         Console.WriteLine($"{Ready}{app.Urls.Single()}/dashboard/");

@@ -26,7 +26,7 @@ internal static class ClusterClient
         builder.Services.AddSingleton<Delivery>().AddSingleton<Importer>().AddSingleton<Throughput>().AddSingleton<ClusterWork>()
             .AddSingleton(services => new ReadModelLine(services.GetService<IReadModel<Total>>()));
         var client = builder.Build();
-        client.MapDaybookDashboard();
+        client.MapDaybookDashboard(configure: options => options.AllowLocalRequests = true);
         return client;
     }
 }

@@ -34,6 +34,7 @@ internal static class BankApi
         app.MapAccounts();
         app.MapQueries();
         app.MapHealth();
-        app.MapDaybookDashboard();
+        // it shows no more than the API, which has no users
+        app.MapDaybookDashboard(configure: options => options.AllowLocalRequests = true);
     }
 }

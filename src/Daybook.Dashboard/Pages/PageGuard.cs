@@ -2,22 +2,30 @@ using System.Net;
 using Daybook.AspNetCore;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Daybook.Dashboard.Pages;
 
-/// <summary>
-/// Keeps the page to this machine until the application has chosen who may see it, and keeps other pages and hosts out of it.
-/// </summary>
-internal static class PageGuard
+/// <summary>Keeps the page closed until the application has chosen who may see it, and keeps other pages and hosts out of it.</summary>
+/// <param name="token">Admits where no policy applies; null for none.</param>
+/// <param name="allowsLocal">Whether requests that look local are admitted. Those of a proxy on this machine may look so.</param>
+internal sealed class PageGuard(PageToken? token, bool allowsLocal)
 {
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action " +
         "'none'; frame-ancestors 'none'";
 
-    /// <summary>A proxy adds one of these: the connection is then from this machine, and the browser is not.</summary>
+    /// <summary>A proxy that adds one of these shows that the browser is not on this machine.</summary>
     private static readonly string[] s_forwarded = ["Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Real-IP", "Via"];
 
-    public static ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the token is too short.</exception>
+    public static PageGuard Of(DashboardOptions options, IServiceProvider services) => new(
+        (options.Token ?? services.GetService<IConfiguration>()?[PageToken.Setting]) is { } token ? new PageToken(token) : null,
+        options.AllowLocalRequests || services.GetRequiredService<IHostEnvironment>().IsDevelopment());
+
+    public ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
     {
         var context = invocation.HttpContext;
         var headers = context.Response.Headers;
@@ -25,18 +33,32 @@ internal static class PageGuard
         headers.XContentTypeOptions = "nosniff";
         headers["Referrer-Policy"] = "no-referrer";
         headers.CacheControl = "no-store";
-        return IsChosen(context.GetEndpoint()?.Metadata) || IsFromHere(context)
-            ? next(invocation)
-            : ValueTask.FromResult<object?>(
-                ProblemResult.Of(new HttpProblemException(StatusCodes.Status403Forbidden, "Only on this machine",
-                "The dashboard shows events and states, so it answers only browsers on its own machine. To open it to others, add " +
-                ".RequireAuthorization(\"policy\") to MapDaybookDashboard(), or .AllowAnonymous() if everybody may see " +
-                "it."), showsCause: true));
+        return Admits(context) ? next(invocation) : ValueTask.FromResult<object?>(ProblemResult.Of(Refusal(context), showsCause: true));
     }
 
-    private static bool IsChosen(EndpointMetadataCollection? metadata) =>
-        metadata?.GetMetadata<IAuthorizeData>() is not null || metadata?.GetMetadata<IAllowAnonymous>() is not null
-            || metadata?.GetMetadata<AuthorizationPolicy>() is not null;
+    private bool Admits(HttpContext context)
+    {
+        var metadata = context.GetEndpoint()?.Metadata;
+        var isChosen = OpenGatewayWarning.HasAuthorization(metadata);
+        var hasPolicy = isChosen && metadata!.GetMetadata<IAllowAnonymous>() is null;
+        return hasPolicy || (allowsLocal && IsFromHere(context)) || (token?.IsIn(context.Request) ?? isChosen);
+    }
+
+    private HttpProblemException Refusal(HttpContext context)
+    {
+        if (token is null)
+            return new(StatusCodes.Status403Forbidden, "The dashboard is closed",
+                "The dashboard shows events and states, so " +
+                (allowsLocal ? "it answers only requests from its own machine. " : "it is closed outside the Development environment. ") +
+                "To open it, require a policy with MapDaybookDashboard().RequireAuthorization(\"policy\"), or set a token in " +
+                $"{nameof(DashboardOptions)}.{nameof(DashboardOptions.Token)} or the configuration value {PageToken.Setting}. To opt " +
+                $"out, set {nameof(DashboardOptions.AllowLocalRequests)} if no proxy runs on this machine, or add .AllowAnonymous() " +
+                "if everybody may see it.");
+        context.Response.Headers.WWWAuthenticate = PageToken.Challenge;
+        return new(StatusCodes.Status401Unauthorized, "Token required",
+            "The dashboard needs its token. In a browser, enter it as the password, with any user name. Pass it to the tool by --token " +
+            "or the variable DAYBOOK_TOKEN.");
+    }
 
     /// <summary>The name of the host is compared as well: that of an attacker's page may resolve to this machine.</summary>
     private static bool IsFromHere(HttpContext context) =>

@@ -31,7 +31,7 @@ internal sealed class RunningShop : IAsyncDisposable
             .Configure(options => options.Partitions = 4).UseBookKeeper(cluster.ConnectString, root: "/shop")
             .UsePostgresProjections(postgres.ConnectionString));
         _app = builder.Build();
-        _app.MapDaybookDashboard();
+        _app.MapDaybookDashboard(configure: options => options.AllowLocalRequests = true);
     }
 
     /// <summary>The address of its process.</summary>

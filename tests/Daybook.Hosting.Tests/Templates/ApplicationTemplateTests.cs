@@ -16,16 +16,21 @@ public sealed class ApplicationTemplateTests
     {
         using var solution = await TemplateSolution.NewAsync(s_packages, "daybook", "Acme.Stock");
         Assert.Contains("Passed!", await solution.TestAsync("Acme.Stock"), StringComparison.Ordinal);
+        Assert.Contains("Development", await File.ReadAllTextAsync(solution["Acme.Stock/Acme.Stock/Properties/launchSettings.json"]),
+            StringComparison.Ordinal);
 
         using var ports = new FreePorts();
         var address = new Uri($"http://127.0.0.1:{ports.Take()}");
-        await using (ServerProcess.Start("dotnet",
-            [solution["Acme.Stock/Acme.Stock/bin/Debug/net10.0/Acme.Stock.dll"], "--urls", $"{address}"], solution["Acme.Stock"]))
+        var (program, token) = (solution["Acme.Stock/Acme.Stock/bin/Debug/net10.0/Acme.Stock.dll"], $"{Guid.NewGuid():N}");
+        await using (ServerProcess.Start("dotnet", [program, "--urls", $"{address}", "--Daybook:Dashboard:Token", token],
+            solution["Acme.Stock"]))
         {
             using var client = new ApiClient(address);
             await Wait.UntilAsync(() => Health.IsGoodAsync(address), "the application was healthy");
             Assert.Equal(200, (await client.PostAsync("/daybook/commands/Add", """{"item":"nail","count":3}""")).Status);
-            Assert.Contains("<title>", await client.Http.GetStringAsync("/dashboard"), StringComparison.Ordinal);
+            Assert.Equal(401, (await client.GetAsync("/dashboard/")).Status);
+            client.Http.DefaultRequestHeaders.Authorization = new("Bearer", token);
+            Assert.Contains("<title>", await client.Http.GetStringAsync("/dashboard/"), StringComparison.Ordinal);
             Assert.Equal("3", (await client.GetAsync("/daybook/aggregates/item/nail")).Text("count"));
         }
     }

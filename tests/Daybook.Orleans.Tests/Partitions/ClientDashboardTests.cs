@@ -74,7 +74,7 @@ public sealed class ClientDashboardTests
         builder.Services.AddAuthorizationBuilder().AddPolicy("all", policy => policy.RequireAssertion(_ => true));
         cluster.AddClient(builder);
         var app = builder.Build();
-        app.MapDaybookDashboard(configure: options => options.ActionPolicy = "all");
+        app.MapDaybookDashboard(configure: options => (options.ActionPolicy, options.AllowLocalRequests) = ("all", true));
         await app.StartAsync();
         return app;
     }

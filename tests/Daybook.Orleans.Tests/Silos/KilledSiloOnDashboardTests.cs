@@ -51,7 +51,7 @@ public sealed class KilledSiloOnDashboardTests(ITestOutputHelper output)
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         cluster.AddClient(builder);
         var app = builder.Build();
-        app.MapDaybookDashboard();
+        app.MapDaybookDashboard(configure: options => options.AllowLocalRequests = true);
         return app;
     }
 

@@ -16,7 +16,12 @@ builder.UseOrleans(silo => silo
     .Configure<EndpointOptions>(builder.Configuration.GetSection("Silo")));
 builder.AddDaybook(book => book.UseBookKeeper(zooKeeper).AddHandlersFrom<Item>().OnSilos());
 var app = builder.Build();
-app.MapDaybook(); // POST /daybook/commands/Add with an Idempotency-Key, GET /daybook/aggregates/item/nail
-app.MapDaybookDashboard(); // http://localhost:5000/dashboard
+
+// POST /daybook/commands/Add with an Idempotency-Key, GET /daybook/aggregates/item/nail
+// Only what is exposed here is served. Add .RequireAuthorization() before you deploy.
+app.MapDaybook(configure: options => options.Expose<Add>().Expose<Item>());
+
+// http://localhost:5000/dashboard; outside Development it needs a policy, or a token in the setting Daybook:Dashboard:Token
+app.MapDaybookDashboard();
 app.MapHealthChecks("/health");
 await app.RunAsync();
