@@ -36,6 +36,7 @@ public static class MediatRBuilderExtensions
         {
             book.AddHandler(RequestHandlers.Of(ClassOf(handler), handler.ServiceType));
             services.Remove(handler);
+            RetryBehaviors.Add(services, handler.ServiceType.GetGenericArguments());
             services.AddTransient(handler.ServiceType, BookHandlerOf(handler.ServiceType.GetGenericArguments()));
         }
         services.TryAddSingleton<RecordedDecisions>();

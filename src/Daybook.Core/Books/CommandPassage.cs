@@ -119,5 +119,5 @@ internal sealed partial class CommandPassage(
     }
 
     [LoggerMessage(2110, LogLevel.Warning, "An exception in the retry of command {Command} {Id} was replaced by its recorded outcome")]
-    private static partial void LogOverruled(ILogger logger, Exception exception, string command, CommandId id);
+    public static partial void LogOverruled(ILogger logger, Exception exception, string command, CommandId id);
 }

@@ -1,0 +1,44 @@
+using Daybook.Hosting;
+using MediatR;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.MediatR.Tests;
+
+public sealed class RetryTests
+{
+    [Fact]
+    public async Task J5_outcome_overrules_a_pipeline_behavior_that_fails_now_unless_it_denies_access()
+    {
+        var (builder, validation) = (Host.CreateApplicationBuilder(), new Validation());
+        builder.Logging.ClearProviders();
+        builder.Services.AddTransient<IMediator>(services => new Mediator(services))
+            .AddSingleton<IPipelineBehavior<Look, Decision>>(validation)
+            .AddTransient<IRequestHandler<Open, Decision>, OpenHandler>().AddTransient<IRequestHandler<Look, Decision>, LookHandler>();
+        builder.AddDaybook(book => book.UseMemory().AddMediatR(builder.Services));
+        using var host = builder.Build();
+        await host.StartAsync();
+        var mediator = host.Services.GetRequiredService<IMediator>();
+        await mediator.Send(new Open("ann", 10));
+        await mediator.Send(new Look("ann", "1"));
+
+        validation.Failure = () => throw new TimeoutException();
+        Assert.Equal(1, (await mediator.Send(new Look("ann", "1"))).Count);
+        await Assert.ThrowsAsync<TimeoutException>(() => mediator.Send(new Look("ann", "2")));
+        validation.Failure = () => Decision.Reject("limit");
+        Assert.Equal(1, (await mediator.Send(new Look("ann", "1"))).Count);
+        validation.Failure = () => Decision.Reject("forbidden");
+        Assert.Equal("forbidden", (await mediator.Send(new Look("ann", "1"))).Reason);
+        Assert.Equal(9, (await host.Services.GetRequiredService<IDaybook>().ReadAsync<Account>("ann")).State!.Balance);
+        await host.StopAsync();
+    }
+
+    private sealed class Validation : IPipelineBehavior<Look, Decision>
+    {
+        public Func<Decision>? Failure { get; set; }
+
+        public async Task<Decision> Handle(Look request, RequestHandlerDelegate<Decision> next, CancellationToken cancellationToken) =>
+            Failure?.Invoke() ?? await next(cancellationToken);
+    }
+}
