@@ -88,6 +88,15 @@ public sealed class ProtectionTests
     }
 
     [Fact]
+    public async Task Page_that_is_open_to_everybody_keeps_the_policy_of_its_actions()
+    {
+        await using var shop = await RunningShop.StartAsync(Users.Add,
+            app => app.MapDaybookDashboard(configure: options => options.ActionPolicy = Users.Operators).AllowAnonymous());
+        Assert.Equal(HttpStatusCode.Forbidden, (await shop.ActAsync("settle", "no JSON", user: null)).StatusCode);
+        Assert.Equal(HttpStatusCode.BadRequest, (await shop.ActAsync("settle", "no JSON")).StatusCode);
+    }
+
+    [Fact]
     public async Task Policy_of_the_application_decides_about_all_of_it()
     {
         await using var shop = await RunningShop.StartAsync(Users.Add,

@@ -42,12 +42,15 @@ internal sealed class ActionEndpoints(ShownBook book, string policy)
     /// <summary>What the user may do and this process can, of what the page has buttons for.</summary>
     private async Task<IResult> PossibleAsync(HttpContext context)
     {
-        var answer = await context.RequestServices.GetRequiredService<IAuthorizationService>().AuthorizeAsync(context.User,
-            policy).ConfigureAwait(false);
+        var mayAct = await MayActAsync(context).ConfigureAwait(false);
         string[] possible = ["resume", "truncate", .. book.Builds is null ? [] : new[] { "rebuild" },
             .. book.Mover is null ? [] : new[] { "move" }];
-        return TypedResults.Json(answer.Succeeded ? possible : [], ActionJson.Default.StringArray);
+        return TypedResults.Json(mayAct ? possible : [], ActionJson.Default.StringArray);
     }
+
+    private async Task<bool> MayActAsync(HttpContext context) =>
+        (await context.RequestServices.GetRequiredService<IAuthorizationService>().AuthorizeAsync(context.User, context, policy)
+            .ConfigureAwait(false)).Succeeded;
 
     private void Map<TAsked>(
         RouteGroupBuilder group, string name, Func<TAsked, OperatorAction> describe,
@@ -55,6 +58,11 @@ internal sealed class ActionEndpoints(ShownBook book, string policy)
         where TAsked : notnull =>
         group.MapPost($"api/actions/{name}", async (HttpContext context, CancellationToken cancellationToken) =>
         {
+            // AllowAnonymous on the page makes ASP.NET skip the policy of this endpoint, too
+            if (context.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null
+                && !await MayActAsync(context).ConfigureAwait(false))
+                throw new HttpProblemException(StatusCodes.Status403Forbidden, "Not allowed",
+                    $"Actions need a user who fulfills the dashboard's {nameof(DashboardOptions.ActionPolicy)}.");
             RequireOwnPage(context.Request);
             var asked = await JsonBody.ReadAsync<TAsked>(context.Request, s_strict).ConfigureAwait(false);
             var client = await book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
