@@ -60,7 +60,7 @@ internal sealed class BodyCheck(JsonSerializerOptions json)
             if (given.ValueKind == JsonValueKind.Undefined)
             {
                 if (needsValue && json.RespectRequiredConstructorParameters && BodyRules.IsUnset(property, Owner()))
-                    missing.Add($"'{property.Name}'");
+                    missing.Add(property.Name);
             }
             else if (IsScalar(property.PropertyType))
             {
@@ -72,7 +72,7 @@ internal sealed class BodyCheck(JsonSerializerOptions json)
             }
         }
         if (missing.Count > 0)
-            throw Wrong(path, $"The body lacks {string.Join(", ", missing)}");
+            throw JsonBody.Malformed(JsonProblem.Of(path, $"The body lacks '{string.Join("', '", missing)}'"), $"{path}.{missing[0]}");
 
         object Owner() => owner ??= value.Deserialize(declared)!;
     }

@@ -27,7 +27,7 @@ public sealed class DaybookHttpOptions
     public long MaxBodyBytes { get; set; } = 1024 * 1024;
 
     /// <summary>How long <see cref="DaybookEndpoints.MapEvents"/> stays silent before it sends a comment, so that proxies keep the
-    /// connection open. Default 15 seconds.</summary>
+    /// connection open. Default 15 s.</summary>
     public TimeSpan EventHeartbeat { get; set; } = DefaultHeartbeat;
 
     /// <summary>

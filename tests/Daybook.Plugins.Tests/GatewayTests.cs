@@ -36,7 +36,9 @@ public sealed class GatewayTests : IDisposable
         Assert.Equal("3", (await SendAsync(client, "Add", Nail)).Text("version"));
         await Wait.UntilAsync(() => plugins.HasLeft(), "the first version has left memory");
 
+        Assert.Equal("4", (await client.PostAsync("/daybook/commands/Add", Nail, "last")).Text("version"));
         await plugins.RemoveAsync("stock");
+        Assert.Equal("4", (await client.PostAsync("/daybook/commands/Add", Nail, "last")).Text("version"));
         Assert.Equal(404, (await SendAsync(client, "Add", Nail)).Status);
     }
 

@@ -16,7 +16,7 @@ namespace Daybook.Hosting.Tests.Http;
 public sealed class GeneratedClientTests : IAsyncLifetime
 {
     private const string Program = """
-        var client = new Generated.Client(args[0], new System.Net.Http.HttpClient());
+        var client = new Generated.Client(new System.Net.Http.HttpClient()) { BaseUrl = args[0] };
         var put = await client.PutAsync("put", null, new() { Jar = "north/17", Amount = 3 });
         Console.WriteLine($"{put.Outcome} {put.Version}, {(await client.JarAsync("north/17", null)).Amount} in the jar");
         var shipped = await client.ShipAsync("ship", null, new() { Parcel = "p", Shipping_speed = Generated.Speed.NextDay });
@@ -64,7 +64,8 @@ public sealed class GeneratedClientTests : IAsyncLifetime
     {
         var document = await OpenApiDocument.FromJsonAsync(await _gateway.Client.Http.GetStringAsync("/daybook/openapi/v1.json"));
         var settings = new CSharpClientGeneratorSettings { CSharpGeneratorSettings = { Namespace = "Generated" } };
-        using var program = new PageProgram(Program + new CSharpClientGenerator(document, settings).GenerateFile());
+        var client = new CSharpClientGenerator(document, settings).GenerateFile();
+        using var program = new PageProgram($"#nullable disable\n{Program}{client}");
         var run = await Tool.RunAsync("dotnet", [.. program.CommandLine, $"{_gateway.Client.Http.BaseAddress}"]);
         Assert.Equal("accepted 1, 3 in the jar\nNextDay, note ''\n", run.Succeeded());
     }
