@@ -51,7 +51,8 @@ internal sealed class DescribedBodies(JsonSerializerOptions application) : IJson
                 return contract;
             var derived = contract.PolymorphismOptions?.DerivedTypes.Select(each => each.DerivedType) ?? [];
             var members = contract.Properties.Where(property => property.Set is not null || property.AssociatedParameter is not null);
-            foreach (var inner in members.Select(property => property.PropertyType).Concat(derived).Append(contract.ElementType).OfType<Type>())
+            var types = members.Select(property => property.PropertyType).Concat(derived).Append(contract.ElementType);
+            foreach (var inner in types.OfType<Type>())
                 open.Push((inner, json));
         }
         return null;

@@ -51,7 +51,8 @@ public static class DashboardEndpoints
         var book = new ShownBook(services, options.Book);
         var watch = new BookWatch(book);
         var group = endpoints.MapGroup(prefix).WithTags("Daybook dashboard").ExcludeFromDescription();
-        group.AddEndpointFilter(PageGuard.Of(options, services).InvokeAsync).AddEndpointFilter(ProblemFilter.InvokeAsync);
+        var guard = PageGuard.Of(options.Token, options.AllowLocalRequests, services);
+        group.AddEndpointFilter(guard.InvokeAsync).AddEndpointFilter(ProblemFilter.InvokeAsync);
         PageAssets.Map(group);
         OverviewEndpoints.Map(group, book, watch, services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped);
         StreamEndpoints.Map(group, book);

@@ -62,7 +62,7 @@ internal sealed class ActionEndpoints(ShownBook book, string policy)
             if (context.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null
                 && !await MayActAsync(context).ConfigureAwait(false))
                 throw new HttpProblemException(StatusCodes.Status403Forbidden, "Not allowed",
-                    $"Actions need a user who fulfills the dashboard's {nameof(DashboardOptions.ActionPolicy)}.");
+                    "Actions need a user who fulfills the dashboard's ActionPolicy.");
             RequireOwnPage(context.Request);
             var asked = await JsonBody.ReadAsync<TAsked>(context.Request, s_strict).ConfigureAwait(false);
             var client = await book.ConnectedAsync(cancellationToken).ConfigureAwait(false);

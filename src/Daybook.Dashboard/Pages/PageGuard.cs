@@ -21,9 +21,9 @@ internal sealed class PageGuard(PageToken? token, bool allowsLocal)
     private static readonly string[] s_forwarded = ["Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Real-IP", "Via"];
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the token is too short.</exception>
-    public static PageGuard Of(DashboardOptions options, IServiceProvider services) => new(
-        (options.Token ?? services.GetService<IConfiguration>()?[PageToken.Setting]) is { } token ? new PageToken(token) : null,
-        options.AllowLocalRequests || services.GetRequiredService<IHostEnvironment>().IsDevelopment());
+    public static PageGuard Of(string? token, bool allowsLocal, IServiceProvider services) => new(
+        (token ?? services.GetService<IConfiguration>()?[PageToken.Setting]) is { } secret ? new PageToken(secret) : null,
+        allowsLocal || services.GetRequiredService<IHostEnvironment>().IsDevelopment());
 
     public ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
     {
@@ -51,8 +51,8 @@ internal sealed class PageGuard(PageToken? token, bool allowsLocal)
                 "The dashboard shows events and states, so " +
                 (allowsLocal ? "it answers only requests from its own machine. " : "it is closed outside the Development environment. ") +
                 "To open it, require a policy with MapDaybookDashboard().RequireAuthorization(\"policy\"), or set a token in " +
-                $"{nameof(DashboardOptions)}.{nameof(DashboardOptions.Token)} or the configuration value {PageToken.Setting}. To opt " +
-                $"out, set {nameof(DashboardOptions.AllowLocalRequests)} if no proxy runs on this machine, or add .AllowAnonymous() " +
+                $"DashboardOptions.Token or the configuration value {PageToken.Setting}. To opt " +
+                "out, set AllowLocalRequests if no proxy runs on this machine, or add .AllowAnonymous() " +
                 "if everybody may see it.");
         context.Response.Headers.WWWAuthenticate = PageToken.Challenge;
         return new(StatusCodes.Status401Unauthorized, "Token required",

@@ -20,7 +20,7 @@ internal sealed class PageToken
     public PageToken(string token) => _hash = token.Trim() is { Length: >= MinLength } secret
         ? HashOf(secret)
         : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The dashboard's token ({nameof(DashboardOptions)}.{nameof(DashboardOptions.Token)} or {Setting}) must have at least " +
+            $"The dashboard's token (DashboardOptions.Token or {Setting}) must have at least " +
             $"{MinLength} characters. Create one with 'openssl rand -hex 16'.");
 
     /// <summary>Whether a request has it.</summary>
