@@ -29,15 +29,16 @@ internal static class SentState
         var bytes = decoder.ReadRaw(decoder.ReadInt32()).ToArray();
         try
         {
-            return aggregate?.Fingerprint == fingerprint ? aggregate.Form.ReadKept(bytes) : new ForeignState(bytes);
+            return aggregate?.Fingerprint == fingerprint ? aggregate.Form.ReadKept(bytes) : new ForeignState(bytes, fingerprint);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
-            return new ForeignState(bytes); // like a snapshot that cannot be read: the events still can
+            return new ForeignState(bytes, fingerprint); // like a snapshot that cannot be read: the events still can
         }
     }
 }
 
 /// <summary>A state that this process cannot use, because its sender has another shape of the type. Fold the events instead.</summary>
 /// <param name="Bytes">The sender's stored form.</param>
-internal sealed record ForeignState(ReadOnlyMemory<byte> Bytes);
+/// <param name="Fingerprint">The fingerprint of the sender's type.</param>
+internal sealed record ForeignState(ReadOnlyMemory<byte> Bytes, long Fingerprint);

@@ -39,7 +39,7 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
         }
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated)
         {
-            return model.Form.IsStored && model.Form.IsFaithful(sent.Bytes)
+            return model.Form.IsStored && model.Form.CanReplaceEvents(sent.Bytes, sent.Fingerprint, hasSameProperties: false)
                 ? model.Form.ReadKept(sent.Bytes)
                 : throw new DaybookException(ErrorCode.Truncated,
                     $"The owner of stream '{stream}' has another shape of '{model.StateType}', and the state cannot be folded here " +

@@ -1,6 +1,7 @@
 using Daybook.Core.Inputs;
 using Daybook.Core.Modeling;
 using Daybook.Core.Serialization;
+using Daybook.Core.Timers;
 
 namespace Daybook.Testing.Releases;
 
@@ -24,7 +25,7 @@ internal sealed class StoredTimers(BookModel model)
                 Schedule(recorded, scheduled);
                 break;
             case CancelledCommand cancelled:
-                _failing.Remove(TimerOf(recorded, cancelled.Name));
+                _failing.Remove(TimerTable.TimerOf(recorded, cancelled.Name));
                 break;
             case TimersEnded ended:
                 foreach (var timer in ended.Timers.Where(timer => _failing.GetValueOrDefault(timer.Timer)?.Version.Value == timer.Version))
@@ -32,8 +33,6 @@ internal sealed class StoredTimers(BookModel model)
                 break;
         }
     }
-
-    private static Guid TimerOf(RecordedEvent recorded, string name) => NameBasedId.Of("daybook.timer", recorded.Stream.Value, name);
 
     private object? TryRead(RecordedEvent recorded)
     {
@@ -49,7 +48,7 @@ internal sealed class StoredTimers(BookModel model)
 
     private void Schedule(RecordedEvent recorded, CommandScheduled scheduled)
     {
-        _failing.Remove(TimerOf(recorded, scheduled.Name));
+        _failing.Remove(TimerTable.TimerOf(recorded, scheduled.Name));
         try
         {
             if (model.AggregateOf(recorded.Stream) is not null) // else it may belong to a plugin
@@ -57,7 +56,7 @@ internal sealed class StoredTimers(BookModel model)
         }
         catch (DaybookException e)
         {
-            _failing[TimerOf(recorded, scheduled.Name)] = new(recorded.Type, recorded.Stream, recorded.Version,
+            _failing[TimerTable.TimerOf(recorded, scheduled.Name)] = new(recorded.Type, recorded.Stream, recorded.Version,
                 $"The pending timer '{scheduled.Name}' cannot send its command '{scheduled.Command}'. {e.Message}");
         }
     }

@@ -1,6 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Core.Clients;
 using Daybook.Core.Journals;
+using Daybook.Core.State;
 using Daybook.Ledgers;
 
 namespace Daybook.Tiering.Promotion;
