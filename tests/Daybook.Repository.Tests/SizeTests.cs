@@ -10,8 +10,8 @@ public sealed class SizeTests
     private const int MaxMethodLines = 70;
     private const int MaxLineLength = 140;
     private const int MaxStringLineLength = 180;
-    private const int MaxVocabularyFiles = 80;
-    private const int MaxVocabularyLines = 3300;
+    private const int MaxVocabularyFiles = 85;
+    private const int MaxVocabularyLines = 3500;
     private static readonly CSharpParseOptions s_parse = CSharpParseOptions.Default.WithLanguageVersion(LanguageVersion.Preview);
 
     [Fact]

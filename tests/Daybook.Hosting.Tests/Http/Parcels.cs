@@ -50,7 +50,7 @@ public sealed record Parcel(Speed ShippingSpeed, string? Note)
 {
     public static Parcel Create(Shipped e) => new(e.ShippingSpeed, e.Note);
 
-    public Parcel Apply(Shipped e) => Create(e);
+    public Parcel Apply(Shipped e) => this with { ShippingSpeed = e.ShippingSpeed, Note = e.Note };
 }
 
 public sealed record Crate(int Amount) { public static Crate Create(PutIn e) => new(e.Amount); }

@@ -69,7 +69,8 @@ public sealed class ReadingTests
         _attic.Disk.Faults.SpaceBytes = 0;
         _attic.Time.Advance(TimeSpan.FromMinutes(2));
         await Attic.ExpectAsync(tiers, ledger, Entries);
-        Assert.Single(_attic.Log.Lines, line => line.Contains("The disk tier in 'cache' cannot be written", StringComparison.Ordinal));
+        Assert.Equal(2, // when it starts, and once more for all reads of the later minute
+            _attic.Log.Lines.Count(line => line.Contains("The disk tier in 'cache' cannot be written", StringComparison.Ordinal)));
 
         _attic.Disk.Faults.SpaceBytes = long.MaxValue;
         _attic.Time.Advance(TimeSpan.FromMinutes(2));
