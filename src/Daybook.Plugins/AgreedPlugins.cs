@@ -42,7 +42,7 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
     /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/>: another process was faster.</exception>
     public async ValueTask<long> WriteAsync(ICoordinator coordinator, long? version, CancellationToken cancellationToken)
     {
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(this);
+        var bytes = ToBytes();
         try
         {
             var written = version is { } known
@@ -61,12 +61,15 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
         }
     }
 
-    private static AgreedPlugins Parse(ReadOnlySpan<byte> bytes)
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this);
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
+    public static AgreedPlugins Parse(ReadOnlySpan<byte> bytes)
     {
         try
         {
             return JsonSerializer.Deserialize<AgreedPlugins>(bytes) is { Serving: { } serving } agreed
-                && serving.All(plugin => plugin is { Name: not null, Version: not null }) ? agreed
+                && serving.All(IsWhole) && (agreed.Proposed is null || IsWhole(agreed.Proposed)) ? agreed
                 : throw new JsonException("A member is missing.");
         }
         catch (JsonException e)
@@ -74,4 +77,7 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
             throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{Key}' is not a list of plugins: {e.Message}", e);
         }
     }
+
+    private static bool IsWhole(AgreedPlugin? plugin) =>
+        plugin is { Name: not null, Version: not null, Ledger: >= 0 } && (plugin.Previous is null || IsWhole(plugin.Previous));
 }

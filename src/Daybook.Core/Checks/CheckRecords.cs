@@ -25,7 +25,8 @@ internal static class CheckRecords
     {
         try
         {
-            return record is not null && JsonSerializer.Deserialize(record.Value.Span, type) is { Format: Format } parsed ? parsed : null;
+            return record is not null && JsonSerializer.Deserialize(record.Value.Span, type) is { Format: Format } parsed
+                && parsed.IsWhole() ? parsed : null;
         }
         catch (JsonException)
         {
@@ -64,6 +65,9 @@ internal static class CheckRecords
 internal interface ICheckRecord
 {
     int Format { get; }
+
+    /// <summary>Checks what the deserializer does not, such as the elements of arrays.</summary>
+    bool IsWhole() => true;
 }
 
 /// <summary>The build of the application for which every unique value has its claim.</summary>

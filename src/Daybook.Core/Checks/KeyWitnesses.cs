@@ -15,6 +15,8 @@ internal sealed record KeyWitnesses(int Format, CreatedKey[] Created, ErasedKey[
 
     public static KeyWitnesses None { get; } = new(CheckRecords.Format, [], []);
 
+    public bool IsWhole() => Created.All(key => key is { Subject.Length: > 0 }) && Erased.All(key => key is { Subject.Length: > 0 });
+
     public bool IsEmpty() => Created.Length + Erased.Length == 0;
 
     public KeyWitnesses With(IReadOnlyList<SubjectKey> changed) => With(new KeyWitnesses(Format,

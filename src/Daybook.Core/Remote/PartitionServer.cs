@@ -118,6 +118,7 @@ internal sealed class PartitionServer(
             throw new DaybookException(ErrorCode.OtherBook,
                 $"A question from another process belongs to book {other}; this process has book {book()}.");
         var question = Read((QuestionKind)decoder.ReadByte(), ref decoder, model);
+        RequestCheck.Partition(question.Partition, owners.Map.Count);
         return decoder.AtEnd ? question : throw Damaged("it is longer than its content");
     }
 

@@ -14,8 +14,9 @@ internal static class SubscriptionCheck
         return state.Members.All(member => member is { Id: not null, Partitions: not null })
             && state.Parked.All(parked => parked is { Stream: not null, Reason: not null, Partition: >= 0 }
                 && parked.Partition < partitions)
+            && (state.Attempts ?? []).All(attempt => attempt is { Event: not null })
             ? state
-            : throw new JsonException("A subscriber or a parked event is incomplete.");
+            : throw new JsonException("A subscriber, a parked event or an attempt is incomplete.");
     }
 
     private static int PartitionsOf(string position)

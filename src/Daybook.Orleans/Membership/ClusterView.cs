@@ -23,7 +23,7 @@ internal sealed record ClusterView(int Version, IReadOnlyDictionary<SiloAddress,
     public static ClusterView Of(ClusterNodes nodes, SubtreeSnapshot snapshot)
     {
         var version = snapshot.Nodes.GetValueOrDefault(nodes.Table)?.Stat.Version ?? 0;
-        var rows = Below(nodes.Rows).ToDictionary(node => node.Silo, node => MembershipRow.Read(node.Data));
+        var rows = Below(nodes.Rows).ToDictionary(node => node.Silo, node => MembershipRow.Read(node.Silo, node.Data));
         return new ClusterView(version, rows, Below(nodes.Presences).Select(node => node.Silo).ToHashSet());
 
         IEnumerable<(SiloAddress Silo, byte[] Data)> Below(string folder) =>

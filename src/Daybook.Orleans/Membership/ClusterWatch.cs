@@ -51,7 +51,7 @@ internal sealed partial class ClusterWatch(
         {
             await foreach (var snapshot in _table!.SnapshotsAsync(_stop.Token).ConfigureAwait(false))
             {
-                while (!await TryAsync(changed, ClusterView.Of(nodes, snapshot), failures).ConfigureAwait(false))
+                while (!await TryAsync(changed, snapshot, failures).ConfigureAwait(false))
                     await Scheduler.DelayAsync(s_pause, time, _stop.Token).ConfigureAwait(false);
             }
         }
@@ -65,11 +65,11 @@ internal sealed partial class ClusterWatch(
         }
     }
 
-    private async Task<bool> TryAsync(Func<ClusterView, Task<bool>> changed, ClusterView view, ConditionLog failures)
+    private async Task<bool> TryAsync(Func<ClusterView, Task<bool>> changed, SubtreeSnapshot snapshot, ConditionLog failures)
     {
         try
         {
-            var isDone = await changed(view).ConfigureAwait(false);
+            var isDone = await changed(ClusterView.Of(nodes, snapshot)).ConfigureAwait(false);
             if (isDone && failures.End(out var episode))
                 LogFollowed(log, episode.Duration);
             return isDone;
@@ -78,7 +78,7 @@ internal sealed partial class ClusterWatch(
         {
             if (failures.Observe(out _))
                 LogFailed(log, e);
-            return false;
+            return e is DaybookException { Code: ErrorCode.Corrupted }; // a damaged row stays so until the table changes
         }
     }
 

@@ -22,7 +22,21 @@ internal sealed record MembershipRow(
         entry.StartTime + ahead,
         [.. (entry.SuspectTimes ?? []).Select(suspicion => new Suspicion(suspicion.Item1.ToParsableString(), suspicion.Item2 + ahead))]);
 
-    public static MembershipRow Read(byte[] data) => JsonSerializer.Deserialize(data, MembershipJson.Default.MembershipRow)!;
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
+    public static MembershipRow Read(SiloAddress silo, byte[] data)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(data, MembershipJson.Default.MembershipRow) is { Suspicions: not null } row
+                && Enum.IsDefined(row.Status) && row.Suspicions.All(suspicion => suspicion is { By: not null })
+                ? row
+                : throw new JsonException("A member is missing or out of range.");
+        }
+        catch (JsonException e)
+        {
+            throw Damaged(silo, e);
+        }
+    }
 
     /// <inheritdoc cref="Of"/>
     public static byte[] Heartbeat(MembershipEntry entry, TimeSpan ahead) =>
@@ -30,16 +44,31 @@ internal sealed record MembershipRow(
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, MembershipJson.Default.MembershipRow);
 
-    /// <inheritdoc cref="Of"/>
-    public MembershipEntry ToEntry(SiloAddress silo, byte[] heartbeat, TimeSpan ahead) => new()
+    /// <summary>The row as Orleans has it.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: a time or an address is not valid.</exception>
+    public MembershipEntry ToEntry(SiloAddress silo, byte[] heartbeat, TimeSpan ahead)
     {
-        SiloAddress = silo, Status = Status, HostName = HostName, SiloName = SiloName, RoleName = RoleName, ProxyPort = ProxyPort,
-        UpdateZone = UpdateZone, FaultZone = FaultZone, StartTime = StartTime - ahead,
-        IAmAliveTime = DateTime.Parse(
-            Encoding.UTF8.GetString(heartbeat), CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind) - ahead,
-        SuspectTimes = [.. Suspicions.Select(
-            suspicion => Tuple.Create(SiloAddress.FromParsableString(suspicion.By), suspicion.At - ahead))],
-    };
+        try
+        {
+            return new()
+            {
+                SiloAddress = silo, Status = Status, HostName = HostName, SiloName = SiloName, RoleName = RoleName, ProxyPort = ProxyPort,
+                UpdateZone = UpdateZone, FaultZone = FaultZone, StartTime = StartTime - ahead,
+                IAmAliveTime = DateTime.Parse(
+                    Encoding.UTF8.GetString(heartbeat), CultureInfo.InvariantCulture, DateTimeStyles.RoundtripKind) - ahead,
+                SuspectTimes = [.. Suspicions.Select(
+                    suspicion => Tuple.Create(SiloAddress.FromParsableString(suspicion.By), suspicion.At - ahead))],
+            };
+        }
+        catch (Exception e) when (e is FormatException or OverflowException or ArgumentException)
+        {
+            throw Damaged(silo, e);
+        }
+    }
+
+    private static DaybookException Damaged(SiloAddress silo, Exception why) => new(ErrorCode.Corrupted,
+        $"The row of silo {silo.ToParsableString()} in the membership table is damaged. Stop that silo if it runs, and delete the " +
+        $"row's nodes in ZooKeeper. {why.Message}", why);
 }
 
 /// <summary>A silo's vote that another one is dead.</summary>

@@ -43,7 +43,7 @@ internal sealed class TableReader(ClusterNodes nodes)
             throw new ZooKeeperException(refused.Error, nodes.Row(silo),
                 $"Reading the row of silo {silo} was answered with {refused.Error}.");
         return read is [{ Data: { } row }, { Data: { } heartbeat }]
-            ? Tuple.Create(MembershipRow.Read(row.Data).ToEntry(silo, heartbeat.Data, nodes.Clock.Ahead), Tag(row.Stat))
+            ? Tuple.Create(MembershipRow.Read(silo, row.Data).ToEntry(silo, heartbeat.Data, nodes.Clock.Ahead), Tag(row.Stat))
             : null;
     }
 }

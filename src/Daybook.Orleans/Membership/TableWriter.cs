@@ -83,7 +83,7 @@ internal sealed class TableWriter(ClusterNodes nodes)
         try
         {
             var row = await client.GetAsync(nodes.Row(silo)).ConfigureAwait(false);
-            return write.Judge(table.Stat.Version, (MembershipRow.Read(row.Data), row.Stat.Version));
+            return write.Judge(table.Stat.Version, (MembershipRow.Read(silo, row.Data), row.Stat.Version));
         }
         catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
         {

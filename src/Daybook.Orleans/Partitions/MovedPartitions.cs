@@ -17,13 +17,17 @@ internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
     /// <summary>As this silo has read them last.</summary>
     public ImmutableSortedDictionary<int, string> Now { get; private set; } = ImmutableSortedDictionary<int, string>.Empty;
 
+    /// <summary>Null unless the record is damaged. <see cref="Now"/> then stays as it was, so partitions are still placed.</summary>
+    public DaybookException? Damage { get; private set; }
+
     public async ValueTask RefreshAsync(CancellationToken cancellationToken)
     {
         if (coordinator() is { } opened)
             Take(await opened.ReadAsync(Key, cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Moves a partition. Forgets the others that were moved to silos which are no longer there.</summary>
+    /// <summary>Moves a partition. Forgets the others that were moved to silos which are no longer there, and replaces a
+    /// damaged record.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="to">Its new silo.</param>
     /// <param name="silos">Those that are there.</param>
@@ -35,8 +39,8 @@ internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
         while (true)
         {
             var record = await opened.ReadAsync(Key).ConfigureAwait(false);
-            var moved = Read(record).Where(each => present.Contains(each.Value)).ToImmutableSortedDictionary().SetItem(partition.Value,
-                AddressOf(to));
+            var moved = (TryRead(record)?.Where(each => present.Contains(each.Value)) ?? []).ToImmutableSortedDictionary()
+                .SetItem(partition.Value, AddressOf(to));
             var bytes = JsonSerializer.SerializeToUtf8Bytes(moved);
             try
             {
@@ -57,12 +61,25 @@ internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
 
     private void Take(CoordinationRecord? record)
     {
-        var moved = Read(record);
-        if (!moved.SequenceEqual(Now))
+        var moved = TryRead(record);
+        Damage = moved is not null ? null : new DaybookException(ErrorCode.Corrupted,
+            $"The coordination record '{Key}', which lists the partitions that were moved, is damaged. Move a partition to replace it.");
+        if (moved is not null && !moved.SequenceEqual(Now))
             Now = moved;
     }
 
-    private static ImmutableSortedDictionary<int, string> Read(CoordinationRecord? record) =>
-        record is null ? ImmutableSortedDictionary<int, string>.Empty
-            : JsonSerializer.Deserialize<ImmutableSortedDictionary<int, string>>(record.Value.Span)!;
+    /// <returns>Null for a damaged record.</returns>
+    private static ImmutableSortedDictionary<int, string>? TryRead(CoordinationRecord? record)
+    {
+        try
+        {
+            var moved = record is null ? ImmutableSortedDictionary<int, string>.Empty
+                : JsonSerializer.Deserialize<ImmutableSortedDictionary<int, string>>(record.Value.Span);
+            return moved is not null && moved.All(each => each is { Key: >= 0, Value: not null }) ? moved : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
 }

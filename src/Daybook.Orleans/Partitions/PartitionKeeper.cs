@@ -21,6 +21,7 @@ internal sealed partial class PartitionKeeper(
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ConditionLog _failures = new(time);
+    private readonly ConditionLog _damage = new(time);
     private Task _keeping = Task.CompletedTask;
 
     public void Participate(ISiloLifecycle lifecycle)
@@ -94,6 +95,8 @@ internal sealed partial class PartitionKeeper(
             return;
         await rehearsal.RunAsync(silos).ConfigureAwait(false);
         await partitions.Moved.RefreshAsync(stopping).ConfigureAwait(false);
+        if (partitions.Moved.Damage is { } damage && _damage.Observe(out _))
+            LogDamaged(damage.Message);
         var places = partitions.Places = PartitionPlaces.Of(partitions.Count, silos, partitions.Moved.Now);
         var (missing, moving) = (new List<PartitionId>(), new List<Task>());
         for (var i = 0; i < places.Length; i++)
@@ -143,6 +146,9 @@ internal sealed partial class PartitionKeeper(
 
     [LoggerMessage(3002, LogLevel.Information, "Some partitions could not be put in place yet, which is tried again: {Reason}")]
     private partial void LogFailed(string reason);
+
+    [LoggerMessage(3211, LogLevel.Warning, "Partitions may not be on the silos that they were moved to: {Reason}")]
+    private partial void LogDamaged(string reason);
 
     [LoggerMessage(3012, LogLevel.Information, "The partitions of this silo are in place after {Duration}")]
     private partial void LogInPlace(TimeSpan duration);

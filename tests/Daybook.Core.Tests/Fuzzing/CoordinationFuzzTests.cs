@@ -1,11 +1,14 @@
 using System.Text;
 using Daybook.Coordination;
+using Daybook.Core.Checks;
 using Daybook.Core.Journals;
+using Daybook.Core.Serialization.Shapes;
 using Daybook.Core.State;
 using Daybook.Core.Subjects;
 using Daybook.Core.Subscriptions;
 using Daybook.Memory;
 using Daybook.Servers.Fuzzing;
+using Daybook.Subjects;
 
 namespace Daybook.Core.Tests.Fuzzing;
 
@@ -14,6 +17,9 @@ public sealed class CoordinationFuzzTests
 {
     private const string Book = "6f2d2a5e-0000-4000-8000-000000000001";
     private const string Key = "journals/0";
+    private const string ShapeSample =
+        "{ a: [{ n: int?, next: @1 }], b: [string => enum(A=0, B=1 as b)], c: { } by $type(\"x%0020\": { d: decimal }) }";
+
     private readonly Fuzzer _fuzzer = new(Tier.Size(300, 50_000)) { Mutate = Mutations.OfJson };
 
     [Fact]
@@ -64,6 +70,55 @@ public sealed class CoordinationFuzzTests
             1, 4096));
 
     [Fact]
+    public Task Relocated_ledgers() => new Fuzzer(Tier.Size(200, 50_000)).RunAsync(["8 relocated 20 to 100"u8.ToArray()], bytes =>
+    {
+        if (PartitionsRecord.Parse(Encoding.ASCII.GetString(bytes)).Relocation is { } moved)
+            Assert.Equal(moved.Last, moved.InBook(moved.InStore(moved.Last)));
+    });
+
+    [Fact]
+    public async Task Record_of_shapes()
+    {
+        var (coordinator, key) = (new MemoryCoordinator(), $"{ShapeRecords.Prefix}/0");
+        var shape = new RecordedShape(StoredKind.State, "a", TypeShape.IdOf(ShapeSample), ShapeSample) { Fingerprint = 5 };
+        await new ShapeRecords([], 0).TryAddAsync(coordinator, [shape, shape with { Supersedes = Supersession.Unused }], default);
+        await _fuzzer.RunAsync([(await coordinator.ReadAsync(key))!.Value.ToArray()], async bytes =>
+        {
+            foreach (var read in (await ShapeRecords.ReadAsync(await HoldingAsync(key, bytes), default)).Shapes)
+                read.Parse();
+        });
+    }
+
+    [Fact]
+    public Task Text_of_a_shape() => new Fuzzer(Tier.Size(1000, 200_000)).RunAsync([Encoding.UTF8.GetBytes(ShapeSample)], bytes =>
+    {
+        var read = new RecordedShape(StoredKind.Event, "a", "", Encoding.UTF8.GetString(bytes)).Parse();
+        ShapeComparison.Of([read], ShapeParser.TryParse(ShapeSample)!);
+    });
+
+    [Fact]
+    public void Name_with_half_a_surrogate_pair_is_damage() => Assert.Equal(ErrorCode.Corrupted,
+        Assert.Throws<DaybookException>(() => NamingRecord.Parse("""{"\ud800":1}"""u8)).Code);
+
+    [Fact]
+    public Task Witnesses_of_keys()
+    {
+        var (store, damaged) = (new MemorySubjectKeyStore(), new DaybookException(ErrorCode.Corrupted, "The check runs again."));
+        var witnesses = KeyWitnesses.None.With([new("a/1", new byte[32]), new("a/2", default, DateTimeOffset.UnixEpoch)]);
+        return _fuzzer.RunAsync([witnesses.ToBytes()], async bytes =>
+        {
+            var read = CheckRecords.Parse(new CoordinationRecord(CheckRecords.Keys, bytes, 0), CheckJson.Default.KeyWitnesses);
+            Assert.False(await (read ?? throw damaged).AreInAsync(store, default));
+        });
+    }
+
+    [Fact]
+    public Task Backfilled_build() => RunAsync(
+        bytes => Assert.NotNull((CheckRecords.Parse(new(CheckRecords.Unique, bytes, 0), CheckJson.Default.BackfilledBuild)
+            ?? throw new DaybookException(ErrorCode.Corrupted, "The check runs again.")).Build),
+        """{"format":1,"build":"0123456789abcdef"}""");
+
+    [Fact]
     public Task Subscription()
     {
         var state = new SubscriptionState
@@ -72,11 +127,13 @@ public sealed class CoordinationFuzzTests
             Position = new BookPosition(new Guid(Book), [default, default]).ToString(),
             Members = [new SubscriptionMember("a", 1, [0, 1])],
             Parked = [new ParkedRecord(1, 2, "wallet/a", 3, "why", DateTimeOffset.UnixEpoch)],
+            Attempts = [new AttemptRecord(1, "0123456789ab", 2, DateTimeOffset.UnixEpoch)],
         };
         return _fuzzer.RunAsync([state.ToBytes()], bytes =>
         {
             var read = SubscriptionState.Parse(new CoordinationRecord("subscriptions/a", bytes, 0));
             _ = read.Holds("a", default);
+            _ = read.Attempted(default, []);
             _ = read.Passed(read.Parked.Select(parked => KeyValuePair.Create(new PartitionId(parked.Partition), default(ReadPlace))));
         });
     }

@@ -1,4 +1,5 @@
 using Daybook.Core.Clients;
+using Daybook.Core.Feeds;
 using Daybook.Core.Inputs;
 using Daybook.Core.Records;
 using Daybook.Core.Remote;
@@ -45,6 +46,63 @@ public sealed class RequestFuzzTests
         await FuzzAsync(book, new LockWaitsQuestion(default), LockWaitsQuestion.Read);
         await FuzzAsync(book, new RangeQuestion(default), RangeQuestion.Read);
         await FuzzAsync(book, new NamingQuestion(default), NamingQuestion.Read);
+    }
+
+    [Fact]
+    public async Task Damaged_probe_condition_or_history_gets_a_named_error()
+    {
+        await using var book = await Books.OpenAsync(options: o => o.Partitions = 1);
+        var (id, model) = (Books.NewId(), book.Client.Models.Now);
+        await book.SendAsync(new Open("a", 100), id);
+        var (stream, options) = (StreamId.For("wallet", "a"), new CommandOptions { ExpectedVersion = VersionConditions.OneOf([1, 5]) });
+        var conditional = new SentCommand<Change>(model.Command<Change>(), new Change("a", 1)).Request(Books.NewId(), options, null);
+        var probe = new RetryProbe(stream, id, CommandOptions.None, 0, nameof(Open), requiresTenant: true);
+        await FuzzAsync(book, new WriteQuestion(default, conditional, model), (ref d) => WriteQuestion.Read(ref d, model));
+        await FuzzAsync(book, new WriteQuestion(default, probe, model), (ref d) => WriteQuestion.Read(ref d, model));
+        await FuzzAsync(book, new HistoryQuestion(default, stream, 1, 1), HistoryQuestion.Read);
+    }
+
+    [Fact]
+    public async Task Damaged_request_with_a_ticket_gets_a_named_error()
+    {
+        await using var book = await Books.OpenAsync(options: o => o.Partitions = 1);
+        await book.Send(new Open("a", 100));
+        var question = new HistoryQuestion(default, StreamId.For("wallet", "a"), 1, 1);
+        await new Fuzzer(Tier.Size(300, 20_000)) { Errors = [.. Enum.GetValues<ErrorCode>().Except([ErrorCode.StoreFailed])] }.RunAsync(
+            [QuestionFrame.Of(question, book.Node.Book, Guid.Empty)], async frame =>
+            {
+                var response = await book.Node.AnswerAsync(frame);
+                var decoder = new RecordDecoder(response);
+                if (MessageBodies.ReadError(ref decoder) is { } error)
+                    throw error;
+            });
+    }
+
+    [Fact]
+    public async Task Request_for_a_partition_that_the_book_lacks_gets_the_error_of_a_local_call()
+    {
+        await using var book = await Books.OpenAsync(options: o => o.Partitions = 1);
+        var decoder = new RecordDecoder(await book.Node.AnswerAsync(QuestionFrame.Of(new RangeQuestion(new(1)), book.Node.Book)));
+        Assert.Equal(ErrorCode.InvalidArgument, MessageBodies.ReadError(ref decoder)?.Code);
+    }
+
+    [Fact]
+    public async Task Damaged_copies_of_tagged_events_get_a_named_error()
+    {
+        await using var book = await Books.OpenAsync(options: o => o.Partitions = 1);
+        await book.Send(new Open("a", 100));
+        var own = await book.Streams.ReadAsync(StreamId.For("wallet", "a")).FirstAsync();
+        using var encoder = new RecordEncoder();
+        encoder.WriteVarint(1);
+        encoder.WriteVarint(1);
+        encoder.WriteText("wallet/b");
+        SentEvent.Write(encoder, own);
+        var batch = TagCopies.Batch(default, new JournalOffset(1), [own]);
+        await _fuzzer.RunAsync([encoder.WrittenSpan.ToArray()], bytes =>
+        {
+            var decoder = new RecordDecoder(bytes);
+            SentCopies.Read(ref decoder, default, batch);
+        });
     }
 
     private async Task FuzzAsync<T>(Book book, Question<T> question, Reader read)

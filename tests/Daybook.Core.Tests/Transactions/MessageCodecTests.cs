@@ -49,10 +49,18 @@ public sealed class MessageCodecTests
     [Fact]
     public Task Damage_that_the_checksum_does_not_show_gets_a_named_error() => new Fuzzer(Tier.Size(700, 100_000))
     {
-        Seal = frame => frame.Length < 8 ? frame
-            : [.. frame[..4], .. BitConverter.GetBytes(Crc32C.Compute(frame.AsSpan(8))), .. frame[8..]],
+        Seal = WithChecksum,
         Errors = [ErrorCode.Corrupted, ErrorCode.NewerFormat, ErrorCode.InvalidArgument, ErrorCode.UnknownType, ErrorCode.Unavailable],
     }.RunAsync([.. Messages().Select(BytesOf)], bytes => _codec.Read(bytes));
+
+    [Fact]
+    public Task Refusal_of_a_damaged_message_can_be_read_by_its_receiver() => new Fuzzer(Tier.Size(700, 100_000)) { Seal = WithChecksum }
+        .RunAsync([.. Messages().Select(BytesOf)], bytes =>
+        {
+            var why = new DaybookException(ErrorCode.Corrupted, "It is damaged.");
+            var refusal = (MessageCodec.RefusalOf(bytes, why) ?? throw why).Message;
+            Assert.Null(Record.Exception(() => _codec.Read(BytesOf(refusal))));
+        });
 
     [Fact]
     public void Message_of_another_book_or_a_newer_version_is_refused_by_name()
@@ -99,6 +107,9 @@ public sealed class MessageCodecTests
         bytes[^1] ^= 1;
         Assert.Null(MessageCodec.RefusalOf(bytes, why));
     }
+
+    private static byte[] WithChecksum(byte[] frame) =>
+        frame.Length < 8 ? frame : [.. frame[..4], .. BitConverter.GetBytes(Crc32C.Compute(frame.AsSpan(8))), .. frame[8..]];
 
     private static AggregateModel ModelOf(Type handlers) =>
         BookModelBuilder.Build([model => model.AddHandlers(handlers)]).Aggregates.Single();
