@@ -57,25 +57,11 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
         JsonSerializer.SerializeToUtf8Bytes(new(NewestFormat, naming.Chosen, naming.IsMixed), NamingRecordJson.Default.NamingRecord);
 
     /// <exception cref="DaybookException">The record is damaged, or of a later format.</exception>
-    public static BookNaming Parse(ReadOnlySpan<byte> bytes)
-    {
-        try
-        {
-            if (JsonElement.Parse(bytes) is { ValueKind: JsonValueKind.Object } json && json.TryGetProperty("format", out var format)
-                && format is { ValueKind: JsonValueKind.Number } && format.GetDouble() > NewestFormat)
-                throw new DaybookException(ErrorCode.NewerFormat,
-                    $"The coordination record '{Key}' has format {format}; this version reads up to {NewestFormat}.");
-            return JsonSerializer.Deserialize(bytes, NamingRecordJson.Default.NamingRecord) is
-                { Format: NewestFormat } record and ({ Naming: KeyNaming.Exact or KeyNaming.Preview } or { Naming: null, Mixed: true })
-                ? new(record.Naming, record.Mixed)
-                : throw new JsonException("It names no naming.");
-        }
-        catch (JsonException e)
-        {
-            throw new DaybookException(ErrorCode.Corrupted,
-                $"The coordination record '{Key}' is damaged. Restore the book from a backup. {e.Message}", e);
-        }
-    }
+    public static BookNaming Parse(ReadOnlySpan<byte> bytes) =>
+        VersionedRecord.Parse(Key, bytes, NewestFormat, NamingRecordJson.Default.NamingRecord) is
+            { Format: NewestFormat } record and ({ Naming: KeyNaming.Exact or KeyNaming.Preview } or { Naming: null, Mixed: true })
+            ? new(record.Naming, record.Mixed)
+            : throw VersionedRecord.Damaged(Key, "It names no naming.");
 
     private static async ValueTask<BookNaming> RecognizeAsync(
         ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken)

@@ -67,7 +67,7 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
                 begun[(part.Id, part.Part + 1)] = text;
             else
                 yield return TypeShape.IdOf(text) == part.Id ? part with { Text = text, Part = 0 }
-                    : throw Damaged(Prefix, new JsonException($"The shape of '{part.Name}' does not match its id."));
+                    : throw VersionedRecord.Damaged(Prefix, $"The shape of '{part.Name}' does not match its id.");
         }
     }
 
@@ -89,27 +89,9 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
             yield return record;
     }
 
-    private static IReadOnlyList<RecordedShape> Parse(CoordinationRecord record)
-    {
-        try
-        {
-            if (JsonElement.Parse(record.Value.Span) is { ValueKind: JsonValueKind.Object } json
-                && json.TryGetProperty("format", out var format) && format.ValueKind == JsonValueKind.Number
-                && format.GetDouble() > NewestFormat)
-                throw new DaybookException(ErrorCode.NewerFormat,
-                    $"The coordination record '{record.Key}' has format {format}; this version reads up to {NewestFormat}.");
-            return JsonSerializer.Deserialize(record.Value.Span, ShapeRecordJson.Default.ShapeRecord) is
-                { Format: NewestFormat, Shapes: { } shapes }
-                && shapes.All(shape => shape is { Name: not null, Id: not null, Text: not null })
-                ? shapes
-                : throw new JsonException("It holds no shapes.");
-        }
-        catch (JsonException e)
-        {
-            throw Damaged(record.Key, e);
-        }
-    }
-
-    private static DaybookException Damaged(string key, JsonException why) =>
-        new(ErrorCode.Corrupted, $"The coordination record '{key}' is damaged. Restore the book from a backup. {why.Message}", why);
+    private static IReadOnlyList<RecordedShape> Parse(CoordinationRecord record) =>
+        VersionedRecord.Parse(record.Key, record.Value.Span, NewestFormat, ShapeRecordJson.Default.ShapeRecord) is
+            { Format: NewestFormat, Shapes: { } shapes } && shapes.All(shape => shape is { Name: not null, Id: not null, Text: not null })
+            ? shapes
+            : throw VersionedRecord.Damaged(record.Key, "It holds no shapes.");
 }
