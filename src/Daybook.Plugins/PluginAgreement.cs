@@ -15,6 +15,7 @@ internal sealed partial class PluginAgreement(string folder, ServingPlugins plug
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(5);
     private readonly ILogger _log = host.Logging.CreateLogger<PluginAgreement>();
+    private readonly PluginRecordWarning _size = new(host.Logging.CreateLogger<PluginAgreement>());
     private readonly AsyncLock _agreeing = new(host.Builder.Scheduler);
     private volatile BookStorage? _storage;
     private long _tried;
@@ -37,6 +38,7 @@ internal sealed partial class PluginAgreement(string folder, ServingPlugins plug
         _storage = storage;
         var (agreed, version) = await AgreedPlugins.ReadAsync(storage.Coordinator, cancellationToken).ConfigureAwait(false)
             ?? await BeginAsync(cancellationToken).ConfigureAwait(false);
+        _size.Observe(agreed, version);
         if (!considers)
             await ServeAsync(agreed, cancellationToken).ConfigureAwait(false);
         else if (agreed.Proposed is { } proposed && version != _tried)

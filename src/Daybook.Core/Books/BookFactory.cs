@@ -86,7 +86,8 @@ internal static partial class BookFactory
         var router = parts.Own(new PartitionRouter(services, projections.Attach));
         var local = new LocalPartitionClient(
             router, new AdmissionLimit(options.MaxRequestsInFlight, plan.Scheduler, time), projections,
-            new JournalTruncation(router, services, projections.SettleAsync), agreement, new SubscriptionRecords(storage, closing));
+            new JournalTruncation(router, services, projections.SettleAsync), agreement,
+            new SubscriptionRecords(storage, closing, new SubscriptionSizeWarning(logger, time)));
         var feeds = new BookFeeds(storage, closing, options.Partitions, router.HeadOf, plan.Scheduler, time);
         var (network, log) = (plan.Seams.Network, new RemoteLog(logging.CreateLogger<BookNode>(), time));
         var remote = network is null ? null : RemotePartitions.For(plan.Models, options, id, network, closing, plan.Scheduler, time);

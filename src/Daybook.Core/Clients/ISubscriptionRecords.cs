@@ -19,7 +19,8 @@ internal interface ISubscriptionRecords
 internal sealed record RecordChange(ReadOnlyMemory<byte> Value, long? Version);
 
 /// <summary>The records in the coordination store of the book.</summary>
-internal sealed class SubscriptionRecords(Opening<BookStorage> storage, BookClosing closing) : ISubscriptionRecords
+internal sealed class SubscriptionRecords(Opening<BookStorage> storage, BookClosing closing, SubscriptionSizeWarning warning)
+    : ISubscriptionRecords
 {
     /// <summary>Under which the coordinator keeps them.</summary>
     public const string Prefix = "subscriptions";
@@ -29,6 +30,8 @@ internal sealed class SubscriptionRecords(Opening<BookStorage> storage, BookClos
         async (asked, token) =>
         {
             var opened = await storage.OpenedAsync(token).ConfigureAwait(false);
+            if (change is not null)
+                warning.Observe(asked, change.Value.Length);
             return await ExchangeAsync(opened.Coordinator, $"{Prefix}/{asked}", change, token).ConfigureAwait(false);
         },
         name, cancellationToken);

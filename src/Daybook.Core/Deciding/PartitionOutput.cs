@@ -31,7 +31,15 @@ internal sealed class PartitionOutput
 
     /// <summary>The journal shall continue in a new ledger from this offset; reported back as <see cref="LedgerChanged"/>.</summary>
     public JournalOffset? NextLedgerFrom { get; set; }
+
+    /// <summary>The largest state whose snapshot took more than half of what a record may have; null for none. To be logged.</summary>
+    public LargeState? LargeState { get; set; }
 }
+
+/// <summary>A state that is too large for a snapshot, or may soon be.</summary>
+/// <param name="Stream">Its stream.</param>
+/// <param name="Bytes">The size of its snapshot.</param>
+internal sealed record LargeState(string Stream, int Bytes);
 
 /// <summary>The answer to a request.</summary>
 /// <param name="Request">The request.</param>

@@ -136,6 +136,8 @@ internal sealed class Recorder(PartitionContext context)
             context.Watch.Leave();
         }
         var bytes = context.Batches.Open.Entry.RecordBytes;
+        if (bytes > (context.Output.LargeState?.Bytes ?? context.Limits.MaxRecordBytes / 2))
+            context.Output.LargeState = new LargeState(head.Name, bytes);
         if (isOptional && head.Version < SnapshotSpacing.Next(head.SnapshotVersion, bytes))
             return bytes;
         (head.Snapshot, head.SnapshotVersion) = (record.Commit(), head.Version);

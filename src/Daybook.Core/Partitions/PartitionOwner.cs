@@ -41,6 +41,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private int _lockWaits;
     private readonly CancellationTokenSource _ended = new();
     private DaybookException? _failure;
+    private StateSizeWarning? _largeStates;
     private int _scheduled;
     private long _turn;
     private volatile bool _takenAway;
@@ -195,6 +196,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         foreach (var message in _output.Messages) // together: each receiver then has many to deal with in one turn and one entry
             _send(message is GrantMessage or VoteMessage { IsFromMemory: true } && !_lease.IsValid ? Refused(message) : message);
         _output.Messages.Clear();
+        if (_output.LargeState is not null)
+            (_largeStates ??= new(_services)).Take(_output);
         if (_failure is not null)
             return;
         _waitsForPeers = _machine.NeedsTicks;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Daybook.Core.Journals;
 using Daybook.Core.Records;
 using Daybook.Memory;
+using Daybook.Servers;
 
 namespace Daybook.Core.Tests.States;
 
@@ -10,6 +11,7 @@ public sealed class SnapshotSpacingTests
 {
     private readonly MemoryLedgerStore _ledgers = new();
     private readonly MemoryCoordinator _records = new();
+    private readonly LogLines _log = new();
 
     [Fact]
     public async Task Small_state_follows_the_option()
@@ -28,10 +30,22 @@ public sealed class SnapshotSpacingTests
         Assert.All(versions.Zip(versions.Skip(1)), pair => Assert.InRange(pair.Second - (pair.First * 3 / 2), 0, 10));
     }
 
-    private async Task AddAsync(int events, int bytesEach)
+    [Theory]
+    [InlineData(20, new string[0])]
+    [InlineData(40, new[] { "takes" })]
+    [InlineData(70, new[] { "takes", "gets" })]
+    public async Task State_is_logged_once_near_the_size_of_a_record_and_once_above_it(int events, string[] verbs)
+    {
+        const string Start = "Warning: The state of catalog/all ";
+        await AddAsync(events, bytesEach: 80, maxRecordBytes: 4096);
+        Assert.Equal(verbs, _log.Lines.Where(line => line.StartsWith(Start, StringComparison.Ordinal)).Select(line => line.Split(' ')[5]));
+    }
+
+    private async Task AddAsync(int events, int bytesEach, int maxRecordBytes = 1024 * 1024)
     {
         await using var book = await new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_records))
-            .AddHandlers(typeof(Handlers)).Configure(o => (o.Partitions, o.SnapshotEvery) = (1, 10)).OpenAsync();
+            .AddHandlers(typeof(Handlers)).Configure(o => (o.Partitions, o.SnapshotEvery, o.MaxRecordBytes) = (1, 10, maxRecordBytes))
+            .OpenAsync(logging: _log);
         for (var i = 0; i < events; i++)
             Assert.IsType<Outcome.Accepted>(
                 await book.SendAsync(new Add("all", new string('x', bytesEach)), new CommandId(Guid.NewGuid())));
