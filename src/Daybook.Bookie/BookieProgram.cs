@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Daybook.BookKeeper;
 using Daybook.Bookie.Cluster;
 using Daybook.Bookie.CommandLine;
+using Daybook.Files;
 using Daybook.Scheduling;
 using Daybook.ZooKeeper;
 
@@ -21,7 +23,8 @@ internal static class BookieProgram
     /// invalid.</returns>
     public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter error)
     {
-        var words = Commands(output, error).Parse(args);
+        var words = Commands(output, error).Parse(args,
+            new ParserConfiguration { ResponseFileTokenReplacer = new ResponseFile(CommandLineParser.SplitCommandLine).TryRead });
         foreach (var mistake in words.Errors)
             await error.WriteLineAsync($"bookie: {mistake.Message}").ConfigureAwait(false);
         if (words.Errors.Count > 0)

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using System.CommandLine.Parsing;
 using Daybook.Cli.Aggregates;
 using Daybook.Cli.Backups;
 using Daybook.Cli.Completion;
@@ -14,6 +15,7 @@ using Daybook.Cli.Projections;
 using Daybook.Cli.Status;
 using Daybook.Cli.Streams;
 using Daybook.Cli.Transactions;
+using Daybook.Files;
 using Daybook.Terminals;
 
 namespace Daybook.Cli;
@@ -38,7 +40,8 @@ internal static class DaybookTool
         CancellationToken cancellationToken = default)
     {
         (output, error) = (TerminalText.Escaping(output), TerminalText.Escaping(error));
-        var words = Create(variable, time).Parse(args.Count == 0 ? ["--help"] : args);
+        var words = Create(variable, time).Parse(args.Count == 0 ? ["--help"] : args,
+            new ParserConfiguration { ResponseFileTokenReplacer = new ResponseFile(CommandLineParser.SplitCommandLine).TryRead });
         foreach (var mistake in words.Errors)
             await error.WriteLineAsync($"daybook: {mistake.Message}").ConfigureAwait(false);
         if (words.Errors.Count > 0)

@@ -30,6 +30,13 @@ public sealed class EventLockTests
         Assert.Equal($"# The events of the shop.\nshop.a.v1 {{ }}\n{Locked}\nshop.z.v1 {{ }}\n", await mended.LockedAsync());
     }
 
+    [Fact]
+    public async Task Fix_keeps_the_line_ends_of_the_file()
+    {
+        var mended = await Code.Of(Ordered, "# The shop.\r\nshop.z.v1 { }").FixedAsync();
+        Assert.Equal($"# The shop.\r\n{Locked}\r\nshop.z.v1 {{ }}\r\n", await mended!.LockedAsync());
+    }
+
     [Theory]
     [InlineData("int? Count", "short? Count", "'Lines[].Count' is stored as int or null")]
     [InlineData("string Item", "string Article", "'Lines[].Article' is read from \"article\", but stored values have \"item\"")]

@@ -1,7 +1,11 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Daybook.Cli.Importing;
 using Daybook.Files;
 using Daybook.Servers;
+using static Daybook.Cli.Tests.InProcessTool;
 
 namespace Daybook.Cli.Tests;
 
@@ -34,5 +38,51 @@ public sealed class UserFileTests : IDisposable
     {
         var refused = Assert.Throws<DaybookException>(() => TextFile.Decode(Encoding.Latin1.GetBytes("gebühr"), "map.json"));
         Assert.Equal("The file 'map.json' is not valid UTF-8 at byte 3. Save it as UTF-8.", refused.Message);
+    }
+
+    [Fact]
+    public async Task Password_in_a_code_page_is_refused_before_anything_is_sent()
+    {
+        await File.WriteAllBytesAsync(_folder["login"], Encoding.Latin1.GetBytes("ann:gebühr"));
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        var (code, output) = await ToolAsync("status", "--book", $"zookeeper://{server.LocalEndpoint}/a", "--zk-login", _folder["login"]);
+        Assert.Equal((2, false), (code, server.Pending()));
+        Assert.Contains("is not valid UTF-8 at byte 7", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("utf-8", "\uFEFF")]
+    [InlineData("utf-16", "\uFEFF")]
+    [InlineData("utf-16BE", "")]
+    [InlineData("iso-8859-1", "friendlyName: Müller\r\n")]
+    public async Task Joined_PEM_files_keep_all_their_certificates(string encoding, string before)
+    {
+        using var authority = new TestAuthority();
+        var part = $"{before}{authority.Certificate.ExportCertificatePem().ReplaceLineEndings("\r\n")}\r\n";
+        await File.WriteAllBytesAsync(_folder["pem"], Encoding.GetEncoding(encoding).GetBytes($"{part}{part}\u001A"));
+        var read = new X509Certificate2Collection();
+        read.ImportFromPem(TextFile.ReadPem(_folder["pem"]));
+        Assert.Equal(2, read.Count);
+    }
+
+    [Theory]
+    [InlineData("utf-8", "Gebühr 1")]
+    [InlineData("utf-16", "Gebühr 1")]
+    [InlineData("iso-8859-1", "Save it as UTF-8")]
+    public async Task File_of_options_is_read_like_the_others(string encoding, string expected)
+    {
+        var text = $"# the book\r\n\r\n--book \"{_folder["Gebühr 1"]}\"\r\n";
+        await File.WriteAllBytesAsync(_folder["inner"], Encoding.GetEncoding(encoding).GetBytes(text));
+        var (_, output) = await ToolAsync("status", $"@{_folder.Write("outer", $"\uFEFF@{_folder["inner"]}")}");
+        Assert.Contains(expected, output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task File_of_options_that_includes_itself_is_refused()
+    {
+        var (code, output) = await ToolAsync("status", $"@{_folder.Write("loop", $"@{_folder["loop"]}")}");
+        Assert.Equal(2, code);
+        Assert.Contains("includes itself", output, StringComparison.Ordinal);
     }
 }

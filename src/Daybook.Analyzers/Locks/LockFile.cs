@@ -17,7 +17,7 @@ internal static class LockFile
         text.Lines.Select(line => line.ToString().Trim()).Where(line => line.Length > 0 && line[0] != '#')
             .ToLookup(NameOf, line => line.Substring(NameOf(line).Length).Trim(), StringComparer.Ordinal);
 
-    /// <summary>The text with one more line for an event, in the order of the names.</summary>
+    /// <summary>The text with one more line for an event, in the order of the names. Lines end as the first one does.</summary>
     /// <param name="text">The file.</param>
     /// <param name="line">The line.</param>
     /// <param name="replaces">Whether the event's other lines are removed.</param>
@@ -27,7 +27,10 @@ internal static class LockFile
         lines.RemoveAll(old => replaces && NameOf(old.Trim()) == NameOf(line));
         var next = lines.FindIndex(other => other[0] != '#' && string.CompareOrdinal(NameOf(other.Trim()), NameOf(line)) > 0);
         lines.Insert(next < 0 ? lines.Count : next, line);
-        return SourceText.From(string.Join("\n", lines) + "\n", text.Encoding);
+        var end = text.ToString(TextSpan.FromBounds(text.Lines[0].End, text.Lines[0].EndIncludingLineBreak)) is { Length: > 0 } first
+            ? first
+            : "\n";
+        return SourceText.From(string.Join(end, lines) + end, text.Encoding);
     }
 
     private static string NameOf(string line) => line.Split(' ')[0];

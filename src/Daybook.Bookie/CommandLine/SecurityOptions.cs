@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Daybook.BookKeeper;
+using Daybook.Files;
 using Daybook.ZooKeeper;
 
 namespace Daybook.Bookie.CommandLine;
@@ -10,10 +11,12 @@ namespace Daybook.Bookie.CommandLine;
 internal sealed class SecurityOptions
 {
     private readonly Option<SslStreamCertificateContext?> _certificate = Validated.File(
-        "--certificate", "Encrypt all connections: a PEM file with this program's certificate and key.", SecurityFiles.Certificate);
+        "--certificate", "Encrypt all connections: a PEM file with this program's certificate and key.",
+        file => SecurityFiles.Certificate(TextFile.ReadPem(file)));
 
     private readonly Option<X509ChainPolicy?> _authority = Validated.File(
-        "--authority", "A PEM file with the authority that has signed the certificates of its peers.", SecurityFiles.Authority);
+        "--authority", "A PEM file with the authority that has signed the certificates of its peers.",
+        file => SecurityFiles.Authority(TextFile.ReadPem(file)));
 
     private readonly Option<ZooKeeperCredentials?> _login = Validated.File(
         "--zk-login", "Log in to ZooKeeper as the file says, user:password. Only that user has access to the nodes made.", Login);
@@ -34,7 +37,7 @@ internal sealed class SecurityOptions
 
     private static ZooKeeperCredentials Login(string file)
     {
-        var (user, password) = SecurityFiles.Login(file);
+        var (user, password) = SecurityFiles.Login(TextFile.Read(file));
         return ZooKeeperCredentials.Sasl(user, password);
     }
 }

@@ -51,7 +51,8 @@ internal static class Validated
                 {
                     return read(file);
                 }
-                catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
+                catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException
+                    or DaybookException)
                 {
                     words.AddError($"{name}: {file} cannot be used: {e.Message}");
                     return null;

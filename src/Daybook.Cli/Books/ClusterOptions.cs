@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net.Security;
 using System.Security.Cryptography;
 using Daybook.BookKeeper;
+using Daybook.Files;
 using Daybook.ZooKeeper;
 
 namespace Daybook.Cli.Books;
@@ -45,8 +46,8 @@ internal sealed class ClusterOptions
     {
         var tls = new SslClientAuthenticationOptions
         {
-            ClientCertificateContext = Read(words, _certificate, SecurityFiles.Certificate),
-            CertificateChainPolicy = Read(words, _authority, SecurityFiles.Authority),
+            ClientCertificateContext = Read(words, _certificate, file => SecurityFiles.Certificate(TextFile.ReadPem(file))),
+            CertificateChainPolicy = Read(words, _authority, file => SecurityFiles.Authority(TextFile.ReadPem(file))),
         };
         var encrypted = words.GetValue(_tls) ?? (tls is { ClientCertificateContext: null, CertificateChainPolicy: null } ? null : All);
         var zooKeeper = client.ZooKeeper with { Tls = encrypted is All or ZooKeeper ? tls : null };
@@ -64,7 +65,7 @@ internal sealed class ClusterOptions
 
     private static ZooKeeperCredentials Login(string file, string? scheme)
     {
-        var (user, password) = SecurityFiles.Login(file);
+        var (user, password) = SecurityFiles.Login(TextFile.Read(file));
         return scheme == Digest ? ZooKeeperCredentials.Digest(user, password) : ZooKeeperCredentials.Sasl(user, password);
     }
 

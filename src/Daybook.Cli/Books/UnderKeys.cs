@@ -29,7 +29,7 @@ internal static class UnderKeys
     }
 
     private static string ReadFile(string path) => File.Exists(path)
-        ? TextFile.Decode(File.ReadAllBytes(path), path)
+        ? TextFile.Read(path)
         : throw Invalid($"{Variable} names the file '{path}', which does not exist. Name a file that has the keys, or give them as " +
             "ID:BASE64.");
 

@@ -12,6 +12,19 @@ internal static class TextFile
     public static async Task<string> ReadAsync(string path, CancellationToken cancellationToken = default) =>
         Decode(await File.ReadAllBytesAsync(path, cancellationToken).ConfigureAwait(false), path);
 
+    /// <inheritdoc cref="ReadAsync"/>
+    public static string Read(string path) => Decode(File.ReadAllBytes(path), path);
+
+    /// <summary>
+    /// A PEM file. Its blocks are ASCII and the text between them is ignored, so that text may be in any code page. Files that were joined
+    /// can have a byte order mark before each block, which would hide the block from the parser.
+    /// </summary>
+    public static string ReadPem(string path)
+    {
+        var bytes = File.ReadAllBytes(path);
+        return Encoding.GetEncoding(EncodingOf(bytes).CodePage).GetString(bytes).Replace('\uFEFF', '\n').Replace('\u001A', '\n');
+    }
+
     /// <summary>The text, without byte order marks and without the end-of-file character that <c>copy</c> on Windows appends.</summary>
     /// <param name="bytes">The content of the file.</param>
     /// <param name="name">Its name, for the error message.</param>
