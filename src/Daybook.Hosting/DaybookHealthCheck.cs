@@ -54,13 +54,25 @@ internal sealed class DaybookProgressCheck(HostedBook hosted, ProgressWatch watc
             var book = hosted.Opened;
             var stuck = watch.Look(book.Partitions, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToDictionary();
             if (stuck.Count == 0)
-                return hosted.Copies.CheckAsync(book, cancellationToken);
-            return Task.FromResult(HealthCheckResult.Unhealthy($"{stuck.Count} parts of the book do not get on.", data: stuck));
+                return CheckDataAsync(book, cancellationToken);
+            return Task.FromResult(HealthCheckResult.Unhealthy($"{stuck.Count} parts of the book do not get on.",
+                data: book.Findings.Describe().Concat(stuck).ToDictionary()));
         }
         catch (DaybookException e)
         {
             return Task.FromResult(HealthCheckResult.Unhealthy(e.Message));
         }
+    }
+
+    /// <summary>Missing copies, missing keys and unique conflicts are only degraded: another process would serve no better.</summary>
+    private async Task<HealthCheckResult> CheckDataAsync(Book book, CancellationToken cancellationToken)
+    {
+        var copies = await hosted.Copies.CheckAsync(book, cancellationToken).ConfigureAwait(false);
+        if (book.Findings.Describe() is not { Count: > 0 } found)
+            return copies;
+        var problems = string.Join(" ", found.Select(each => $"The {each.Key} {each.Value}"));
+        return HealthCheckResult.Degraded(copies.Status == HealthStatus.Healthy ? problems : $"{problems} {copies.Description}",
+            data: found.Concat(copies.Data).ToDictionary());
     }
 }
 

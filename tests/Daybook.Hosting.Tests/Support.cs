@@ -50,7 +50,7 @@ internal sealed class TestHost : IAsyncDisposable
 {
     private readonly IHost _host;
 
-    public TestHost(Action<DaybookBuilder> configure, TimeProvider? time = null)
+    public TestHost(Action<DaybookBuilder> configure, TimeProvider? time = null, bool hasProjection = true)
     {
         var builder = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
         builder.Logging.AddProvider(Log).SetMinimumLevel(LogLevel.Information);
@@ -59,7 +59,9 @@ internal sealed class TestHost : IAsyncDisposable
         builder.AddDaybook(book =>
         {
             book.Configure(options => options.HandlerTimeout = Wait.Limit);
-            book.AddHandlers(typeof(JarHandlers)).AddProjection<Jars, JarRow>().Configure(options => options.Partitions = 3);
+            book.AddHandlers(typeof(JarHandlers)).Configure(options => options.Partitions = 3);
+            if (hasProjection)
+                book.AddProjection<Jars, JarRow>();
             configure(book);
         });
         _host = builder.Build();

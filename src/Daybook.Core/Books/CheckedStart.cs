@@ -22,7 +22,10 @@ internal static class CheckedStart
     }
 
     public static StoredBook StoredOf(Book book) => new(book.Client.Models, book.Client.Partitions,
-        async token => (await book.Storage.OpenedAsync(token).ConfigureAwait(false)).Coordinator, book.Scheduler, book.Time);
+        async token => (await book.Storage.OpenedAsync(token).ConfigureAwait(false)).Coordinator, book.Scheduler, book.Time)
+    {
+        Findings = book.Findings,
+    };
 
     /// <summary>A silo has joined its cluster by then, so it can reach the other partitions.</summary>
     private static async Task FirstOwnedAsync(Book book, CancellationToken cancellationToken)

@@ -26,7 +26,9 @@ internal sealed class ClaimBackfill(StoredBook book)
             await foreach (var some in streams.Chunk(AtOnce).ConfigureAwait(false))
                 await Task.WhenAll(some.Select(stream => FillAsync(aggregate, stream, cancellationToken))).ConfigureAwait(false);
         }
-        return new UniqueBackfill(_claimed, [.. _conflicts.OrderBy(conflict => conflict.Aggregate)]);
+        var result = new UniqueBackfill(_claimed, [.. _conflicts.OrderBy(conflict => conflict.Aggregate)]);
+        book.Findings.Backfilled(result.Conflicts);
+        return result;
     }
 
     private async Task FillAsync(AggregateModel aggregate, StreamId stream, CancellationToken cancellationToken)

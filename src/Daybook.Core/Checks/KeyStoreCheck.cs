@@ -55,6 +55,8 @@ internal sealed partial class KeyStoreCheck(StoredBook book, SubjectKeyRing keys
 
     public bool IsLost(string subject) => _refusal is not null || _lost.Contains(subject);
 
+    public void Forgotten(string subject) => book.Findings.Forgotten(subject);
+
     public async Task NoteAsync(IReadOnlyList<SubjectKey> changed)
     {
         try
@@ -118,6 +120,7 @@ internal sealed partial class KeyStoreCheck(StoredBook book, SubjectKeyRing keys
         var audit = new KeyAudit(keys.Store, _erasures.ContainsKey);
         await audit.RunAsync(book, closing).ConfigureAwait(false);
         _lost = audit.Lost;
+        book.Findings.KeysAreMissing(audit.Lost);
         if (audit.Lost.Count > 0)
             LogLost(logger, audit.Lost.Count, audit.Lost.Min(StringComparer.Ordinal)!);
         if (audit.IsForeign && !MayLackKeys)

@@ -19,6 +19,9 @@ internal sealed record StoredBook(
 {
     private const int RecordsAtOnce = 512;
 
+    /// <summary>Where the checks leave what they find.</summary>
+    public CheckFindings Findings { get; init; } = new();
+
     private IEnumerable<PartitionId> All => Enumerable.Range(0, Partitions.Map.Count).Select(number => new PartitionId(number));
 
     /// <summary>The streams of a category.</summary>

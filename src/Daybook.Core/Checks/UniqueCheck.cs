@@ -38,7 +38,10 @@ internal sealed partial class UniqueCheck(StoredBook book, ILogger logger)
         // Also without unique values: this build changes states without claims, and the recorded one may come back.
         await CheckRecords.ChangeAsync(coordinator, CheckRecords.Unique, _ => null, cancellationToken).ConfigureAwait(false);
         if (build is null)
+        {
+            book.Findings.Backfilled([]); // the plugin that had the conflicts may be gone
             return;
+        }
         var result = await new ClaimBackfill(book).RunAsync(cancellationToken).ConfigureAwait(false);
         foreach (var conflict in result.Conflicts.Take(MostLogged))
             LogConflict(logger, conflict.Message);

@@ -17,6 +17,9 @@ internal interface IKeyGuard
     /// <summary>Whether a subject's data was encrypted under a key that the store does not have. No other key may be used for it.</summary>
     bool IsLost(string subject);
 
+    /// <summary>This process or another one has erased the key of a subject.</summary>
+    void Forgotten(string subject);
+
     /// <summary>Notes keys that the store has created or erased, so that an older copy of it is recognized. Never fails.</summary>
     Task NoteAsync(IReadOnlyList<SubjectKey> changed);
 }

@@ -122,6 +122,7 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
             _changes++;
             foreach (var subject in forgotten)
             {
+                _guard?.Forgotten(subject.Subject);
                 if (_young.ContainsKey(subject.Subject) || _old.ContainsKey(subject.Subject))
                     _young[subject.Subject] = subject;
             }
