@@ -36,8 +36,9 @@ internal sealed class BookRepartition(BookStorage from, int partitions, ChosenSt
         await place.TakeAsync(cancellationToken).ConfigureAwait(false);
         var old = Enumerable.Range(0, partitions).Select(i => new OldJournal(from.Ledgers, from.Coordinator, new PartitionId(i))).ToArray();
         var epoch = await PrepareAsync(old, cancellationToken).ConfigureAwait(false);
+        var naming = await NamingRecord.FindAsync(from.Ledgers, from.Coordinator, cancellationToken).ConfigureAwait(false);
         var journals = Enumerable.Range(0, options.Partitions)
-            .Select(i => new JournalIdentity(_book, options.Partitions, new PartitionId(i)) { PreviewNames = from.Naming.HasPreviewNames })
+            .Select(i => new JournalIdentity(_book, options.Partitions, new PartitionId(i)) { PreviewNames = naming.HasPreviewNames })
             .Select(identity => new NewJournal(to.Ledgers, identity, epoch, options))
             .ToArray();
         var events = new PlacedEvents(old, journals, epoch);
@@ -59,7 +60,7 @@ internal sealed class BookRepartition(BookStorage from, int partitions, ChosenSt
         var former = new FormerPositions { Book = from.Book, Partitions = partitions, Marks = events.Marks };
         former = former with { Reactions = reactions.GroupBy(reaction => reaction.Name).ToDictionary(reaction => reaction.Key,
             reaction => StartOf(reaction, former)) };
-        await place.KeepNamingAsync(from, cancellationToken).ConfigureAwait(false);
+        await place.KeepNamingAsync(naming, cancellationToken).ConfigureAwait(false);
         await place.DescribeAsync(journals.Length, former, from.Coordinator, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // from here on the new book has it
         await place.ReplaceAsync(succession).ConfigureAwait(false);

@@ -4,6 +4,7 @@ using System.Text;
 using Daybook.Coordination;
 using Daybook.Core.Clients;
 using Daybook.Core.Journals;
+using Daybook.Core.Modeling;
 using Daybook.Core.State;
 using Daybook.Ledgers;
 using Daybook.Tiering.Promotion;
@@ -72,12 +73,9 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
     /// <summary>Has the new book take the place of the old one.</summary>
     public ValueTask ReplaceAsync(BookSuccession succession) => succession.RunAsync(coordinator, book, _version);
 
-    /// <summary>Gives the new book the key naming of the old one, which its new ledgers do not show.</summary>
-    public async ValueTask KeepNamingAsync(BookStorage from, CancellationToken cancellationToken)
-    {
-        var naming = await NamingRecord.FindAsync(from.Ledgers, from.Coordinator, cancellationToken).ConfigureAwait(false);
+    /// <summary>Gives the new book the key naming of the old one.</summary>
+    public async ValueTask KeepNamingAsync(BookNaming naming, CancellationToken cancellationToken) =>
         await WriteAsync(NamingRecord.Key, NamingRecord.ToBytes(naming), null, cancellationToken).ConfigureAwait(false);
-    }
 
     private static string Text(CoordinationRecord record) => Encoding.ASCII.GetString(record.Value.Span);
 
