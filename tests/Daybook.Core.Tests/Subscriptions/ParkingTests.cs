@@ -128,6 +128,24 @@ public sealed class ParkingTests
         await mailer.StopAsync();
     }
 
+    [Fact]
+    public void Reason_with_half_a_surrogate_pair_is_an_error_and_a_long_one_is_cut_between_characters() => SharedBook.Run(async shared =>
+    {
+        var codes = new List<ErrorCode>();
+        var mailer = new Mailer(shared.Owner, next =>
+        {
+            codes.Add(Assert.Throws<DaybookException>(() => next.Nack("a\ud83d")).Code);
+            codes.Add(Assert.Throws<DaybookException>(() => next.Park("\ude00a")).Code);
+            next.Park($"{new string('a', 199)}\U0001F600");
+            return Task.CompletedTask;
+        });
+        await shared.FillAsync(1);
+        await shared.WaitAsync(5);
+        Assert.Equal([ErrorCode.InvalidArgument, ErrorCode.InvalidArgument], codes);
+        Assert.Equal(new string('a', 199), Assert.Single(await shared.Owner.Streams.ParkedAsync("mails")).Reason);
+        await mailer.StopAsync();
+    }, seeds: 1);
+
     private static async Task<string> VersionsAsync(SharedBook shared) =>
         string.Join(", ", (await shared.Owner.Streams.ParkedAsync("mails")).Where(parked => parked.Stream == s_bad)
             .Select(parked => parked.Version.Value).Order());
