@@ -6,13 +6,16 @@ namespace Daybook.MediatR;
 
 /// <summary>
 /// The outermost pipeline behavior of an <see cref="IIdentifiedCommand"/>. If the application's behaviors fail for the retry of an
-/// accepted command, it calls the handler without them, and the book answers from its record (decision 56).
+/// accepted command, it calls the handler with only those that authorize, and the book answers from its record (decision 56).
 /// </summary>
 internal abstract class RetryBehavior<TCommand, TResponse>(IServiceProvider services) : IPipelineBehavior<TCommand, TResponse>
     where TCommand : IRequest<TResponse>
 {
     // It has a cancellation token from MediatR 12.5 on.
     private static readonly MethodInfo s_next = typeof(RequestHandlerDelegate<TResponse>).GetMethod("Invoke")!;
+
+    // Its parameters have another order from MediatR 11 on.
+    private static readonly MethodInfo s_handle = typeof(IPipelineBehavior<TCommand, TResponse>).GetMethod(nameof(Handle))!;
 
     public Task<TResponse> Handle(TCommand request, CancellationToken cancellationToken, RequestHandlerDelegate<TResponse> next) =>
         Handle(request, next, cancellationToken);
@@ -32,15 +35,15 @@ internal abstract class RetryBehavior<TCommand, TResponse>(IServiceProvider serv
         try
         {
             var response = await NextAsync(next, cancellationToken).ConfigureAwait(false);
-            if (recorded is not Outcome.Accepted || ReasonOf(response) is not { } reason || AccessDenial.Is(reason))
+            if (recorded is not Outcome.Accepted || ReasonOf(response) is not { } reason || AccessDenial.IsSuggestedBy(reason))
                 return response;
         }
-        catch (Exception e) when (recorded is Outcome.Accepted && RecordedOutcomes.MayOverrule(e, cancellationToken))
+        catch (Exception e) when (recorded is Outcome.Accepted && RecordedOutcomes.MayOverrule(e, cancellationToken)
+            && !AccessDenial.IsSuggestedBy(e.GetType().Name))
         {
             CommandPassage.LogOverruled(client.Models.Objects.Logger, e, typeof(TCommand).Name, id);
         }
-        return await services.GetRequiredService<IRequestHandler<TCommand, TResponse>>().Handle(request, cancellationToken)
-            .ConfigureAwait(false);
+        return await HandleAuthorizedAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The reason of a rejection; null for any other response.</summary>
@@ -49,6 +52,27 @@ internal abstract class RetryBehavior<TCommand, TResponse>(IServiceProvider serv
     private static Task<TResponse> NextAsync(RequestHandlerDelegate<TResponse> next, CancellationToken cancellationToken) =>
         (Task<TResponse>)s_next.Invoke(
             next, BindingFlags.DoNotWrapExceptions, null, s_next.GetParameters().Length == 0 ? [] : [cancellationToken], null)!;
+
+    /// <summary>The behavior that failed may have kept authorization from running, or may be authorization itself.</summary>
+    private Task<TResponse> HandleAuthorizedAsync(TCommand request, CancellationToken cancellationToken)
+    {
+        Func<Task<TResponse>> handle =
+            () => services.GetRequiredService<IRequestHandler<TCommand, TResponse>>().Handle(request, cancellationToken);
+        return services.GetServices<IPipelineBehavior<TCommand, TResponse>>()
+            .Where(behavior => AccessDenial.IsSuggestedBy(behavior.GetType().Name)).Reverse()
+            .Aggregate(handle, (inner, behavior) => () => CallAsync(behavior, request, inner, cancellationToken))();
+    }
+
+    private static Task<TResponse> CallAsync(
+        object behavior, TCommand request, Func<Task<TResponse>> inner, CancellationToken cancellationToken)
+    {
+        Delegate fitting = s_next.GetParameters().Length == 0 ? inner : new Func<CancellationToken, Task<TResponse>>(_ => inner());
+        var next = Delegate.CreateDelegate(typeof(RequestHandlerDelegate<TResponse>), fitting, "Invoke");
+        object[] arguments = s_handle.GetParameters()[1].ParameterType == typeof(CancellationToken)
+            ? [request, cancellationToken, next]
+            : [request, next, cancellationToken];
+        return (Task<TResponse>)s_handle.Invoke(behavior, BindingFlags.DoNotWrapExceptions, null, arguments, null)!;
+    }
 }
 
 /// <inheritdoc/>

@@ -12,9 +12,10 @@ public sealed class RetryTests
     public async Task J5_outcome_overrules_a_pipeline_behavior_that_fails_now_unless_it_denies_access()
     {
         var (builder, validation) = (Host.CreateApplicationBuilder(), new Validation());
+        var authorization = new Authorization();
         builder.Logging.ClearProviders();
         builder.Services.AddTransient<IMediator>(services => new Mediator(services))
-            .AddSingleton<IPipelineBehavior<Look, Decision>>(validation)
+            .AddSingleton<IPipelineBehavior<Look, Decision>>(validation).AddSingleton<IPipelineBehavior<Look, Decision>>(authorization)
             .AddTransient<IRequestHandler<Open, Decision>, OpenHandler>().AddTransient<IRequestHandler<Look, Decision>, LookHandler>();
         builder.AddDaybook(book => book.UseMemory().AddMediatR(builder.Services));
         using var host = builder.Build();
@@ -28,13 +29,19 @@ public sealed class RetryTests
         await Assert.ThrowsAsync<TimeoutException>(() => mediator.Send(new Look("ann", "2")));
         validation.Failure = () => Decision.Reject("limit");
         Assert.Equal(1, (await mediator.Send(new Look("ann", "1"))).Count);
-        validation.Failure = () => Decision.Reject("forbidden");
+        authorization.Failure = () => Decision.Reject("no");
+        Assert.Equal("no", (await mediator.Send(new Look("ann", "1"))).Reason);
+        (validation.Failure, authorization.Failure) = (null, () => throw new TimeoutException());
+        await Assert.ThrowsAsync<TimeoutException>(() => mediator.Send(new Look("ann", "1")));
+        (validation.Failure, authorization.Failure) = (() => Decision.Reject("forbidden"), null);
         Assert.Equal("forbidden", (await mediator.Send(new Look("ann", "1"))).Reason);
         Assert.Equal(9, (await host.Services.GetRequiredService<IDaybook>().ReadAsync<Account>("ann")).State!.Balance);
         await host.StopAsync();
     }
 
-    private sealed class Validation : IPipelineBehavior<Look, Decision>
+    private sealed class Authorization : Validation;
+
+    private class Validation : IPipelineBehavior<Look, Decision>
     {
         public Func<Decision>? Failure { get; set; }
 

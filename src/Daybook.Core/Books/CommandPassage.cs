@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Daybook.Core.Inputs;
 using Daybook.Core.Modeling;
 using Microsoft.Extensions.Logging;
@@ -19,8 +20,11 @@ internal sealed partial class CommandPassage(
     private CommandId _id = id;
     private int _reached;
 
-    /// <summary>The outcome that was found when a behavior failed. The behaviors after that one still run, and may deny access.</summary>
-    private Outcome? _found;
+    /// <summary>The rejection or exception of the first behavior that was skipped. Those after it still run, and may deny access.</summary>
+    private object? _skipped;
+
+    /// <summary>The options as the last behavior has passed them on.</summary>
+    private CommandOptions? _final;
 
     /// <summary>Whether the pipeline has found that an earlier attempt was accepted, and no behavior has denied access since.</summary>
     private bool _wasAccepted;
@@ -38,9 +42,10 @@ internal sealed partial class CommandPassage(
     private ValueTask<Outcome> PassAsync(int step, CommandOptions options)
     {
         _reached = step;
-        return step < model.Behaviors.Length ? BehaveAsync(step, options)
-            : _found is { } found ? new(Recorded(found))
-            : DecideAsync(options);
+        if (step < model.Behaviors.Length)
+            return BehaveAsync(step, options);
+        _final = options;
+        return _skipped is null ? DecideAsync(options) : AnswerFromRecordAsync(options);
     }
 
     private async ValueTask<Outcome> BehaveAsync(int step, CommandOptions options)
@@ -53,29 +58,47 @@ internal sealed partial class CommandPassage(
         }
         catch (Exception e)
         {
-            var isAllowed = RecordedOutcomes.MayOverrule(e, cancellationToken);
-            if (await OverruleAsync(step, options, isAllowed).ConfigureAwait(false) is { } recorded)
+            var isAllowed = RecordedOutcomes.MayOverrule(e, cancellationToken) && !AccessDenial.IsSuggestedBy(e.GetType().Name);
+            if (await OverruleAsync(step, options, e, isAllowed).ConfigureAwait(false) is { } recorded)
                 return Logged(recorded, e);
             throw;
         }
         if (outcome is not (Outcome.Rejected or Outcome.Conflict) || (_reached > step && !_wasAccepted))
             return outcome;
-        var isDenied = outcome is Outcome.Rejected rejected && AccessDenial.Is(rejected.Reason);
-        return await OverruleAsync(step, options, !isDenied).ConfigureAwait(false) ?? outcome;
+        var isDenied = outcome is Outcome.Rejected rejected && AccessDenial.IsSuggestedBy(rejected.Reason);
+        return await OverruleAsync(step, options, outcome, !isDenied).ConfigureAwait(false) ?? outcome;
     }
 
     /// <summary>What replaces the failure of a behavior; null when the failure stands.</summary>
-    private async ValueTask<Outcome?> OverruleAsync(int step, CommandOptions options, bool isAllowed)
+    private async ValueTask<Outcome?> OverruleAsync(int step, CommandOptions options, object failure, bool isAllowed)
     {
-        var hasPassed = _reached > step;
-        var recorded = isAllowed && (!hasPassed || _wasAccepted)
+        isAllowed &= !AccessDenial.IsSuggestedBy(model.Behaviors[step].Type.Name);
+        if (_reached > step)
+        {
+            var accepted = isAllowed && _wasAccepted
+                ? await pipeline.Recorded.OfSameSenderAsync(command, _id, _final!, cancellationToken).ConfigureAwait(false)
+                : null;
+            _wasAccepted = accepted is not null;
+            return accepted;
+        }
+        var recorded = isAllowed
             ? await pipeline.Recorded.OfAsync(command, _id, options, checksSender: true, cancellationToken).ConfigureAwait(false)
             : null;
-        _wasAccepted &= recorded is not null;
-        if (hasPassed || recorded is null or Outcome.InDoubt)
+        if (recorded is null or Outcome.InDoubt)
             return recorded;
-        _found = recorded;
+        _skipped ??= failure;
         return await PassAsync(step + 1, options).ConfigureAwait(false);
+    }
+
+    /// <summary>If a recorded header is missing now, the skipped behavior may be the one that identifies the sender. Its failure then
+    /// stands.</summary>
+    private async ValueTask<Outcome> AnswerFromRecordAsync(CommandOptions options)
+    {
+        if (await pipeline.Recorded.OfSameSenderAsync(command, _id, options, cancellationToken).ConfigureAwait(false) is { } recorded)
+            return Recorded(recorded);
+        if (_skipped is Exception failure)
+            ExceptionDispatchInfo.Throw(failure);
+        return (Outcome)_skipped!;
     }
 
     /// <summary>Has the command prepared and decided. If it fails and the model has changed, its handler may have met events of its

@@ -35,10 +35,23 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
         return await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } outcome ? command.Open(outcome) : null;
     }
 
-    /// <summary>The same for a command that cannot be created or has no handler, so that only its name can be compared. All partitions are
-    /// asked, and those that do not answer are left out: otherwise one of them would hide every such mistake.</summary>
+    /// <summary>The same, but only if the options have the tenant and all headers of the record.</summary>
+    public async ValueTask<Outcome?> OfSameSenderAsync(
+        SentCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken)
+    {
+        if (await RequestOfAsync(command, id).ConfigureAwait(false) is not { } request)
+            return null;
+        var probe = new RetryProbe(request.First.Stream, id, options, request.Fingerprint, "", requiresTenant: true, requiresHeaders: true);
+        return await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } outcome ? command.Open(outcome) : null;
+    }
+
+    /// <summary>The same for a command that cannot be created or has no handler, so that only its name can be compared. No behavior can
+    /// run for it, so a book with one that authorizes finds nothing. All partitions are asked, and those that do not answer are left
+    /// out: otherwise one of them would hide every such mistake.</summary>
     public async ValueTask<Outcome?> OfNameAsync(string name, CommandId id, CommandOptions options, CancellationToken cancellationToken)
     {
+        if (Array.Exists(models.Now.Behaviors, behavior => AccessDenial.IsSuggestedBy(behavior.Type.Name)))
+            return null;
         var (map, command) = (partitions.Map, ShortName(name));
         CommandId[] ids = FormerIds.Of(id) is { } former ? [id, former] : [id];
         var found = await Task.WhenAll(
@@ -50,9 +63,10 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
         {
             try
             {
+                var probe = new RetryProbe(
+                    OwnStream.In(partition, map), each, options, 0, command, requiresTenant: true, requiresHeaders: true);
                 return await partitions.OutcomeOfAsync(partition, each, cancellationToken).ConfigureAwait(false) is null ? null
-                    : await AskAsync(new RetryProbe(OwnStream.In(partition, map), each, options, 0, command, requiresTenant: true),
-                        cancellationToken).ConfigureAwait(false);
+                    : await AskAsync(probe, cancellationToken).ConfigureAwait(false);
             }
             catch (DaybookException)
             {

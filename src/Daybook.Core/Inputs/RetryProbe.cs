@@ -14,8 +14,10 @@ namespace Daybook.Core.Inputs;
 /// <param name="fingerprint">Its fingerprint; 0 to match any content.</param>
 /// <param name="command">The name of its type; empty to match any.</param>
 /// <param name="requiresTenant">Whether the tenants must be equal even if one of the two commands has none.</param>
+/// <param name="requiresHeaders">Whether each recorded header must be among those of the options.</param>
 internal sealed class RetryProbe(
-    StreamId stream, CommandId id, CommandOptions options, ulong fingerprint, string command, bool requiresTenant)
+    StreamId stream, CommandId id, CommandOptions options, ulong fingerprint, string command, bool requiresTenant,
+    bool requiresHeaders = false)
     : WriteRequest(id, options)
 {
     /// <summary>Takes the place of a command's name between processes. A release without probes reports it as unknown.</summary>
@@ -39,7 +41,8 @@ internal sealed class RetryProbe(
 
     /// <summary>Reads what follows <see cref="SentName"/>.</summary>
     public static RetryProbe Read(ref RecordDecoder decoder, in CommandHeader header) =>
-        new(decoder.ReadStream(), header.CommandId, header.Options, header.Fingerprint, decoder.ReadText(), decoder.ReadByte() != 0);
+        new(decoder.ReadStream(), header.CommandId, header.Options, header.Fingerprint, decoder.ReadText(), decoder.ReadByte() != 0,
+            decoder.ReadByte() != 0);
 
     /// <summary>Whether two commands were sent for different tenants. A command without a tenant conflicts with none.</summary>
     public static bool TenantsDiffer(string? one, string? other) => one is not null && other is not null && one != other;
@@ -60,10 +63,11 @@ internal sealed class RetryProbe(
         encoder.WriteText(stream.Value);
         encoder.WriteText(command);
         encoder.WriteByte(requiresTenant ? (byte)1 : (byte)0);
+        encoder.WriteByte(requiresHeaders ? (byte)1 : (byte)0);
     }
 
-    // A header that only one of the two has proves nothing: behaviors add and remove headers on the way.
-    private bool Contradicts(IReadOnlyDictionary<string, string>? recorded) => recorded is not null && Options.Headers is { } sent
-        && sent.Any(header => !header.Key.StartsWith("daybook.", StringComparison.Ordinal)
-            && recorded.TryGetValue(header.Key, out var value) && value != header.Value);
+    // Until all behaviors have run, a missing header proves nothing: a later one may add it.
+    private bool Contradicts(IReadOnlyDictionary<string, string>? recorded) => recorded is not null
+        && recorded.Any(header => !header.Key.StartsWith("daybook.", StringComparison.Ordinal)
+            && (Options.Headers?.GetValueOrDefault(header.Key) is { } sent ? sent != header.Value : requiresHeaders));
 }

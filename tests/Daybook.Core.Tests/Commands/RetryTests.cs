@@ -1,3 +1,4 @@
+using System.Security.Authentication;
 using Daybook.Core.Injection;
 using Daybook.Core.Inputs;
 using Daybook.Core.Modeling;
@@ -62,6 +63,57 @@ public sealed class RetryTests
         Assert.Equal("Not_Authorized", Assert.IsType<Outcome.Rejected>(await book.SendAsync(_buy, _id, s_ann)).Reason);
         (_script.Outer, _script.Inner) = (null, (_, _, _) => throw new UnauthorizedAccessException());
         await Assert.ThrowsAsync<UnauthorizedAccessException>(async () => await book.SendAsync(_buy, _id, s_ann));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Failure_stands_unless_the_retry_ends_up_with_the_recorded_headers(bool isRemote)
+    {
+        await using var book = await Builder().OpenAsync(Services());
+        var client = ClientOf(book, isRemote);
+        _script.Inner = SignedAs("ann");
+        var first = await client.SendAsync(_buy, _id, null, default);
+        _script.Outer = Reject("no");
+        Assert.Equal(first, await client.SendAsync(_buy, _id, null, default));
+
+        foreach (var (outer, inner) in new (Step?, Step?)[] { (null, Reject("no")), (Reject("no"), null), (Reject("no"), SignedAs("eve")) })
+        {
+            (_script.Outer, _script.Inner) = (outer, inner);
+            Assert.Equal("no", Assert.IsType<Outcome.Rejected>(await client.SendAsync(_buy, _id, null, default)).Reason);
+        }
+        foreach (var (outer, inner) in new (Step?, Step?)[] { (null, (_, _, _) => throw new TimeoutException()), (FailAfterwards, null) })
+        {
+            (_script.Outer, _script.Inner) = (outer, inner);
+            await Assert.ThrowsAsync<TimeoutException>(async () => await client.SendAsync(_buy, _id, null, default));
+        }
+        await Assert.ThrowsAsync<DaybookException>(async () => await client.SendAsync(new Gone.Buy(), _id, null, default));
+
+        static Step SignedAs(string user) => (_, options, next) => next(options.With("user", user));
+    }
+
+    [Fact]
+    public async Task Common_reasons_and_exceptions_deny_access()
+    {
+        await using var book = await Builder().OpenAsync(Services());
+        await book.SendAsync(_buy, _id);
+        foreach (var reason in new[] { "denied", "not-allowed", "NotYourCart", "missing_role", "no-user", "not-owner", "unauthorised" })
+        {
+            _script.Outer = Reject(reason);
+            Assert.Equal(reason, Assert.IsType<Outcome.Rejected>(await book.SendAsync(_buy, _id)).Reason);
+        }
+        _script.Outer = (_, _, _) => throw new AuthenticationException();
+        await Assert.ThrowsAsync<AuthenticationException>(async () => await book.SendAsync(_buy, _id));
+    }
+
+    [Fact]
+    public async Task Behavior_that_authorizes_is_never_skipped()
+    {
+        await using var book = await Builder().AddBehavior<Authorization>().OpenAsync(Services());
+        await book.SendAsync(_buy, _id);
+        _script.Authorization = (_, _, _) => throw new TimeoutException();
+        await Assert.ThrowsAsync<TimeoutException>(async () => await book.SendAsync(_buy, _id));
+        await Assert.ThrowsAsync<DaybookException>(async () => await book.SendAsync(new Gone.Buy(), _id));
     }
 
     [Fact]
@@ -152,6 +204,8 @@ public sealed class RetryTests
         public Step? Outer { get; set; }
 
         public Step? Inner { get; set; }
+
+        public Step? Authorization { get; set; }
     }
 
     private sealed class Outer(Script script) : ICommandBehavior
@@ -166,6 +220,19 @@ public sealed class RetryTests
         public ValueTask<Outcome> HandleAsync(
             object command, CommandId id, CommandOptions options, NextBehavior next, CancellationToken cancellationToken) =>
             script.Inner?.Invoke(id, options, next) ?? next(options);
+    }
+
+    private sealed class Authorization(Script script) : ICommandBehavior
+    {
+        public ValueTask<Outcome> HandleAsync(
+            object command, CommandId id, CommandOptions options, NextBehavior next, CancellationToken cancellationToken) =>
+            script.Authorization?.Invoke(id, options, next) ?? next(options);
+    }
+
+    private static class Gone
+    {
+        /// <summary>Has the name of the recorded command, but no handler.</summary>
+        public sealed record Buy;
     }
 
     private sealed record Buy(string Cart, int Count = 1);
