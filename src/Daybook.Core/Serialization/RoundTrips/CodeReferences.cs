@@ -24,16 +24,25 @@ internal static class CodeReferences
     /// <summary>The same, and the types of its casts, patterns and <c>typeof</c> expressions.</summary>
     public static IEnumerable<MemberInfo> WithTypes(MethodBase method) => Read(method, withTypes: true);
 
-    private static IEnumerable<MemberInfo> Read(MethodBase method, bool withTypes)
+    /// <summary>Its string literals.</summary>
+    public static IEnumerable<string> TextsOf(MethodBase method) =>
+        from each in TokensOf(method) where each.Operand == OperandType.InlineString select method.Module.ResolveString(each.Token);
+
+    private static IEnumerable<MemberInfo> Read(MethodBase method, bool withTypes) =>
+        from each in TokensOf(method)
+        where each.Operand is OperandType.InlineMethod or OperandType.InlineField || (withTypes && each.Operand != OperandType.InlineString)
+        select method.Module.ResolveMember(each.Token, method.DeclaringType?.GetGenericArguments(),
+            method.IsGenericMethod ? method.GetGenericArguments() : null)!;
+
+    private static IEnumerable<(OperandType Operand, int Token)> TokensOf(MethodBase method)
     {
         var code = method.GetMethodBody()?.GetILAsByteArray() ?? [];
         for (var at = 0; at < code.Length;)
         {
             var operand = s_operands[code[at] == TwoByteCode ? (short)((code[at++] << 8) | code[at++]) : code[at++]];
-            if (operand is OperandType.InlineMethod or OperandType.InlineField
-                || (withTypes && operand is OperandType.InlineType or OperandType.InlineTok))
-                yield return method.Module.ResolveMember(Int32At(code, at), method.DeclaringType?.GetGenericArguments(),
-                    method.IsGenericMethod ? method.GetGenericArguments() : null)!;
+            if (operand is OperandType.InlineMethod or OperandType.InlineField or OperandType.InlineType or OperandType.InlineTok
+                or OperandType.InlineString)
+                yield return (operand, Int32At(code, at));
             at += operand switch
             {
                 OperandType.InlineNone => 0,
