@@ -27,12 +27,8 @@ internal sealed class LocalPartitionClient(
 
     public PartitionMap Map => router.Map;
 
-    public ValueTask<Outcome> SendAsync(WriteRequest request)
-    {
-        request.Enter(admission);
-        router.Post(Map.Of(request.First.Stream), request);
-        return request.Task;
-    }
+    public ValueTask<Outcome> SendAsync(WriteRequest request) =>
+        TrailingTimers.Concern(request) ? TrailingTimers.SendAsync(request, this, PostAsync) : PostAsync(request);
 
     public ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
         AskAsync(partition, new OutcomeRequest(id), cancellationToken);
@@ -177,6 +173,13 @@ internal sealed class LocalPartitionClient(
     {
         await admission.DrainAsync(atMost).ConfigureAwait(false);
         router.Closing.Begin();
+    }
+
+    private ValueTask<Outcome> PostAsync(WriteRequest request)
+    {
+        request.Enter(admission);
+        router.Post(Map.Of(request.First.Stream), request);
+        return request.Task;
     }
 
     private ValueTask<TAnswer> AskAsync<TAnswer>(PartitionId partition, Request<TAnswer> request, CancellationToken cancellationToken) =>

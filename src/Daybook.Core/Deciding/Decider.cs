@@ -23,10 +23,9 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     {
         try
         {
-            if (!request.Expected.Allows(new StreamVersion(head.Version)))
+            if (!request.Allows(head.Version))
             {
-                var at = recorder.Conflict(request, head);
-                Conclude(request, at, new Outcome.Conflict(request.Id, request.First.Stream, new StreamVersion(head.Version)));
+                Conflict(request, head);
                 return true;
             }
             if (request is RawAppend raw)
@@ -144,6 +143,17 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         var batch = context.Batches.Open.Number;
         while (writes.TryNext(out var head, out var write))
             Apply(head, write, at, batch);
+    }
+
+    private void Conflict(WriteRequest request, StreamHead head)
+    {
+        if (request.DefersConflict && head.Version > request.Expected.Named?.Value)
+        {
+            context.Output.Replies.Add(new Reply(request, WriteRequest.Deferred));
+            return;
+        }
+        var at = recorder.Conflict(request, head);
+        Conclude(request, at, new Outcome.Conflict(request.Id, request.First.Stream, new StreamVersion(head.Version)));
     }
 
     private void Apply(StreamHead head, in StreamWrite write, Location at, long batch)

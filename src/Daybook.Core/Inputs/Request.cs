@@ -33,6 +33,14 @@ internal abstract class Request : PartitionInput
     }
 
     protected abstract void Complete(object? answer);
+
+    /// <summary>A copy that is not answered yet. A late answer to this request does not reach it.</summary>
+    protected virtual Request Copy()
+    {
+        var copy = (Request)MemberwiseClone();
+        (copy._admission, copy.Next) = (null, null);
+        return copy;
+    }
 }
 
 /// <summary>A request with the type of its answer.</summary>
@@ -53,6 +61,13 @@ internal abstract class Request<TAnswer> : Request, IValueTaskSource<TAnswer>
             _core.SetException(error);
         else
             _core.SetResult((TAnswer)answer!);
+    }
+
+    protected override Request Copy()
+    {
+        var copy = (Request<TAnswer>)base.Copy();
+        copy._core = default;
+        return copy;
     }
 
     TAnswer IValueTaskSource<TAnswer>.GetResult(short token) => _core.GetResult(token);

@@ -7,6 +7,12 @@ namespace Daybook.Core.Inputs;
 /// <summary>A command or an append.</summary>
 internal abstract class WriteRequest(CommandId id, CommandOptions options) : Request<Outcome>
 {
+    /// <summary>How many timer events may follow the expected version.</summary>
+    private int _timerEvents;
+
+    /// <summary>The answer to a request that <see cref="DefersConflict"/>. Nothing was recorded.</summary>
+    public static Outcome Deferred { get; } = new Outcome.Conflict(default, default, default);
+
     public CommandId Id { get; } = id;
 
     public CommandOptions Options { get; } = options;
@@ -54,6 +60,20 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
 
     /// <summary>Whether it was answered from the record of an earlier attempt.</summary>
     public bool IsRetry { get; set; }
+
+    /// <summary>Whether it is answered with <see cref="Deferred"/> if its stream is past the expected version.</summary>
+    public bool DefersConflict { get; set; }
+
+    /// <summary>Whether the only aggregate is at a version that the sender expects.</summary>
+    public bool Allows(long version) => Expected.Allows(new StreamVersion(version - _timerEvents));
+
+    /// <summary>A copy of a deferred request, for which a number of timer events may follow the expected version.</summary>
+    public WriteRequest Again(int timerEvents)
+    {
+        var copy = (WriteRequest)Copy();
+        (copy.DefersConflict, copy._timerEvents) = (false, timerEvents);
+        return copy;
+    }
 
     /// <summary>The aggregates that it names, under a naming.</summary>
     public virtual Target[] TargetsUnder(KeyNaming naming) => [First];

@@ -50,6 +50,9 @@ internal sealed class AggregateModel
     /// <summary>Whether it folds events with personal data. Its states are then never stored, and forgotten when somebody is.</summary>
     public bool HoldsPersonalData { get; set; }
 
+    /// <summary>Whether the book runs timers, whose events may be in its streams.</summary>
+    public bool HasTimers { get; set; }
+
     /// <summary>The default naming of the book that uses it; exact until that book is open.</summary>
     public KeyNaming Naming { get; private set; }
 

@@ -226,7 +226,7 @@ internal sealed class BookModelBuilder
             ? new PersonalCompiler(Serializer!).Compile(_events.Where(e => !Types.Has(e.Value)), Types.Without(_aggregates.Keys))
             : [];
         foreach (var aggregate in _aggregates.Values)
-            aggregate.HoldsPersonalData = personal.Any(type => aggregate.Knows(ReadAs(type.Type)));
+            (aggregate.HoldsPersonalData, aggregate.HasTimers) = (personal.Any(type => aggregate.Knows(ReadAs(type.Type))), HasTimers);
         return new EventCodec(Serializer!, [.. types], _upcasts, _ignored)
         {
             Versions = EventVersions.Of(_upcastTypes),

@@ -201,7 +201,7 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
         try
         {
             var request = transaction.Request;
-            if (!request.Expected.Allows(new StreamVersion(transaction.Version)))
+            if (!request.Allows(transaction.Version))
             {
                 request.Shrink(); // only a command of one aggregate expects a version, and is decided there
                 BeginAgain(transaction);

@@ -23,11 +23,11 @@ internal sealed class TwoProcesses : IPartitionNetwork, IAsyncDisposable
 
     public Book this[int partition] => _books[partition];
 
-    public static async Task<TwoProcesses> StartAsync(Type first, Type second)
+    public static async Task<TwoProcesses> StartAsync(Type first, Type second, Action<DaybookBuilder>? more = null)
     {
         var processes = new TwoProcesses();
-        await processes.OpenAsync(0, first);
-        await processes.OpenAsync(1, second);
+        await processes.OpenAsync(0, first, more);
+        await processes.OpenAsync(1, second, more);
         return processes;
     }
 
@@ -51,10 +51,11 @@ internal sealed class TwoProcesses : IPartitionNetwork, IAsyncDisposable
             await book.DisposeAsync();
     }
 
-    private async Task OpenAsync(int partition, Type handlers)
+    private async Task OpenAsync(int partition, Type handlers, Action<DaybookBuilder>? more)
     {
         var builder = new DaybookBuilder().UseLedgers(_ => new(Ledgers)).UseCoordinator(_ => new(_coordinator)).AddHandlers(handlers)
             .Configure(options => (options.Partitions, options.HandlerTimeout, options.CommandWindow) = (2, Wait.Limit, 1000));
+        more?.Invoke(builder);
         builder.Seams = _ => new BookSeams
         {
             Network = this,
