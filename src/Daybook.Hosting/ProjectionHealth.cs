@@ -1,3 +1,4 @@
+using Daybook.Core.Timers;
 using Daybook.Projections;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -32,8 +33,12 @@ internal static class ProjectionHealth
         ? $"reaction {id.Name[ProjectionId.ReactionPrefix.Length..]}"
         : $"projection {id.Name}";
 
-    private static bool IsRed(ProjectionStatus status) =>
-        status.IsOverdue || status is { State: ProjectionState.Stopped } or { State: ProjectionState.Parked, ParkedAt: null };
+    private static bool IsRed(ProjectionStatus status) => (status.IsOverdue && !HasLateTimers(status))
+        || status is { State: ProjectionState.Stopped } or { State: ProjectionState.Parked, ParkedAt: null };
+
+    /// <summary>They fail the progress check only: one unreachable service must not take all nodes out of the load balancer.</summary>
+    private static bool HasLateTimers(ProjectionStatus status) =>
+        status.Projection.Name == TimerWriter.Id.Name && status.State == ProjectionState.Retrying;
 
     private static string TextOf(ProjectionStatus status) => status.State is ProjectionState.Running or ProjectionState.CatchingUp
         ? $"lacks {status.Skipped} events that were skipped; rebuild it to have them"

@@ -45,6 +45,15 @@ public sealed class ProgressWatchTests
     }
 
     [Fact]
+    public void Timers_that_stay_late_fail_the_progress_check_but_keep_the_node_in_service()
+    {
+        var timers = new ProjectionId("reaction:timers", 1);
+        var late = Behind(0) with { Projection = timers, State = ProjectionState.Retrying, Error = "no answer", IsOverdue = true };
+        Assert.Equal("Retrying: no answer", Assert.Single(_watch.Look([s_owned], [late])).Value);
+        Assert.Equal(HealthStatus.Degraded, ProjectionHealth.Check([s_owned], [timers], [late]).Status);
+    }
+
+    [Fact]
     public void Lag_from_a_look_long_ago_is_not_compared()
     {
         Assert.Empty(_watch.Look([s_owned], [Behind(0)]));

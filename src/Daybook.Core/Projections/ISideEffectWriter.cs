@@ -12,8 +12,9 @@ internal interface ISideEffectWriter : IProjectionWriter
     /// <returns>The offset of the first record that is not applied yet.</returns>
     ValueTask<JournalOffset> StartAsync(IEventFeed feed, CancellationToken cancellationToken);
 
-    /// <summary>What is failing or late in the work that it does apart from its batches; null when nothing is.</summary>
-    string? TroubleIn(PartitionId partition);
+    /// <summary>What is failing or late in the work that it does apart from its batches, and for how long; null when nothing
+    /// is.</summary>
+    (string Reason, TimeSpan Lasting)? TroubleIn(PartitionId partition);
 
     /// <summary>Closes what it holds open for a partition that this epoch no longer drives. Never throws.</summary>
     ValueTask EndAsync(PartitionId partition, Epoch epoch);

@@ -59,7 +59,10 @@ internal sealed class ProjectionRunner
                 && _context.Time.GetElapsedTime(Volatile.Read(ref _troubledSince)) > _context.Options.OverdueAfter;
             if (status.State is ProjectionState.Running or ProjectionState.CatchingUp
                 && (_writer as ISideEffectWriter)?.TroubleIn(_feed.Partition) is { } trouble)
-                status = status with { State = ProjectionState.Retrying, Error = trouble, Code = ErrorCode.Unavailable };
+            {
+                status = status with { State = ProjectionState.Retrying, Error = trouble.Reason, Code = ErrorCode.Unavailable };
+                overdue = trouble.Lasting > _context.Options.OverdueAfter;
+            }
             return status with { Head = _feed.Head, IsOverdue = overdue };
         }
     }

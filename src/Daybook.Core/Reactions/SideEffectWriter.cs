@@ -74,7 +74,7 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
         }
     }
 
-    public virtual string? TroubleIn(PartitionId partition) => null;
+    public virtual (string Reason, TimeSpan Lasting)? TroubleIn(PartitionId partition) => null;
 
     public virtual ValueTask EndAsync(PartitionId partition, Epoch epoch) => ValueTask.CompletedTask;
 

@@ -38,6 +38,9 @@ internal sealed class PartitionTimers : IAsyncDisposable
     /// <summary>Why timers are late; null when none is known to be.</summary>
     public string? Trouble => _readError ?? _recordError ?? _sends.Trouble;
 
+    /// <inheritdoc cref="TimerTrouble.Lasting"/>
+    public TimeSpan LateFor => _trouble.Lasting;
+
     /// <summary>Has the queue read at a time, if nothing is expected earlier.</summary>
     public void Expect(DateTimeOffset at)
     {

@@ -8,6 +8,17 @@ internal sealed class TimerTrouble(TimerContext context)
 
     private readonly Lock _lock = new();
     private long? _loggedAt;
+    private long? _since;
+
+    /// <summary>How long timers have been late without a break.</summary>
+    public TimeSpan Lasting
+    {
+        get
+        {
+            lock (_lock)
+                return _since is { } since ? context.Time.GetElapsedTime(since) : TimeSpan.Zero;
+        }
+    }
 
     /// <summary>The text of an error; null for one that is normal while a book closes or a partition moves.</summary>
     /// <param name="error">The error.</param>
@@ -24,6 +35,7 @@ internal sealed class TimerTrouble(TimerContext context)
         lock (_lock)
         {
             var reason = trouble();
+            _since = reason is null ? null : _since ?? context.Time.GetTimestamp();
             if (reason is null && _loggedAt is not null)
             {
                 _loggedAt = null;

@@ -23,7 +23,8 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
 
     internal override EventAudience Audience => EventAudience.Timers;
 
-    public override string? TroubleIn(PartitionId partition) => _partitions.GetValueOrDefault(partition)?.Trouble;
+    public override (string Reason, TimeSpan Lasting)? TroubleIn(PartitionId partition) =>
+        _partitions.GetValueOrDefault(partition) is { Trouble: { } reason } timers ? (reason, timers.LateFor) : null;
 
     public override async ValueTask EndAsync(PartitionId partition, Epoch epoch)
     {

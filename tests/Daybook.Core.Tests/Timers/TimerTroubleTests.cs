@@ -28,7 +28,11 @@ public sealed class TimerTroubleTests
         Assert.Equal("slow", await HeldAsync(book, "slow", "together", "later"));
         Assert.Equal(ProjectionState.Retrying, book.StatusOf(Sender).State);
         Assert.Contains(nameof(Expire), book.StatusOf(Sender).Error, StringComparison.Ordinal);
-        await book.WaitAsync(100);
+        Assert.False(book.StatusOf(Sender).IsOverdue);
+        await book.WaitAsync(30);
+        Assert.True(book.StatusOf(Sender).IsOverdue);
+        await book.WaitAsync(70);
+        Assert.False(book.StatusOf(Sender).IsOverdue);
         Assert.Equal("", await HeldAsync(book, "slow"));
         Assert.Equal(ProjectionState.Running, book.StatusOf(Sender).State);
         Assert.Equal((2, 1), (book.Logged("Warning", "are late"), book.Logged("Information", "no longer late")));
@@ -65,6 +69,7 @@ public sealed class TimerTroubleTests
         await book.WaitAsync(100);
         Assert.Equal("retried cancelled", await HeldAsync(book, "retried", "cancelled", "fine"));
         Assert.InRange(attempts, 16, 30);
+        Assert.True(book.StatusOf(Sender).IsOverdue);
         Assert.Matches("retried: 2, such as .*Expire.*: no answer", book.StatusOf(Sender).Error);
         Assert.Equal(2, book.Logged("Warning", "no answer"));
         await book.SendAsync(new Buy("cancelled"));
