@@ -34,7 +34,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, TC
         (TCommand Command, CommandId Id) sent;
         try
         {
-            var read = JsonBody.Parse<TBody>(body, json.Strict);
+            var read = json.Parse<TBody>(body);
             sent.Id = await retries.IdAsync(id => commandOf(read, id)).ConfigureAwait(false);
             sent.Command = commandOf(read, sent.Id);
         }

@@ -13,6 +13,9 @@ namespace Daybook.AspNetCore;
 /// The cached contracts of a model's types end with this object, so that a plugin can leave memory.</summary>
 internal sealed class GatewayJson
 {
+    /// <summary>Reads the member names that releases up to 0.1.0 expected; null if the application has the same.</summary>
+    private readonly JsonSerializerOptions? _formerNames;
+
     /// <param name="services">The container of the application.</param>
     /// <param name="model">The book's model; null for bodies that are not its commands.</param>
     public GatewayJson(IServiceProvider services, BookModel? model)
@@ -31,6 +34,8 @@ internal sealed class GatewayJson
         };
         Responses = new JsonSerializerOptions(application) { TypeInfoResolver = resolver.WithAddedModifier(WriteRequiredMembers) };
         Lenient = [Responses, .. book is null ? [] : new[] { book }];
+        if (model is not null && (Strict.PropertyNamingPolicy != JsonNamingPolicy.CamelCase || !Strict.PropertyNameCaseInsensitive))
+            _formerNames = new(Strict) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase, PropertyNameCaseInsensitive = true };
     }
 
     /// <summary>Reads bodies. A command comes from outside: a field that is misspelled or missing is an error, not a default.</summary>
@@ -41,6 +46,29 @@ internal sealed class GatewayJson
 
     /// <summary>The ways in which an earlier release may have read a body, to recognize the retry of a command that it accepted.</summary>
     public IReadOnlyList<JsonSerializerOptions> Lenient { get; }
+
+    /// <summary>Reads a body. Clients of earlier releases name its members in camel case, whatever the application has chosen.</summary>
+    /// <exception cref="HttpProblemException">400: it is not valid; the message uses the application's names.</exception>
+    public T Parse<T>(MemoryStream body)
+        where T : notnull
+    {
+        try
+        {
+            return JsonBody.Parse<T>(body, Strict);
+        }
+        catch (HttpProblemException e) when (e.IsAboutJson && _formerNames is not null)
+        {
+            try
+            {
+                return JsonBody.Parse<T>(body, _formerNames);
+            }
+            catch (HttpProblemException)
+            {
+                // the first error is reported
+            }
+            throw;
+        }
+    }
 
     /// <summary>What <c>ConfigureHttpJsonOptions</c> has set.</summary>
     public static JsonSerializerOptions OfApplication(IServiceProvider services) =>

@@ -70,16 +70,16 @@ internal sealed class PluginCommands(IServiceProvider services, BookModel progra
     /// <summary>The commands of one model that are served, and how they are read.</summary>
     private sealed record Served(CommandNames Names, GatewayJson Json)
     {
-        public SentCommand Read(string name, MemoryStream body) => Names.Find(name).Accept(new Reader(body, Json.Strict, IsChecked: true));
+        public SentCommand Read(string name, MemoryStream body) => Names.Find(name).Accept(new Reader(body, Json, Lenient: null));
 
         public IEnumerable<Func<CommandId, object>> LenientReadings(string name, MemoryStream body) => Json.Lenient.Select(
-            lenient => (Func<CommandId, object>)(_ => Names.Find(name).Accept(new Reader(body, lenient, IsChecked: false)).Command));
+            lenient => (Func<CommandId, object>)(_ => Names.Find(name).Accept(new Reader(body, Json, lenient)).Command));
     }
 
-    private sealed record Reader(MemoryStream Body, JsonSerializerOptions Json, bool IsChecked) : ICommandVisitor<SentCommand>
+    private sealed record Reader(MemoryStream Body, GatewayJson Json, JsonSerializerOptions? Lenient) : ICommandVisitor<SentCommand>
     {
         public SentCommand Visit<TCommand>(CommandBinding<TCommand> binding)
             where TCommand : notnull => new SentCommand<TCommand>(
-                binding, IsChecked ? JsonBody.Parse<TCommand>(Body, Json) : JsonBody.Deserialize<TCommand>(Body, Json));
+                binding, Lenient is null ? Json.Parse<TCommand>(Body) : JsonBody.Deserialize<TCommand>(Body, Lenient));
     }
 }

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+
 namespace Daybook.Hosting.Tests.Http;
 
 [Integration]
@@ -27,5 +30,17 @@ public sealed class BodyTests(SharedGateway shared) : IClassFixture<SharedGatewa
         var answer = await shared.Gateway.SendAsync("Ship", $$"""{"parcel":"b",{{members}}}""");
         Assert.True(answer.Status == 201, answer.Detail);
         Assert.Equal(summary, answer.Body.GetProperty("result").GetProperty("summary").GetString());
+    }
+
+    [Fact]
+    public async Task Client_of_an_earlier_release_keeps_its_member_names_under_another_naming_policy()
+    {
+        await using var gateway = await Gateway.StartAsync(
+            book: book => book.AddHandlers(typeof(ParcelHandlers)),
+            replace: services => services.ConfigureHttpJsonOptions(
+                json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower));
+        Assert.Equal(200, (await gateway.SendAsync("Ship", """{"parcel":"a","shipping_speed":1}""")).Status);
+        Assert.Equal(200, (await gateway.SendAsync("Ship", """{"parcel":"b","shippingSpeed":1}""")).Status);
+        Assert.Equal("The body lacks 'shipping_speed'.", (await gateway.SendAsync("Ship", """{"parcel":"c"}""")).Problem(400));
     }
 }
