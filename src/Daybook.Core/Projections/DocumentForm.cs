@@ -19,6 +19,7 @@ public sealed class DocumentForm<TDocument>
     private readonly JsonTypeInfo<TDocument> _info;
     private readonly Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? _kept;
     private readonly bool _isIdentity;
+    private readonly RuntimeTypeCheck _runtimeTypes;
 
     /// <summary>Examines the document type.</summary>
     /// <param name="json">How documents are written.</param>
@@ -38,6 +39,7 @@ public sealed class DocumentForm<TDocument>
             _isIdentity = RoundTrip.Of(type, json, isExact: true, keepsSignOfZero: kept is null).IsIdentity;
         }
         _info = InfoIn(json);
+        _runtimeTypes = new(json);
     }
 
     private static JsonTypeInfo<TDocument> InfoIn(JsonSerializerOptions json)
@@ -66,6 +68,8 @@ public sealed class DocumentForm<TDocument>
             return document;
         var written = new ArrayBufferWriter<byte>();
         Write(document, written);
+        if (_runtimeTypes.Loss(document, typeof(TDocument)) is { } loss)
+            throw new JsonException($"The document would lose data. {loss}");
         var stored = _kept is null ? written.WrittenMemory : _kept(written.WrittenMemory);
         return Read(stored.Span) ?? throw new JsonException("It is stored as null.");
     }

@@ -106,6 +106,8 @@ internal sealed class EventCodec(
             throw new DaybookException(ErrorCode.HandlerFailed,
                 $"An event of type '{type.Type}' cannot be serialized: {ExceptionText.Of(e)}", e);
         }
+        if (!type.IsIdentity && (serializer as JsonEventSerializer)?.RuntimeTypes.Loss(@event, type.Type) is { } loss)
+            throw new DaybookException(ErrorCode.HandlerFailed, $"An event of type '{type.Type}' would lose data. {loss}");
         return new EventData(type.Name, body.WrittenMemory);
     }
 

@@ -31,9 +31,12 @@ public sealed class JsonEventSerializer : IEventSerializer
                 [.. resolvers, .. TypeReflection.IsSupported ? [new DefaultJsonTypeInfoResolver()] : (IJsonTypeInfoResolver[])[]]),
         };
         _options.MakeReadOnly();
+        RuntimeTypes = new(_options);
     }
 
     internal JsonSerializerOptions Options => _options;
+
+    internal RuntimeTypeCheck RuntimeTypes { get; }
 
     /// <summary>
     /// Has System.Text.Json forget types that were not used for a second. It remembers their members for the whole process, and looks for

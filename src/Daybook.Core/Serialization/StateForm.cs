@@ -142,6 +142,8 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"A state of type '{state.GetType()}' is read back as '{read.GetType()}'; mark '{type}' with [JsonDerivedType] for each " +
                 "type derived from it.");
+        if ((serializer as JsonEventSerializer)?.RuntimeTypes.Loss(state, type) is { } loss)
+            throw new DaybookException(ErrorCode.HandlerFailed, $"A '{type}' would lose data if it were stored. {loss}");
         if (TypeReflection.IsSupported && Comparers?.Lost(state, read) is { } comparer)
             throw new DaybookException(ErrorCode.HandlerFailed,
                 $"A state of type '{type}' cannot be stored: a collection in it would lose its comparer '{comparer}'. Set the comparer " +
