@@ -3,16 +3,20 @@ using Daybook.Subjects;
 
 namespace Daybook.Core.Checks;
 
-/// <summary>Reads all events of a book, and tries the stored key of each data subject on the first event about it.</summary>
+/// <summary>Reads all events of a book, and tries the stored key of each data subject on the first event or timer about it.</summary>
 /// <param name="store">The key store.</param>
 /// <param name="isForgotten">Whether the book has forgotten a subject, which then needs no key.</param>
 internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForgotten)
 {
     private const int AtOnce = 1000;
 
+    /// <summary>A smaller book is read again at each start until it has personal data.</summary>
+    private const int FewEvents = 1000;
+
     private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
-    private readonly List<(string Subject, string Type, byte[] Data)> _untried = [];
+    private readonly List<SealedPart> _untried = [];
     private SubjectKey? _lastRight;
+    private long _events;
 
     /// <summary>The subjects for which the store has no key or the wrong one.</summary>
     public HashSet<string> Lost { get; } = new(StringComparer.Ordinal);
@@ -24,8 +28,8 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
     {
         await foreach (var recorded in book.EventsAsync(cancellationToken).ConfigureAwait(false))
         {
-            foreach (var (subject, data) in SealedPartsOf(recorded).Where(part => _seen.Add(part.Subject)))
-                _untried.Add((subject, recorded.Type, data));
+            _events++;
+            _untried.AddRange(SealedPartsOf(recorded).Where(part => _seen.Add(part.Subject)));
             if (_untried.Count >= AtOnce)
                 await TryKeysAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -35,21 +39,21 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
 
     /// <summary>The first <see cref="KeyWitnesses"/> of the book: a new key without a subject, which no earlier copy of the store has, and
     /// the key with the last name, which an interrupted copy lacks.</summary>
-    /// <returns>None for a book that has no personal data yet.</returns>
+    /// <returns>None for a small book that has no personal data yet.</returns>
     public async Task<IReadOnlyList<SubjectKey>> MarkAsync(Guid id, CancellationToken cancellationToken)
     {
-        if (_seen.Count == 0)
+        if (_seen.Count == 0 && _events < FewEvents)
             return [];
         var mark = await store.AddAsync([SubjectKeyRing.NewKey($"{SubjectKeyRing.OwnPrefix}check-{id:N}")], cancellationToken)
             .ConfigureAwait(false);
         return _lastRight is null ? mark : [_lastRight, .. mark];
     }
 
-    private static List<(string Subject, byte[] Data)> SealedPartsOf(RecordedEvent recorded)
+    private static List<SealedPart> SealedPartsOf(RecordedEvent recorded)
     {
         try
         {
-            return SealedBody.Is(recorded.Data.Span) ? SealedBody.Read(recorded.Data.Span, out _) : [];
+            return PersonalEvents.PartsOf(recorded.Type, recorded.Data.Span);
         }
         catch (DaybookException)
         {

@@ -139,7 +139,7 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
         {
             var emitted = Taken(target.Model.Codec, events[i]);
             Fold(target, ref state, isKnown, (events[i] as TaggedEvent)?.Event ?? events[i], emitted.Read, emitted.ChangesState);
-            if (events[i] is ScheduledCommand timer && target.Model.Codec.Personal.Values?.Has(timer.Command.GetType()) == true)
+            if (events[i] is ScheduledCommand timer && target.Model.Codec.Personal.Values is not null)
                 (timers ??= []).Add((i, timer.Command, (CommandScheduled)emitted.Read));
             events[i] = target.Model.Codec.Seal(emitted.Written, target.Stream);
         }
@@ -148,12 +148,17 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
         return new StreamWrite(target.Stream, target.Model, version + events.Count, events, state, isKnown);
     }
 
-    /// <summary>Encrypts the personal members of scheduled commands. The other events show whom they are about.</summary>
+    /// <summary>Encrypts the personal members of scheduled commands. The other events show whom and what they are about.</summary>
     private static void Seal(Target target, ArraySegment<object> events, List<(int Place, object Command, CommandScheduled Stored)> timers)
     {
-        var (codec, subject) = (target.Model.Codec, PersonalOutcomes.SubjectOf(PersonalOutcomes.SealedEvents(events), target.Stream));
+        var (codec, personal) = (target.Model.Codec, PersonalOutcomes.SealedEvents(events).ToArray());
+        var subject = PersonalOutcomes.SubjectOf(personal, target.Stream);
+        var texts = personal.SelectMany(codec.Personal.TextsOf).ToHashSet(StringComparer.OrdinalIgnoreCase);
         foreach (var (place, command, stored) in timers)
-            events[place] = codec.Encode(stored with { Body = codec.Personal.Values!.Seal(command, stored.Body, subject) });
+        {
+            if (codec.Personal.Values!.SealTimer(command, stored.Body, subject, texts) is var body && body != stored.Body)
+                events[place] = codec.Encode(stored with { Body = body });
+        }
     }
 
     /// <summary>Folds an event into a state if that is known.</summary>

@@ -24,12 +24,18 @@ internal static class PersonalOutcomes
         if (codec.Personal.Values is not { } values || (result is null && decision.Detail is null))
             return null;
         var events = SealedEvents(writes?.SelectMany(write => write.Events) ?? []).ToArray();
-        var subject = SubjectOf(events, request.First.Stream);
-        if (result is { } marked && decision.Result is { } value && values.Has(value.GetType()))
-            return marked with { Data = values.Seal(value, marked.Data, subject) };
         var json = result?.Data ?? JsonTexts.Quote(decision.Detail!);
         var texts = JsonTexts.In(json.Span);
-        var isPersonal = JsonTexts.Quotes(texts, values.TextsOf(request.Command).Concat(events.SelectMany(codec.Personal.TextsOf)));
+        var isWhole = result is { } declared && values.Wholes.Contains(declared.Type);
+        var isMarked = result is not null && decision.Result is { } value && values.Has(value.GetType());
+        // A result of an order may quote its customer, who is the one that gets forgotten.
+        var quoted = (isWhole || isMarked) && events.Length == 0 && !request.First.Model.HoldsPersonalData
+            ? QuotedAggregate(texts, targets, states) : null;
+        var subject = quoted ?? SubjectOf(events, request.First.Stream);
+        if (isMarked && !isWhole)
+            return result!.Value with { Data = values.Seal(decision.Result!, json, subject) };
+        var isPersonal = isWhole
+            || JsonTexts.Quotes(texts, values.TextsOf(request.Command).Concat(events.SelectMany(codec.Personal.TextsOf)));
         if ((isPersonal ? subject : QuotedAggregate(texts, targets, states)) is not { } about)
             return null;
         // The state of a forgotten subject has no personal data left, so a quote from it can stay readable.

@@ -35,10 +35,40 @@ internal static class PersonalValueCompiler
             return null;
         var types = commands.SelectMany(command => new[] { command.CommandType, command.Result?.Type, PreparedFor(command) })
             .OfType<Type>().Distinct().Select(type => Compile(type, json.Options)).OfType<PersonalType>().ToArray();
-        var prepared = commands.Where(command => types.Any(type => type.Type == PreparedFor(command)))
+        var wholes = commands.SelectMany(command => new[] { command.Result?.Type, PreparedFor(command) }).OfType<Type>()
+            .Where(type => IsWhole(type, json.Options)).Select(type => type.ToString()).ToHashSet(StringComparer.Ordinal);
+        if (!hasPersonalEvents && types.Length == 0 && wholes.Count == 0)
+            return null;
+        var prepared = commands.Where(command => command.Preparation is not null)
             .ToDictionary(command => command.CommandType, command => PreparedFor(command)!);
-        return hasPersonalEvents || types.Length > 0 ? new PersonalValues(types, prepared, serializer, keys) : null;
+        var timers = commands.Select(command => WithTexts(command, Array.Find(types, one => one.Type == command.CommandType), json.Options))
+            .Where(type => type.Members.Length > 0).ToDictionary(type => type.Type);
+        return new PersonalValues(types, prepared, serializer, keys) { Wholes = wholes, Commands = timers };
     }
+
+    private static bool IsWhole(Type type, JsonSerializerOptions json) =>
+        NestedMarks.InfoOf(type, json) is { Kind: not JsonTypeInfoKind.Object } or { PolymorphismOptions: not null }
+        && NestedMarks.AreIn(type, json);
+
+    /// <summary>Adds the unmarked text members of a command, except those that name an aggregate or a subject.</summary>
+    private static PersonalType WithTexts(CommandBinding command, PersonalType? marked, JsonSerializerOptions json)
+    {
+        var type = marked ?? new PersonalType(command.CommandType, PersonalValues.Name, [], [null]);
+        if (NestedMarks.InfoOf(type.Type, json) is not { Kind: JsonTypeInfoKind.Object } info)
+            return type;
+        var names = PropertyMarks.In<DataSubjectAttribute>(type.Type).Select(mark => mark.Property.Name).Concat(command.KeyProperties)
+            .ToHashSet(StringComparer.Ordinal);
+        var texts =
+            from property in type.Type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            where property.PropertyType == typeof(string) && !names.Contains(property.Name)
+            let stored = PersonalCompiler.NameOf(property, info)
+            where stored is not null && !Array.Exists(type.Members, member => member.Name == stored)
+            select MemberOf(stored, ErasedValueOf(property, null, json), 0);
+        return type with { Members = [.. type.Members, .. texts] };
+    }
+
+    private static PersonalMember MemberOf(string stored, string erased, int subject) =>
+        new(stored, Encoding.UTF8.GetBytes($"\"{JsonEncodedText.Encode(stored)}\":{erased}"), subject);
 
     private static Type? PreparedFor(CommandBinding command) => command.Preparation?.GenericTypeArguments[1];
 
@@ -56,9 +86,8 @@ internal static class PersonalValueCompiler
                let stored = PersonalCompiler.NameOf(property, info)
                where stored is not null
                let mark = marks.GetValueOrDefault(property)
-               let erased = $"\"{JsonEncodedText.Encode(stored)}\":{ErasedValueOf(property, mark?.Replacement, json)}"
                let subject = Array.FindIndex(subjects, subject => subject.Property.Name == mark?.Subject)
-               select new PersonalMember(stored, Encoding.UTF8.GetBytes(erased), Math.Max(0, subject)),
+               select MemberOf(stored, ErasedValueOf(property, mark?.Replacement, json), Math.Max(0, subject)),
         ];
         var readers = subjects.Select(subject => PersonalCompiler.ReaderOf(type, subject.Property, subject.Marks[0].Category));
         return members.Length == 0 ? null

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using Daybook.Core.Serialization.Shapes;
 
 namespace Daybook.Core.Serialization;
@@ -13,21 +12,9 @@ namespace Daybook.Core.Serialization;
 /// <param name="known">The shapes of other releases.</param>
 internal sealed class CommandForm(ValueCheck check, TypeShape? shape, KnownShapes known)
 {
-    private const int IdLength = 12;
-
-    private static ReadOnlySpan<byte> StampStart => ",\"daybook.shape\":\""u8;
-
-    private static ReadOnlySpan<byte> StampEnd => "\"}"u8;
-
     /// <summary>The body of a timer's command.</summary>
     /// <exception cref="Exception">The command does not survive serialization.</exception>
-    public byte[] Store(object command)
-    {
-        var body = check.Write(command);
-        return shape?.Shape.Kind == ShapeKind.Object && body is [(byte)'{', _, .., (byte)'}']
-            ? [.. body.AsSpan(..^1), .. StampStart, .. Encoding.ASCII.GetBytes(shape.Id), .. StampEnd]
-            : body;
-    }
+    public byte[] Store(object command) => ShapeStamp.Add(check.Write(command), shape?.Shape.Kind == ShapeKind.Object ? shape.Id : null);
 
     /// <summary>Writes a command for another process. Only enums need the stamp there, as the body names its members.</summary>
     /// <exception cref="Exception">The command does not survive serialization.</exception>
@@ -45,16 +32,15 @@ internal sealed class CommandForm(ValueCheck check, TypeShape? shape, KnownShape
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the type has changed incompatibly.</exception>
     public ReadOnlySpan<byte> Open(ReadOnlySpan<byte> body, out bool isChecked)
     {
-        var start = body.Length - StampStart.Length - IdLength - StampEnd.Length;
         isChecked = shape is null;
-        if (start <= 0 || !body[start..].StartsWith(StampStart) || !body.EndsWith(StampEnd))
+        if (ShapeStamp.Of(body) is not { } id)
             return body;
-        var id = Encoding.ASCII.GetString(body.Slice(start + StampStart.Length, IdLength));
-        var changes = shape is null || id == shape.Id ? [] : known.ChangesSince(id, shape);
+        var changes = shape is null || id == shape.Id ? []
+            : known.ChangesSince(id == ShapeStamp.First ? known.FirstIdOf(shape) : id, shape);
         if (changes is [_, ..])
             throw new DaybookException(ErrorCode.InvalidArgument, shape!.Explain(changes));
-        isChecked = changes is not null;
-        return (byte[])[.. body[..start], (byte)'}'];
+        isChecked |= changes is not null && id != ShapeStamp.First;
+        return ShapeStamp.Remove(body);
     }
 
     /// <summary>Checks that a command has all that its body gave.</summary>

@@ -1,3 +1,6 @@
+using System.Buffers;
+using Daybook.Core.Subjects;
+
 namespace Daybook.Core.Serialization;
 
 /// <summary>Decrypts the commands of timers.</summary>
@@ -12,18 +15,25 @@ internal static class SealedCommands
     public static async ValueTask<byte[]> OpenAsync(
         EventCodec codec, ReadOnlyMemory<byte> stored, Func<Type, bool> isType, CancellationToken cancellationToken)
     {
+        if (!SealedBody.Is(stored.Span))
+            return stored.ToArray();
         var values = codec.Personal.Values ?? throw new DaybookException(ErrorCode.InvalidArgument,
             "The command has encrypted members, but this program marks nothing with [PersonalData] or has no key store. Restore both.");
-        return await values.OpenAsync(stored, isType, cancellationToken).ConfigureAwait(false) ?? [];
+        // Decrypted members are appended, but the stamp must stay last.
+        var opened = await values.OpenAsync(ShapeStamp.Remove(stored.Span), isType, cancellationToken).ConfigureAwait(false);
+        return ShapeStamp.Add(opened ?? [], ShapeStamp.Of(stored.Span));
     }
 
-    /// <summary>The body of a <see cref="CommandScheduled"/> with its command decrypted.</summary>
+    /// <summary>The body of a <see cref="CommandScheduled"/> with its command decrypted, and its members in their original order.</summary>
     public static async ValueTask<ReadOnlyMemory<byte>> RevealAsync(
         EventCodec codec, RecordedEvent recorded, CancellationToken cancellationToken)
     {
         var scheduled = (CommandScheduled)codec.Read(recorded.Type, recorded.Data.Span);
-        var body = await OpenAsync(codec, scheduled.Body, type => type.FullName == scheduled.Command, cancellationToken)
-            .ConfigureAwait(false);
-        return codec.Encode(scheduled with { Body = body }).Data;
+        if (!SealedBody.Is(scheduled.Body) || codec.Personal.Values?.CommandNamed(scheduled.Command) is not { } type)
+            return recorded.Data;
+        var opened = await OpenAsync(codec, scheduled.Body, other => other == type, cancellationToken).ConfigureAwait(false);
+        var body = new ArrayBufferWriter<byte>();
+        codec.Serializer.Serialize(codec.Serializer.Deserialize(type, ShapeStamp.Remove(opened)), body);
+        return codec.Encode(scheduled with { Body = ShapeStamp.Add(body.WrittenSpan.ToArray(), ShapeStamp.Of(opened)) }).Data;
     }
 }

@@ -35,7 +35,7 @@ internal sealed record StoredCommand(
 {
     /// <summary>Sends it. The same timer always sends the same id.</summary>
     public ValueTask<Outcome> SendAsync(IDaybook book, CancellationToken cancellationToken) => book.SendAsync(
-        Type, Body, new CommandId(Id),
+        Type, ShapeStamp.OrFirst(Body), new CommandId(Id),
         new CommandOptions { CausationId = CausationId, CorrelationId = CorrelationId, Tenant = Tenant, Headers = Headers },
         cancellationToken);
 }

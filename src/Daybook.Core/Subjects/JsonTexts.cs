@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json;
 
@@ -28,6 +29,21 @@ internal static class JsonTexts
     /// <summary>A text with asterisks in place of the values.</summary>
     public static string Redact(string text, IEnumerable<string> values) => values.OrderByDescending(value => value.Length)
         .Aggregate(text, (rest, value) => rest.Replace(value, "***", StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>JSON with asterisks in place of the values, wherever one of its strings quotes them.</summary>
+    public static byte[] Redact(ReadOnlySpan<byte> json, List<string> values)
+    {
+        var (redacted, copied) = (new ArrayBufferWriter<byte>(), 0);
+        for (var reader = new Utf8JsonReader(json); values.Count > 0 && reader.Read();)
+        {
+            if (reader.TokenType != JsonTokenType.String || reader.GetString() is not { } text || !Quotes([text], values))
+                continue;
+            redacted.Write(json[copied..(int)reader.TokenStartIndex]);
+            redacted.Write(Quote(Redact(text, values)));
+            copied = (int)reader.BytesConsumed;
+        }
+        return [.. redacted.WrittenSpan, .. json[copied..]];
+    }
 
     /// <summary>A text as a JSON string.</summary>
     public static byte[] Quote(string text)

@@ -46,15 +46,19 @@ internal sealed class PersonalEvents(IEnumerable<PersonalType> types, SubjectKey
     /// <exception cref="KeysNeededException">A key is not loaded.</exception>
     /// <exception cref="ForgottenSubjectException">A subject was forgotten.</exception>
     /// <exception cref="DaybookException">The event names no subject (<see cref="ErrorCode.HandlerFailed"/>).</exception>
-    public ReadOnlyMemory<byte> Seal(object @event, ReadOnlyMemory<byte> body, StreamId stream)
+    public ReadOnlyMemory<byte> Seal(object @event, ReadOnlyMemory<byte> body, StreamId stream) =>
+        Seal(_types[@event.GetType()], @event, body, stream);
+
+    /// <summary>The same for a value whose personal members the caller names.</summary>
+    public ReadOnlyMemory<byte> Seal(PersonalType type, object value, ReadOnlyMemory<byte> body, StreamId stream)
     {
-        var (type, plain) = (_types[@event.GetType()], new List<Range>());
-        var personal = BySubject(type, @event, body.Span, stream, plain);
+        var plain = new List<Range>();
+        var personal = BySubject(type, value, body.Span, stream, plain);
         return personal.Count == 0 ? body : SealedBody.Write(body.Span, plain, Encrypt(type, body.Span, personal));
     }
 
     /// <summary>The subjects of whom an event has data that are not encrypted.</summary>
-    /// <inheritdoc cref="Seal"/>
+    /// <inheritdoc cref="Seal(object, ReadOnlyMemory{byte}, StreamId)"/>
     public IReadOnlyCollection<string> PlainSubjects(object @event, ReadOnlySpan<byte> body, StreamId stream) =>
         SealedBody.Is(body) ? [] : BySubject(_types[@event.GetType()], @event, body, stream, []).ConvertAll(found => found.Subject);
 
@@ -68,7 +72,11 @@ internal sealed class PersonalEvents(IEnumerable<PersonalType> types, SubjectKey
     /// <param name="body">What was stored.</param>
     /// <exception cref="KeysNeededException">A key is not loaded.</exception>
     /// <exception cref="DaybookException">A key is lost, or the data are damaged (<see cref="ErrorCode.Corrupted"/>).</exception>
-    public ReadOnlySpan<byte> Open(string eventType, Type type, ReadOnlySpan<byte> body)
+    public ReadOnlySpan<byte> Open(string eventType, Type type, ReadOnlySpan<byte> body) =>
+        Open(eventType, _types.GetValueOrDefault(type), body);
+
+    /// <summary>The same for a value whose personal members the caller names; null for none.</summary>
+    public ReadOnlySpan<byte> Open(string eventType, PersonalType? personal, ReadOnlySpan<byte> body)
     {
         var (opened, hasErased) = (new ArrayBufferWriter<byte>(body.Length), false);
         var subjects = SealedBody.Read(body, out var plain);
@@ -82,7 +90,7 @@ internal sealed class PersonalEvents(IEnumerable<PersonalType> types, SubjectKey
                     $"What an event has about the data subject '{subject}'"));
             hasErased |= key.ForgottenAt is not null;
         }
-        if (hasErased && _types.TryGetValue(type, out var personal))
+        if (hasErased && personal is not null)
             AddErased(personal, opened);
         opened.Write("}"u8);
         return opened.WrittenSpan;
@@ -102,12 +110,21 @@ internal sealed class PersonalEvents(IEnumerable<PersonalType> types, SubjectKey
         }
     }
 
+    /// <summary>What is encrypted in an event, or in the command that an event of timers holds.</summary>
+    /// <exception cref="DaybookException">The body is damaged.</exception>
+    public static List<SealedPart> PartsOf(string eventType, ReadOnlySpan<byte> body)
+    {
+        var at = SealedBody.Is(body) ? 0 : eventType.StartsWith("daybook.", StringComparison.Ordinal) ? SealedBody.IndexIn(body) : -1;
+        var name = at == 0 ? eventType : PersonalValues.Name;
+        return at < 0 ? [] : SealedBody.Read(body[at..], out _).ConvertAll(part => new SealedPart(part.Subject, name, part.Data));
+    }
+
     /// <summary>The text in the encrypted members of an event, as far as their keys are loaded.</summary>
     public IEnumerable<string> TextsOf(EventData stored) =>
-        from part in SealedBody.Is(stored.Data.Span) ? SealedBody.Read(stored.Data.Span, out _) : []
+        from part in PartsOf(stored.Type, stored.Data.Span)
         let key = keys?.Find(part.Subject)
-        where key is { Key.IsEmpty: false } && Opens(key, stored.Type, part.Data)
-        let members = SealedData.Decrypt(key.Key.Span, PlaceOf(stored.Type, part.Subject), part.Data, "It")
+        where key is { Key.IsEmpty: false } && Opens(key, part.Type, part.Data)
+        let members = SealedData.Decrypt(key.Key.Span, PlaceOf(part.Type, part.Subject), part.Data, "It")
         from text in JsonTexts.In([(byte)'{', .. members, (byte)'}'])
         select text;
 

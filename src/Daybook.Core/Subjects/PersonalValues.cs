@@ -20,30 +20,42 @@ internal sealed class PersonalValues(
     private static readonly PersonalType s_whole = new(typeof(Whole), Name, [new("$value", [], 0)], [null]);
 
     private readonly FrozenDictionary<Type, PersonalType> _types = types.ToFrozenDictionary(type => type.Type);
-    private readonly PersonalEvents _bodies = new([.. types, s_whole], keys);
+    private readonly PersonalEvents _bodies = new([], keys);
 
     /// <summary>Stands for a whole value whose subject was forgotten before it could be stored.</summary>
     public static byte[] ErasedWhole { get; } = """{"$personal":{},"$whole":true}"""u8.ToArray();
 
     private static ReadOnlySpan<byte> WholeStart => """{"$whole":true,"$value":"""u8;
 
+    /// <summary>The commands with the members that a timer may encrypt: the marked ones, and all text that names no aggregate.</summary>
+    public IReadOnlyDictionary<Type, PersonalType> Commands { get; init; } = FrozenDictionary<Type, PersonalType>.Empty;
+
+    /// <summary>The names of the results and prepared values that are personal as a whole, because their marks are in the items of a
+    /// collection or in derived types.</summary>
+    public IReadOnlySet<string> Wholes { get; init; } = FrozenSet<string>.Empty;
+
     public bool Has(Type type) => _types.ContainsKey(type);
+
+    public Type? CommandNamed(string name) => Commands.Keys.FirstOrDefault(type => type.ToString() == name);
 
     /// <summary>Encrypts the marked members of a value. If a subject was forgotten, they are stored as erased.</summary>
     /// <param name="value">The value.</param>
     /// <param name="json">The value as the serializer wrote it.</param>
     /// <param name="subject">Whom it is about if it has no <see cref="DataSubjectAttribute"/>.</param>
     /// <exception cref="KeysNeededException">A key is not loaded.</exception>
-    public byte[] Seal(object value, ReadOnlyMemory<byte> json, StreamId subject)
+    public byte[] Seal(object value, ReadOnlyMemory<byte> json, StreamId subject) => Seal(_types[value.GetType()], value, json, subject);
+
+    /// <summary>The same for the command of a timer. A member without a mark is encrypted too if it is one of the personal texts.</summary>
+    /// <exception cref="KeysNeededException">A key is not loaded.</exception>
+    public byte[] SealTimer(object command, byte[] json, StreamId subject, IReadOnlySet<string> personal)
     {
-        try
-        {
-            return _bodies.Seal(value, json, subject).ToArray();
-        }
-        catch (ForgottenSubjectException)
-        {
-            return Erase(_types[value.GetType()], json.Span, []);
-        }
+        if (!Commands.TryGetValue(command.GetType(), out var type) || (personal.Count == 0 && !Has(type.Type)))
+            return json;
+        var (marked, body) = (_types.GetValueOrDefault(type.Type)?.Members ?? [], JsonElement.Parse(json));
+        var members = Array.FindAll(type.Members, member => marked.Contains(member)
+            || (body.TryGetProperty(member.Name, out var value) && value.ValueKind == JsonValueKind.String
+                && personal.Contains(value.GetString()!)));
+        return members.Length == 0 ? json : Seal(type with { Members = members }, command, json, subject);
     }
 
     /// <summary>Encrypts a whole value.</summary>
@@ -53,7 +65,7 @@ internal sealed class PersonalValues(
     {
         try
         {
-            return _bodies.Seal(new Whole(), (byte[])[.. WholeStart, .. json, (byte)'}'], subject).ToArray();
+            return _bodies.Seal(s_whole, new Whole(), (byte[])[.. WholeStart, .. json, (byte)'}'], subject).ToArray();
         }
         catch (ForgottenSubjectException)
         {
@@ -73,7 +85,8 @@ internal sealed class PersonalValues(
         await keys.LoadMissingAsync(SealedBody.Read(stored.Span, out _).Select(found => found.Subject), cancellationToken)
             .ConfigureAwait(false);
         var isWhole = IsSealedWhole(stored.Span);
-        var opened = _bodies.Open(Name, (isWhole ? null : _types.Keys.FirstOrDefault(isType)) ?? typeof(object), stored.Span);
+        var type = isWhole ? null : Commands.Values.Concat(_types.Values).FirstOrDefault(each => isType(each.Type));
+        var opened = _bodies.Open(Name, type, stored.Span);
         return !isWhole ? opened.ToArray() : opened.StartsWith(WholeStart) ? opened[WholeStart.Length..^1].ToArray() : null;
     }
 
@@ -91,12 +104,18 @@ internal sealed class PersonalValues(
         return new Outcome.Rejected(rejected.CommandId, rejected.Reason, text is null ? null : JsonElement.Parse(text).GetString());
     }
 
-    /// <summary>The options of a command as they are recorded: marked members of what was prepared are left out.</summary>
-    public CommandOptions ToRecord(object command, CommandOptions options) =>
-        prepared.GetValueOrDefault(command.GetType()) is { } type
-        && options.Headers?.GetValueOrDefault(PreparedAttribute.Header) is { } json
-            ? options.With(PreparedAttribute.Header, Encoding.UTF8.GetString(Erase(_types[type], Encoding.UTF8.GetBytes(json), [])))
-            : options;
+    /// <summary>The options of a command as they are recorded: what was prepared loses its marked members, and the personal text that it
+    /// quotes from the command.</summary>
+    public CommandOptions ToRecord(object command, CommandOptions options)
+    {
+        if (prepared.GetValueOrDefault(command.GetType()) is not { } type
+            || options.Headers?.GetValueOrDefault(PreparedAttribute.Header) is not { } header)
+            return options;
+        var json = Encoding.UTF8.GetBytes(Wholes.Contains(type.ToString()) ? "null" : header);
+        if (_types.TryGetValue(type, out var marked))
+            json = Erase(marked, json, []);
+        return options.With(PreparedAttribute.Header, Encoding.UTF8.GetString(JsonTexts.Redact(json, TextsOf(command))));
+    }
 
     /// <summary>The text in the marked members of a command.</summary>
     public List<string> TextsOf(object? command)
@@ -114,6 +133,18 @@ internal sealed class PersonalValues(
             // A command that stays in its process need not be serializable.
         }
         return texts;
+    }
+
+    private byte[] Seal(PersonalType type, object value, ReadOnlyMemory<byte> json, StreamId subject)
+    {
+        try
+        {
+            return _bodies.Seal(type, value, json, subject).ToArray();
+        }
+        catch (ForgottenSubjectException)
+        {
+            return Erase(type, json.Span, []);
+        }
     }
 
     private static bool IsSealedWhole(ReadOnlySpan<byte> stored) => SealedBody.Is(stored) && stored.EndsWith("""},"$whole":true}"""u8);

@@ -14,6 +14,9 @@ internal static class SealedBody
 
     public static bool Is(ReadOnlySpan<byte> body) => body.StartsWith(Start);
 
+    /// <summary>Where the first such object begins inside other JSON; -1 if there is none.</summary>
+    public static int IndexIn(ReadOnlySpan<byte> json) => json.IndexOf(Start);
+
     /// <summary>Puts an object together.</summary>
     /// <param name="body">The object as the serializer wrote it.</param>
     /// <param name="plain">The places of the members that stay readable.</param>
@@ -68,3 +71,9 @@ internal static class SealedBody
         }
     }
 }
+
+/// <summary>The encrypted members of a value that are about one subject.</summary>
+/// <param name="Subject">The subject.</param>
+/// <param name="Type">The name that is authenticated with them.</param>
+/// <param name="Data">The members, encrypted.</param>
+internal readonly record struct SealedPart(string Subject, string Type, byte[] Data);

@@ -41,7 +41,8 @@ public static class StoredEvents
         }
         await fold.ReadIncompleteAsync(book, cancellationToken).ConfigureAwait(false);
         var unique = await UniqueFailures.FindAsync(book, cancellationToken).ConfigureAwait(false);
-        return [.. fold.Failures, .. timers.Failures, .. shapes.WithoutEvents, .. unique];
+        var unsendable = await timers.FailuresAsync(cancellationToken).ConfigureAwait(false);
+        return [.. fold.Failures, .. unsendable, .. shapes.WithoutEvents, .. unique];
     }
 }
 

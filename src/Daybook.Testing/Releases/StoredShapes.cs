@@ -29,9 +29,12 @@ internal sealed class StoredShapes(BookModel model, ShapePlan plan)
             _reported.Add(type);
             return error;
         }
+        if (plan.Accepted.Contains(type.Name))
+            return null;
         // The event may be older than the book's first record of shapes.
         var body = recorded.Data.Span;
-        return !plan.Accepted.Contains(type.Name) && !SealedBody.Is(body) && BodyCheck.IsSuspect(type.Shape, body)
-            && BodyCheck.Loss(type.Shape, body) is { } loss ? type.Explain(loss) : null;
+        if (SealedBody.Is(body))
+            body = model.Codec.Personal.Open(type.Name, model.Codec.TypeOf(new EventData(recorded.Type, recorded.Data))!, body);
+        return BodyCheck.IsSuspect(type.Shape, body) && BodyCheck.Loss(type.Shape, body) is { } loss ? type.Explain(loss) : null;
     }
 }

@@ -9,10 +9,30 @@ namespace Daybook.Testing.Releases;
 /// <param name="model">The program's types.</param>
 internal sealed class StoredTimers(BookModel model)
 {
-    private readonly Dictionary<Guid, StoredEventFailure> _failing = [];
+    private readonly Dictionary<Guid, Pending> _pending = [];
 
-    public IEnumerable<StoredEventFailure> Failures =>
-        _failing.Values.OrderBy(failure => failure.Stream).ThenBy(failure => failure.Version.Value);
+    /// <summary>Call it after all events were added.</summary>
+    public async Task<List<StoredEventFailure>> FailuresAsync(CancellationToken cancellationToken)
+    {
+        var failures = new List<StoredEventFailure>();
+        foreach (var (type, stream, version, timer) in _pending.Values.OrderBy(each => each.Stream).ThenBy(each => each.Version.Value))
+        {
+            try
+            {
+                var binding = model.Names.Find(timer.Command);
+                var body = await SealedCommands.OpenAsync(
+                    model.Codec, ShapeStamp.OrFirst(timer.Body), command => command == binding.CommandType, cancellationToken)
+                    .ConfigureAwait(false);
+                binding.Accept(new CommandBody(body, model.Codec.Serializer));
+            }
+            catch (DaybookException e)
+            {
+                failures.Add(new(type, stream, version,
+                    $"The pending timer '{timer.Name}' cannot send its command '{timer.Command}'. {e.Message}"));
+            }
+        }
+        return failures;
+    }
 
     public void Add(RecordedEvent recorded)
     {
@@ -21,15 +41,15 @@ internal sealed class StoredTimers(BookModel model)
             return;
         switch (TryRead(recorded))
         {
-            case CommandScheduled scheduled:
-                Schedule(recorded, scheduled);
+            case CommandScheduled scheduled when model.AggregateOf(recorded.Stream) is not null: // else it may belong to a plugin
+                _pending[TimerTable.TimerOf(recorded, scheduled.Name)] = new(recorded.Type, recorded.Stream, recorded.Version, scheduled);
                 break;
             case CancelledCommand cancelled:
-                _failing.Remove(TimerTable.TimerOf(recorded, cancelled.Name));
+                _pending.Remove(TimerTable.TimerOf(recorded, cancelled.Name));
                 break;
             case TimersEnded ended:
-                foreach (var timer in ended.Timers.Where(timer => _failing.GetValueOrDefault(timer.Timer)?.Version.Value == timer.Version))
-                    _failing.Remove(timer.Timer);
+                foreach (var timer in ended.Timers.Where(timer => _pending.GetValueOrDefault(timer.Timer)?.Version.Value == timer.Version))
+                    _pending.Remove(timer.Timer);
                 break;
         }
     }
@@ -46,18 +66,5 @@ internal sealed class StoredTimers(BookModel model)
         }
     }
 
-    private void Schedule(RecordedEvent recorded, CommandScheduled scheduled)
-    {
-        _failing.Remove(TimerTable.TimerOf(recorded, scheduled.Name));
-        try
-        {
-            if (model.AggregateOf(recorded.Stream) is not null) // else it may belong to a plugin
-                model.Names.Find(scheduled.Command).Accept(new CommandBody(scheduled.Body, model.Codec.Serializer));
-        }
-        catch (DaybookException e)
-        {
-            _failing[TimerTable.TimerOf(recorded, scheduled.Name)] = new(recorded.Type, recorded.Stream, recorded.Version,
-                $"The pending timer '{scheduled.Name}' cannot send its command '{scheduled.Command}'. {e.Message}");
-        }
-    }
+    private sealed record Pending(string EventType, StreamId Stream, StreamVersion Version, CommandScheduled Timer);
 }

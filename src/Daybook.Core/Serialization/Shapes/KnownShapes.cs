@@ -10,6 +10,7 @@ internal sealed class KnownShapes
 {
     private readonly HashSet<(string Name, string Id)> _accepted = [];
     private readonly ConcurrentDictionary<string, RecordedShape> _byId = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _firstIds = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<long, string> _idByFingerprint = new();
     private readonly ConcurrentDictionary<string, bool> _withNamesake = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(string Id, TypeShape Code), ShapeChange[]> _changes = new();
@@ -28,11 +29,20 @@ internal sealed class KnownShapes
                 _idByFingerprint[fingerprint] = shape.Id;
             if (shape.HasNamesake)
                 _withNamesake[shape.Name] = true;
+            if (shape.Kind != StoredKind.Command)
+                continue;
+            _firstIds.TryAdd(shape.Name, shape.Id);
+            if (!shape.HasNamesake)
+                _firstIds.TryAdd(ClassOf(shape.Name), shape.Id);
         }
     }
 
     /// <summary>Whether a release had another command with the same name in another namespace.</summary>
     public bool HadNamesake(string command) => _withNamesake.ContainsKey(command);
+
+    /// <summary>The id of the first recorded shape of a command, even if its class has moved since; empty if there is none.</summary>
+    public string FirstIdOf(TypeShape command) =>
+        _firstIds.GetValueOrDefault(command.HasNamesake || HadNamesake(command.Name) ? command.Name : ClassOf(command.Name), "");
 
     /// <summary>The changes that would go unnoticed when one value is read; null if its shape is not recorded.</summary>
     /// <param name="id">The shape in which the value was written.</param>
@@ -46,4 +56,7 @@ internal sealed class KnownShapes
     /// <summary>The same for a snapshot.</summary>
     public ShapeChange[]? ChangesSince(long fingerprint, TypeShape code) =>
         ChangesSince(_idByFingerprint.GetValueOrDefault(fingerprint, ""), code);
+
+    /// <summary>A name without its namespace, unless it is that of a generic type.</summary>
+    private static string ClassOf(string name) => name.EndsWith(']') ? name : name[(name.AsSpan().LastIndexOfAny('.', '+') + 1)..];
 }
