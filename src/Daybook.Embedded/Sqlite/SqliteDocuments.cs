@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using Daybook.Core.Serialization.Shapes;
 using Daybook.Projections;
 
 namespace Daybook.Embedded.Sqlite;
@@ -25,12 +26,15 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
         _options = options;
         _form = new DocumentForm<TDocument>(options.Json);
         _fold = new DocumentFold<TDocument>(projection, code, _form);
+        Shapes = new(projection, new ContractShapes(options.Json).Of(typeof(TDocument)));
         _table = SqliteSchema.TableOf(projection);
         _select = $"SELECT document, checksum FROM {_table} WHERE key = ?1";
         _upsert = $"INSERT INTO {_table} (key, document, checksum) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET document = " +
             "excluded.document, checksum = excluded.checksum";
         _delete = $"DELETE FROM {_table} WHERE key = ?1";
     }
+
+    internal SqliteShapes Shapes { get; }
 
     /// <summary>Folds the events of a batch from the checkpoint on.</summary>
     internal void Fold(SqliteSession session, ProjectionBatch batch, JournalOffset checkpoint)

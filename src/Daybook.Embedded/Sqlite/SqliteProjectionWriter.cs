@@ -17,6 +17,7 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
             {
                 SqliteSchema.CreateTable(scope.Session, Projection);
                 SqliteContents.Check(scope.Session, Projection, Database.Path);
+                Documents.Shapes.Admit(scope.Session);
                 return Checkpoints.Claim(scope.Session, partition, epoch);
             },
             cancellationToken);
@@ -41,12 +42,13 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
         await Database.ScrubAsync(dropped > 0, rewrites: false).ConfigureAwait(false); // a rebuild is one way to remove personal data
     }
 
-    /// <summary>Makes the table for readers that come before the first start.</summary>
+    /// <summary>Makes the table for readers that come before the first start, and checks that they can read it.</summary>
     internal async ValueTask CreateTableAsync(CancellationToken cancellationToken) =>
         await Database.Writes.RunAsync(
             scope =>
             {
                 SqliteSchema.CreateTable(scope.Session, Projection);
+                Documents.Shapes.Check(scope.Session);
                 return true;
             },
             cancellationToken).ConfigureAwait(false);
@@ -68,6 +70,7 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
         {
             session.Execute($"DROP TABLE IF EXISTS {SqliteSchema.TableOf(Projection.Name, version)}");
             SqliteContents.Remove(session, SqliteSchema.TableOf(Projection.Name, version));
+            SqliteShapes.Remove(session, SqliteSchema.TableOf(Projection.Name, version));
             Checkpoints.Remove(session, version);
         }
         return versions.Count;
