@@ -5,8 +5,9 @@ using Microsoft.Extensions.Logging;
 namespace Daybook.Core.Checks;
 
 /// <summary>
-/// Compares a book that has just opened with its key store and its unique properties. The start waits a few seconds for the result, which
-/// is enough unless a large book has to be read. After that the checks continue in the background, and are retried until they end.
+/// Compares a book that has just opened with its key store, its categories and its unique properties. The start waits a few seconds for the
+/// result, which is enough unless a large book has to be read. After that the checks continue in the background, and are retried until
+/// they end.
 /// </summary>
 internal sealed partial class OpeningChecks : IAsyncDisposable
 {
@@ -18,7 +19,7 @@ internal sealed partial class OpeningChecks : IAsyncDisposable
     private readonly SubjectKeyRing? _ring;
     private readonly KeyStoreCheck? _keys;
     private readonly Promise<bool> _tried;
-    private volatile DaybookException? _exposure;
+    private volatile DaybookException? _refusal;
     private Task _running = Task.CompletedTask;
 
     /// <summary>Guards the keys from now on.</summary>
@@ -40,7 +41,7 @@ internal sealed partial class OpeningChecks : IAsyncDisposable
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(_closing);
         await Task.WhenAny(_tried.Task, _book.Scheduler.DelayAsync(limit, _book.Time, waiting.Token)).ConfigureAwait(false);
         waiting.Cancel();
-        if ((_exposure ?? _keys?.Refusal) is { } refusal)
+        if ((_refusal ?? _keys?.Refusal) is { } refusal)
             throw refusal;
         if (!_tried.IsSettled && !_closing.IsCancellationRequested)
             LogContinuing(_logger);
@@ -80,8 +81,10 @@ internal sealed partial class OpeningChecks : IAsyncDisposable
         {
             await FindExposedAsync().ConfigureAwait(false);
             await (_keys?.RunAsync() ?? Task.CompletedTask).ConfigureAwait(false);
-            if (_keys?.Refusal is null)
-                await new UniqueCheck(_book, _logger).RunAsync(_closing).ConfigureAwait(false);
+            if (_keys?.Refusal is not null)
+                return true;
+            await FindRenamedAsync().ConfigureAwait(false);
+            await new UniqueCheck(_book, _logger).RunAsync(_closing).ConfigureAwait(false);
             return true;
         }
         catch (Exception e) when (!_closing.IsCancellationRequested)
@@ -105,11 +108,19 @@ internal sealed partial class OpeningChecks : IAsyncDisposable
             LogExposed(_logger, exposed.Member);
             var streams = exposed.Categories.ToAsyncEnumerable().SelectMany(category => _book.StreamsAsync(category, _closing));
             if (!await streams.AnyAsync(_closing).ConfigureAwait(false))
-                _exposure = new DaybookException(ErrorCode.InvalidArgument,
+                _refusal = new DaybookException(ErrorCode.InvalidArgument,
                     $"[PersonalData] cannot protect '{exposed.Member}': it is the key of an aggregate, and stream names are not " +
                     "encrypted. Name the aggregate by an id that reveals nothing about the person, and use [Unique] to keep the value " +
                     "unique. Or remove the mark.");
         }
+    }
+
+    private async Task FindRenamedAsync()
+    {
+        if (_book.Models.Now.Shapes.IsTrial || await RenamedStates.FindAsync(_book, _closing).ConfigureAwait(false) is not { } renamed)
+            return;
+        LogRenamed(_logger, renamed.Message);
+        _refusal = new DaybookException(ErrorCode.InvalidArgument, renamed.Message);
     }
 
     [LoggerMessage(1225, LogLevel.Warning, "The check of keys and unique values has failed and is tried again: {Reason}")]
@@ -120,4 +131,7 @@ internal sealed partial class OpeningChecks : IAsyncDisposable
 
     [LoggerMessage(1227, LogLevel.Warning, "{Member} is personal data and part of stream names, where it cannot be erased")]
     private static partial void LogExposed(ILogger logger, string member);
+
+    [LoggerMessage(1230, LogLevel.Error, "A state does not find its aggregates: {Finding}")]
+    private static partial void LogRenamed(ILogger logger, string finding);
 }

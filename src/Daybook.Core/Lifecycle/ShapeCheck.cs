@@ -21,6 +21,7 @@ internal sealed partial class ShapeCheck(BookStorage storage, ModelShapes model)
         var records = model.Types.Count == 0 ? new([], 0)
             : await ShapeRecords.ReadAsync(storage.Coordinator, cancellationToken).ConfigureAwait(false);
         model.Known.Learn(records.Shapes);
+        model.Known.Categories = records.Categories;
         var plan = new ShapePlan(model, records.Shapes, SendsCommands);
         if (plan.Mismatches.Count == 0 || IsWriting)
             return (plan, records);

@@ -23,13 +23,21 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
     private const int PartChars = 4000;
     private const int CharsAroundText = 40;
 
+    /// <inheritdoc cref="KnownShapes.Categories"/>
+    public Dictionary<string, int> Categories { get; private init; } = [];
+
     /// <exception cref="DaybookException">A record is damaged, or of a later format.</exception>
     public static async ValueTask<ShapeRecords> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken)
     {
-        var (parts, count) = (new List<RecordedShape>(), 0);
+        var (parts, categories, count) = (new List<RecordedShape>(), new Dictionary<string, int>(), 0);
         for (; await coordinator.ReadAsync(KeyOf(count), cancellationToken).ConfigureAwait(false) is { } record; count++)
-            parts.AddRange(Parse(record));
-        return new([.. Join(parts)], count);
+        {
+            var shapes = Parse(record);
+            parts.AddRange(shapes);
+            foreach (var state in shapes.Where(shape => shape.Kind == StoredKind.State))
+                categories.TryAdd(state.Name, count);
+        }
+        return new([.. Join(parts)], count) { Categories = categories };
     }
 
     /// <returns>False if another process has added a record since these were read.</returns>

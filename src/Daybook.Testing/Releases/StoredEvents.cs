@@ -1,3 +1,5 @@
+using Daybook.Core.Checks;
+
 namespace Daybook.Testing.Releases;
 
 /// <summary>
@@ -42,7 +44,10 @@ public static class StoredEvents
         await fold.ReadIncompleteAsync(book, cancellationToken).ConfigureAwait(false);
         var unique = await UniqueFailures.FindAsync(book, cancellationToken).ConfigureAwait(false);
         var unsendable = await timers.FailuresAsync(cancellationToken).ConfigureAwait(false);
-        return [.. fold.Failures, .. unsendable, .. shapes.WithoutEvents, .. unique];
+        List<StoredEventFailure> failures = [.. fold.Failures, .. unsendable, .. shapes.WithoutEvents, .. unique];
+        if (await RenamedStates.FindAsync(CheckedStart.StoredOf(book), cancellationToken).ConfigureAwait(false) is var (taken, message))
+            failures.Add(new StoredEventFailure(taken.Type, taken.Stream, taken.Version, message));
+        return failures;
     }
 }
 

@@ -15,6 +15,9 @@ internal sealed class KnownShapes
     private readonly ConcurrentDictionary<string, bool> _withNamesake = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(string Id, TypeShape Code), ShapeChange[]> _changes = new();
 
+    /// <summary>The recorded categories of states, each with the number of the first record that has it.</summary>
+    public IReadOnlyDictionary<string, int> Categories { get; set; } = new Dictionary<string, int>();
+
     /// <summary>Call it before the book opens.</summary>
     public void Accept(string name, string id) => _accepted.Add((name, id));
 
