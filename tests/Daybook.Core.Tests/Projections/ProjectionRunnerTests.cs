@@ -17,6 +17,7 @@ public sealed class ProjectionRunnerTests
         await runs.Host.AttachAsync(_feed);
 
         await runs.AppliedAsync(_feed.Append("s", new Added(10, "a")));
+        await runs.BecomesAsync(ProjectionState.Running);
 
         Assert.Equal(15m, await runs.SumAsync("a"));
         Assert.Equal((ProjectionState.Running, 0L, null), (runs.Status.State, runs.Status.Lag, runs.Status.Error));
@@ -164,6 +165,7 @@ public sealed class ProjectionRunnerTests
         Assert.Equal(0m, await runs.SumAsync("a"));
         runs.Host.Skip(Runs.Tally, position);
         await runs.AppliedAsync(last);
+        await runs.BecomesAsync(ProjectionState.Running);
 
         Assert.Equal(15m, await runs.SumAsync("a"));
         Assert.Equal((ProjectionState.Running, 2), (runs.Status.State, runs.Status.Skipped));
