@@ -18,9 +18,12 @@ internal sealed class BookReadiness(Scheduler scheduler)
     /// any order.</summary>
     public bool HasFailed => _failed.IsSettled;
 
+    /// <summary>Whether waiting may cure a failure.</summary>
+    public static bool MayPass(DaybookException why) => why.IsTransient || why.Code == ErrorCode.AlreadyInUse;
+
     public void Note(DaybookException why)
     {
-        if (!why.IsTransient && why.Code is not ErrorCode.AlreadyInUse)
+        if (!MayPass(why))
             _failed.TrySetResult(why);
         _standingBy.TrySetResult(why);
     }

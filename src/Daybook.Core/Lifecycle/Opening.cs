@@ -101,7 +101,13 @@ internal sealed partial class Opening<T>(
     private void Failed(DaybookException why)
     {
         if (_failures.Observe(out _) || why.Code != _why.Code)
-            LogNotOpened(what, why.Message);
+        {
+            // The opener of the book may give up after the first failure, and does after one that waiting does not cure.
+            if (_refused.IsSettled && BookReadiness.MayPass(why))
+                LogNotOpened(what, why.Message);
+            else
+                LogFailed(what, why.Message);
+        }
         _why = why;
         _refused.TrySetResult(why);
         _changed.Raise();
@@ -114,6 +120,9 @@ internal sealed partial class Opening<T>(
 
     [LoggerMessage(1201, LogLevel.Information, "The {What} cannot be opened yet and is tried again: {Reason}")]
     private partial void LogNotOpened(string what, string reason);
+
+    [LoggerMessage(1204, LogLevel.Information, "The {What} could not be opened: {Reason}")]
+    private partial void LogFailed(string what, string reason);
 
     [LoggerMessage(1024, LogLevel.Information, "The {What} was opened after {Duration}")]
     private partial void LogOpened(string what, TimeSpan duration);
