@@ -41,8 +41,8 @@ internal sealed partial class ShapeCheck(BookStorage storage, ModelShapes model)
         while (!model.IsTrial)
         {
             var (plan, found) = await CompareAsync(cancellationToken).ConfigureAwait(false);
-            if (plan.Mismatches.Count > 0)
-                throw new DaybookException(ErrorCode.InvalidArgument, string.Join(' ', plan.Mismatches.Select(each => each.Message)));
+            if (plan.Refusal is { } refusal)
+                throw new DaybookException(ErrorCode.InvalidArgument, refusal);
             if (!records)
                 return;
             if (!await found.TryAddAsync(storage.Coordinator, plan.Additions, cancellationToken).ConfigureAwait(false))

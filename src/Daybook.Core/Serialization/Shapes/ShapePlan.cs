@@ -43,6 +43,11 @@ internal sealed class ShapePlan
     /// <summary>The stored names of the events and results for which a change was accepted, now or earlier.</summary>
     public HashSet<string> Accepted { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Why the book does not open; null if it does. It includes the commands, so that accepting only the events does not make
+    /// timers fail unexpectedly.</summary>
+    public string? Refusal => Mismatches.Count == 0 ? null : string.Join(' ', Mismatches.Select(found => found.Message)
+        .Concat(Timers.Select(found => $"{found.Message} Until then, pending timers with this command will fail, if there are any.")));
+
     /// <summary>Accepts a mismatch because the book has no value of the type.</summary>
     public void Replace(ShapeMismatch unused)
     {
