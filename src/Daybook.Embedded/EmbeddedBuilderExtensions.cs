@@ -28,7 +28,7 @@ public static class EmbeddedBuilderExtensions
                 .ConfigureAwait(false))
             .UseCoordinator(async token => await LocalCoordinator.OpenAsync(
                 Path.Combine(folder, "coordination"), scheduler: builder.Scheduler, cancellationToken: token).ConfigureAwait(false))
-            .UseSubjectKeysByDefault(new SqliteSubjectKeyStore(Path.Combine(folder, "subject-keys.db")))
+            .UseSubjectKeysByDefault(new SqliteSubjectKeyStore(Path.Combine(folder, ReadOnlyFolder.KeysFile)))
             .UseSqliteProjections(Path.Combine(folder, "read-models.db"));
     }
 

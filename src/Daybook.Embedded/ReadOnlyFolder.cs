@@ -9,6 +9,9 @@ namespace Daybook.Embedded;
 /// ended.</summary>
 internal static class ReadOnlyFolder
 {
+    /// <summary>The file in a book's folder that holds the keys of personal data.</summary>
+    public const string KeysFile = "subject-keys.db";
+
     /// <inheritdoc cref="ReadOnlyLedgerStore.Open"/>
     public static ReadOnlyLedgerStore OpenLedgers(string folder) => ReadOnlyLedgerStore.Open(Path.GetFullPath(folder));
 

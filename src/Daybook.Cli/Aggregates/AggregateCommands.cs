@@ -64,6 +64,8 @@ internal static class AggregateCommands
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var states = await book.StatesAsync(new StreamId(words.GetRequiredValue(key)), words.GetValue(application), token)
                 .ConfigureAwait(false);
+            foreach (var warning in states.Warnings)
+                await words.InvocationConfiguration.Error.WriteLineAsync($"daybook: {warning}").ConfigureAwait(false);
             return await run(states, words).ConfigureAwait(false);
         });
         return command;

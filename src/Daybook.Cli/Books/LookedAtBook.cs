@@ -25,6 +25,9 @@ internal sealed record LookedAtBook(ILedgerStore Ledgers, ILedgerStore Own, ICoo
     {
     }
 
+    /// <summary>The folder of a book that was opened to be read; null for a book on a cluster.</summary>
+    public string? Folder { get; private init; }
+
     /// <summary>Opens a book to read it. Nothing can be written to one in a folder.</summary>
     /// <exception cref="DaybookException">There is no book, or it is open elsewhere or damaged.</exception>
     public static async Task<LookedAtBook> OpenAsync(BookAddress.Stored address, CancellationToken cancellationToken)
@@ -35,7 +38,7 @@ internal sealed record LookedAtBook(ILedgerStore Ledgers, ILedgerStore Own, ICoo
         return new LookedAtBook(await ChosenStores.OpenAsync(
             () => new(ReadOnlyFolder.OpenLedgers(Path.Combine(folder, "ledgers"))),
             async () => await ReadOnlyFolder.OpenCoordinatorAsync(Path.Combine(folder, "coordination")).ConfigureAwait(false),
-            cancellationToken).ConfigureAwait(false));
+            cancellationToken).ConfigureAwait(false)) { Folder = folder };
     }
 
     /// <summary>Opens a book for a command that changes it. One in a folder is recovered and raised to the current format.</summary>

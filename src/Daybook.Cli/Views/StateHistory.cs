@@ -11,6 +11,9 @@ internal sealed class StateHistory(StreamId stream, long version, Func<long, Tas
     /// <summary>How many events it has.</summary>
     public long Version => version;
 
+    /// <summary>Reasons to doubt the states.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>The state after a number of events.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it has no such version.</exception>
     public Task<JsonElement> AtAsync(long at) => at >= 1 && at <= version ? fold(at)
