@@ -35,9 +35,11 @@ internal sealed class ClaimBackfill(StoredBook book)
     {
         foreach (var rule in aggregate.Unique!.Rules)
         {
-            if (await FillAsync(aggregate, rule, stream, cancellationToken).ConfigureAwait(false) is { } conflict
-                && !await IsErasedAsync(aggregate, conflict, cancellationToken).ConfigureAwait(false))
+            var conflict = await FillAsync(aggregate, rule, stream, cancellationToken).ConfigureAwait(false);
+            if (conflict is not null && !await IsErasedAsync(aggregate, conflict, cancellationToken).ConfigureAwait(false))
                 _conflicts.Enqueue(conflict);
+            if (conflict?.Kind == UniqueConflictKind.Unreadable)
+                return; // its other properties would report the same
         }
     }
 

@@ -122,7 +122,7 @@ internal sealed partial class KeyStoreCheck(StoredBook book, SubjectKeyRing keys
         _lost = audit.Lost;
         book.Findings.KeysAreMissing(audit.Lost);
         if (audit.Lost.Count > 0)
-            LogLost(logger, audit.Lost.Count, audit.Lost.Min(StringComparer.Ordinal)!);
+            LogLost(logger, audit.Lost.Count, MissingKeys.Describe(audit.Lost));
         if (audit.IsForeign && !MayLackKeys)
             _refusal = Foreign(audit.Lost);
         else
@@ -149,13 +149,14 @@ internal sealed partial class KeyStoreCheck(StoredBook book, SubjectKeyRing keys
     }
 
     private static DaybookException Foreign(HashSet<string> lost) => new(ErrorCode.Corrupted,
-        $"The key store has none of this book's keys. Keys are missing for {lost.Count} data subjects, such as " +
-        $"'{lost.Min(StringComparer.Ordinal)}'. A restore, promotion or re-partitioning does not copy them: copy them with 'daybook keys " +
+        $"The key store has none of this book's keys. Keys are missing for {lost.Count} data subjects: " +
+        $"{MissingKeys.Describe(lost)}. A restore, promotion or re-partitioning does not copy them: copy them with 'daybook keys " +
         "copy', or choose the right store with UseSubjectKeys. If they are lost for good, open the book with AllowMissingSubjectKeys and " +
-        "forget these subjects.");
+        "forget the subjects that FindMissingSubjectKeysAsync returns.");
 
-    [LoggerMessage(1220, LogLevel.Error, "The key store lacks the keys of {Count} data subjects, such as {Subject}")]
-    private static partial void LogLost(ILogger logger, int count, string subject);
+    [LoggerMessage(1220, LogLevel.Error,
+        "The key store lacks the keys of {Count} data subjects: {Subjects}. FindMissingSubjectKeysAsync lists them all")]
+    private static partial void LogLost(ILogger logger, int count, string subjects);
 
     [LoggerMessage(1221, LogLevel.Warning, "The key store is older than the book; {Count} forgotten data subjects were erased again")]
     private static partial void LogErasedAgain(ILogger logger, int count);

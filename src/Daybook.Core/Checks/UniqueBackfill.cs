@@ -26,6 +26,6 @@ public enum UniqueConflictKind
     /// <summary>The value is empty, too long or has a control character, or the property throws.</summary>
     Invalid = 2,
 
-    /// <summary>The state of the aggregate cannot be read.</summary>
+    /// <summary>The state of the aggregate cannot be read. It is reported once, for its first unique property.</summary>
     Unreadable = 3,
 }
