@@ -55,7 +55,7 @@ internal sealed class DaybookProgressCheck(HostedBook hosted, ProgressWatch watc
             var stuck = watch.Look(book.Partitions, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToDictionary();
             if (stuck.Count == 0)
                 return CheckDataAsync(book, cancellationToken);
-            return Task.FromResult(HealthCheckResult.Unhealthy($"{stuck.Count} parts of the book do not get on.",
+            return Task.FromResult(HealthCheckResult.Unhealthy(ProgressWatch.Summary(stuck.Count),
                 data: book.Findings.Describe().Concat(stuck).ToDictionary()));
         }
         catch (DaybookException e)

@@ -18,7 +18,11 @@ internal sealed class ProgressWatch(TimeProvider time)
     private Dictionary<(ProjectionId, int Build, PartitionId), (long Lag, long Since)> _growing = [];
     private long _lookedAt;
 
-    /// <returns>What does not get on, and why.</returns>
+    /// <summary>The description of a failed check.</summary>
+    public static string Summary(int stuck) =>
+        stuck == 1 ? "1 part of the book is not making progress." : $"{stuck} parts of the book are not making progress.";
+
+    /// <returns>What is not making progress, and why.</returns>
     public IReadOnlyDictionary<string, object> Look(IReadOnlyList<PartitionStatus> partitions, IReadOnlyList<ProjectionStatus> projections)
     {
         var found = new Dictionary<string, object>();
