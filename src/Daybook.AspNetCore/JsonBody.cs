@@ -39,7 +39,7 @@ public static class JsonBody
         }
         catch (JsonException e)
         {
-            throw Malformed(JsonProblem.Of(e), e.Path);
+            throw Malformed(JsonProblem.Of(e), JsonProblem.FieldOf(e));
         }
         catch (Exception e) when (e is not (HttpProblemException or OutOfMemoryException)) // constructors of values run here too
         {

@@ -22,6 +22,10 @@ internal static class JsonProblem
     /// <inheritdoc cref="Of(JsonException)"/>
     public static string Of(string? path, string problem) => path is null or "$" ? $"{problem}." : $"{path}: {problem}.";
 
+    /// <summary>The path of the field. For missing fields it is that of the first, where the exception has that of their object.</summary>
+    public static string? FieldOf(JsonException e) =>
+        e.Message.Split(Missing, 2) is [_, var names] && names.Split('\'') is ["", var first, ..] ? $"{e.Path}.{first}" : e.Path;
+
     private static string Problem(string message)
     {
         var end = message.IndexOf(" Path: ", StringComparison.Ordinal);

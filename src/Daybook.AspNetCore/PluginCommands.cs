@@ -32,11 +32,14 @@ internal sealed class PluginCommands(IServiceProvider services, BookModel progra
         // null in a client of silos, which has no plugins
         var book = services.GetKeyedService<HostedBook>(options.Book)?.Opened.Client;
         var served = In(book?.Models.Now ?? program);
-        if (!served.Names.Known.ContainsKey(name) && !MayBeOfRemovedPlugin(name, book, context.Request))
+        if (!served.Names.Known.ContainsKey(name) && !MayBeOfRemovedPlugin(book, context.Request))
             served.Names.Find(name);
         var given = CommandHeaders.OptionsOf(context.Request) with { Tenant = options.TenantOf(context) };
         var key = RequestKey.Of(context.Request, given.Tenant);
         using var body = await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false);
+        // Rejected only after the headers are checked, as an unknown name is, so that the response does not reveal it.
+        if (!served.Names.Known.ContainsKey(name) && IsRegistered(name, book!.Models.Now))
+            served.Names.Find(name);
         Outcome outcome;
         try
         {
@@ -56,10 +59,12 @@ internal sealed class PluginCommands(IServiceProvider services, BookModel progra
         return new OutcomeResult(outcome) { Json = In(book!.Models.Now).Json.Responses };
     }
 
-    /// <summary>Whether a request may be the retry of a command whose handler is gone. One that is merely not served is unknown.</summary>
-    private bool MayBeOfRemovedPlugin(string name, BookClient? book, HttpRequest request) =>
-        options.ServesPlugins && book is { Models.MayChange: true } && request.Headers.ContainsKey(CommandHeaders.IdempotencyKey)
-        && !book.Models.Now.Commands.Any(command => CommandFingerprint.NameOf(command.CommandType) == RecordedOutcomes.ShortName(name));
+    /// <summary>Whether a request may be the retry of a command whose handler is gone.</summary>
+    private bool MayBeOfRemovedPlugin(BookClient? book, HttpRequest request) =>
+        options.ServesPlugins && book is { Models.MayChange: true } && request.Headers.ContainsKey(CommandHeaders.IdempotencyKey);
+
+    private static bool IsRegistered(string name, BookModel model) =>
+        model.Commands.Any(command => CommandFingerprint.NameOf(command.CommandType) == RecordedOutcomes.ShortName(name));
 
     private Served In(BookModel model) => _models.GetValue(model, _ => new Served(
         new CommandNames([.. model.Commands.Where(command => _own.Contains(command.CommandType)

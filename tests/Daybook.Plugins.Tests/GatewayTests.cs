@@ -51,6 +51,17 @@ public sealed class GatewayTests : IDisposable
         Assert.Equal(404, (await SendAsync(client, "Add", Nail)).Status);
     }
 
+    [Theory]
+    [InlineData("*", 404)]
+    [InlineData("malformed", 400)]
+    public async Task Internal_command_is_answered_like_the_retry_of_an_unknown_one(string ifMatch, int status)
+    {
+        await using var app = await StartAsync();
+        using var client = new ApiClient(new Uri(app.Urls.Single()));
+        foreach (var name in new[] { nameof(Evict), "Unknown" })
+            Assert.Equal(status, (await client.PostAsync($"/daybook/commands/{name}", "{}", "key", ("If-Match", ifMatch))).Status);
+    }
+
     private static Task<Answer> SendAsync(ApiClient client, string command, string json) =>
         client.PostAsync($"/daybook/commands/{command}", json);
 
@@ -59,10 +70,18 @@ public sealed class GatewayTests : IDisposable
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
-        builder.AddDaybook(book => book.UseMemory().AddAggregate<Guest>().AddPlugins(_folder.Root));
+        builder.AddDaybook(book => book.UseMemory().AddHandlers(typeof(Evictions)).AddPlugins(_folder.Root));
         var app = builder.Build();
         app.MapDaybook(configure: configure);
         await app.StartAsync();
         return app;
+    }
+
+    [InternalCommand]
+    internal sealed record Evict(string Guest);
+
+    private static class Evictions
+    {
+        public static Decision Handle(Evict command, Guest? guest) => Decision.Reject("unused");
     }
 }

@@ -14,7 +14,8 @@ internal sealed class CommandNames
     private readonly KnownShapes? _known;
 
     /// <param name="bindings">The commands.</param>
-    /// <param name="known">What the book has recorded; null if a name with another namespace is unknown.</param>
+    /// <param name="known">What the book has recorded. Null for the commands that a gateway serves: there a name with another namespace is
+    /// unknown, and errors do not reveal which other commands the book has.</param>
     public CommandNames(IEnumerable<CommandBinding> bindings, KnownShapes? known = null)
     {
         _known = known;
@@ -47,7 +48,7 @@ internal sealed class CommandNames
             throw new DaybookException(ErrorCode.UnknownType, $"Several commands are called '{name}'; send '{full}'.");
         var nearest = NameDistance.Nearest(name, _bindings.Keys);
         throw new DaybookException(ErrorCode.UnknownType,
-            $"No handler is registered for commands of the name " +
+            (_known is null ? "No command is served under the name " : "No handler is registered for commands of the name ") +
             $"'{name}'{(nearest is null ? "" : $"; the nearest known name is '{nearest}'")}.");
     }
 }

@@ -25,7 +25,7 @@ public sealed class BadRequestTests : IAsyncLifetime
     [InlineData("""{"from":"alice","to":7,"currency":"EUR","amount":1}""", "$.to", "a string was expected")]
     [InlineData("""{"from":"alice","to":"bob","currency":"EUR","amount":1,"note":"x"}""", "$.note", "$.note: there is no such field.")]
     [InlineData("""{"from":"alice","from":"bob","to":"bob","currency":"EUR","amount":1}""", "$.from", "$.from: the field is there twice.")]
-    [InlineData("""{"from":"alice","to":"bob"}""", "$", "The body lacks 'currency', 'amount'.")]
+    [InlineData("""{"from":"alice","to":"bob"}""", "$.currency", "The body lacks 'currency', 'amount'.")]
     [InlineData("""["alice"]""", "$", "the value has the wrong type or form.")]
     [InlineData("""{"from":"alice",}""", "$", "trailing comma at the end which is not supported in this mode.")]
     [InlineData("""{"from":"alice",""", "$", "end of data")]

@@ -118,7 +118,8 @@ public sealed class CommandGatewayTests : IAsyncLifetime
     [Theory]
     [InlineData("""{"jar":"a","amount":"x"}""", "$.amount", "$.amount: the value has the wrong type or form.")]
     [InlineData("""{"jar":"a","amount":1,"note":""}""", "$.note", "$.note: there is no such field.")]
-    [InlineData("""{"jar":"a"}""", "$", "The body lacks 'amount'.")]
+    [InlineData("""{"jar":"a"}""", "$.amount", "The body lacks 'amount'.")]
+    [InlineData("{}", "$.jar", "The body lacks 'jar', 'amount'.")]
     [InlineData("""{"jar":null,"amount":1}""", "$.jar", "$.jar: it must not be null.")]
     [InlineData("null", "$", "The body is null.")]
     public async Task J10_malformed_body_is_refused_by_field(string json, string field, string detail)

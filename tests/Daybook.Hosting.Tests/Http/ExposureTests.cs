@@ -14,6 +14,12 @@ public sealed class ExposureTests(SharedGateway shared) : IClassFixture<SharedGa
             Assert.Equal(404, (await shared.Gateway.SendAsync(name, """{"parcel":"a"}""")).Status);
     }
 
+    [Theory]
+    [InlineData(nameof(Expire))]
+    [InlineData("Expirf")]
+    public async Task Internal_command_gets_the_same_answer_as_an_unknown_one(string name) => Assert.Equal(
+        $"No command is served under the name '{name}'.", (await shared.Gateway.SendAsync(name, """{"parcel":"a"}""")).Problem(404));
+
     [Fact]
     public async Task Gateway_that_exposes_nothing_serves_only_the_endpoints_of_the_application()
     {

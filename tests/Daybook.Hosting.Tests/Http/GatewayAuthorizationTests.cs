@@ -49,7 +49,7 @@ public sealed class GatewayAuthorizationTests
         foreach (var name in new[] { "Take", typeof(Take).FullName! })
         {
             var problem = (await gateway.SendAsync(name, """{"jar":"a","amount":1}""")).Problem(404);
-            Assert.StartsWith($"No handler is registered for commands of the name '{name}'", problem, StringComparison.Ordinal);
+            Assert.StartsWith($"No command is served under the name '{name}'", problem, StringComparison.Ordinal);
             Assert.DoesNotContain("is 'Take'", problem, StringComparison.Ordinal);
         }
         Assert.Equal("No aggregates have the category 'jar'.", (await gateway.ReadAsync("jar/a")).Problem(404));
