@@ -14,8 +14,8 @@ internal sealed class CheckFindings
     {
         var found = new Dictionary<string, object>();
         if (_withoutKey?.Keys is { Count: > 0 } subjects)
-            found["key store"] = $"lacks the keys of {subjects.Count} data subjects, such as '{subjects.Min(StringComparer.Ordinal)}'. " +
-                "Copy the keys and restart, or forget these subjects.";
+            found["key store"] = $"lacks the keys of {subjects.Count} data subjects: {MissingKeys.Describe([.. subjects])}. " +
+                "Copy the keys and restart, or forget these subjects; FindMissingSubjectKeysAsync lists them all.";
         if (_conflicts is { } conflicts)
             found["unique values"] = conflicts;
         return found;

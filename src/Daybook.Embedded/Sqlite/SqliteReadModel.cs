@@ -45,6 +45,7 @@ internal sealed class SqliteReadModel<TDocument>(SqliteDatabase database, Sqlite
         string? from = null, bool descending = false, int limit = int.MaxValue,
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        WellFormed.Check(from ?? "", "The first key of a query");
         await CreateTableAsync(cancellationToken).ConfigureAwait(false);
         var session = Rent();
         SqliteStatement? read = null;

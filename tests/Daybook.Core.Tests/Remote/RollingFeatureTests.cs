@@ -60,7 +60,7 @@ public sealed class RollingFeatureTests
         {
             public static Member Create(Registered e) => new(e.Email);
 
-            public Member Apply(Registered e) => new(e.Email);
+            public Member Apply(Registered e) => this with { Email = e.Email };
 
             public Member Apply(Joined e) => this;
         }

@@ -21,6 +21,8 @@ public sealed class SqliteKeyTests
         Assert.Equal(new Seen(1), await model.GetAsync(Replaced));
         Assert.Null(await model.GetAsync(Half));
         Assert.Equal(Replaced, Assert.Single(await model.GetManyAsync([Half, Replaced])).Key);
+        var query = await Assert.ThrowsAsync<DaybookException>(async () => await model.QueryAsync(from: Half).ToListAsync());
+        Assert.Equal(ErrorCode.InvalidArgument, query.Code);
     }
 
     private sealed record Seen(int Times);
