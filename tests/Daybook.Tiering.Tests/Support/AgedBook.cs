@@ -25,7 +25,7 @@ internal sealed class AgedBook
     public ICoordinator Coordinator { get; init; } = new MemoryCoordinator();
 
     public DaybookBuilder Builder(int partitions = 1) => new DaybookBuilder().UseLedgers(_ => new(Ledgers))
-        .UseCoordinator(_ => new(Coordinator)).AddHandlers(typeof(JarHandlers))
+        .UseCoordinator(_ => new(Coordinator)).AddHandlers(typeof(JarHandlers)).Configure(WaitForReplay)
         .Configure(o => (o.Partitions, o.CommandWindow, o.MaxRecordBytes) = (partitions, 1000, 1 << 16));
 
     /// <summary>Writes the ledgers. The manifest has all links itself if they fit, as earlier releases wrote it.</summary>
@@ -45,7 +45,7 @@ internal sealed class AgedBook
     /// <summary>Checks that the book opens, has every event, and takes another.</summary>
     public static async Task ExpectAsync(DaybookBuilder builder, int events)
     {
-        await using var book = await builder.OpenAsync();
+        await using var book = await builder.Configure(WaitForReplay).OpenAsync();
         Assert.Equal(events, (await book.ReadAsync<Jar>("a")).State!.Amount);
         Assert.Equal(events, await book.Streams.ReadAllAsync().CountAsync());
         Assert.Equal(7, (await book.Streams.ReadAsync(Stream, new StreamVersion(7)).FirstAsync()).Version.Value);
@@ -54,6 +54,9 @@ internal sealed class AgedBook
 
     public static async Task FillAsync(Book book) =>
         Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Fill("a", 1), new CommandId(Guid.NewGuid())));
+
+    /// <summary>This book has no recovery point, so its first opening replays every ledger. Only a hang may reach the limit.</summary>
+    private static void WaitForReplay(DaybookOptions options) => options.OwnershipTimeout = TimeSpan.FromMinutes(30);
 
     private static JournalManifest ManifestOf(int runs) => new()
     {
