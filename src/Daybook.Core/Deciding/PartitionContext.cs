@@ -82,9 +82,19 @@ internal sealed class PartitionContext(Ownership ownership, PartitionState state
             State.Streams.RemoveIfEmpty(head);
     }
 
+    /// <summary>Raises the format of the open entry, and of later recovery points, if it has personal data outside events.</summary>
+    public void MarkPersonalForms()
+    {
+        if (Model.Codec.Personal.IsEmpty || !PersonalForms.AreIn(Batches.Open.Entry.Bytes.Span))
+            return;
+        Batches.Open.Entry.Encoder.Require(EntryFrame.PersonalFormat);
+        State.NoteFormat(EntryFrame.PersonalFormat);
+    }
+
     /// <summary>Has the open entry written.</summary>
     public void Seal()
     {
+        MarkPersonalForms();
         var batch = Batches.Seal(Epoch);
         Output.Entries.Add(batch);
         batch.Messages.RemoveAll(_sendsOnAcceptance ??= TrySendOnAcceptance);

@@ -17,8 +17,12 @@ internal readonly record struct EntryFrame(Epoch Epoch, JournalOffset First, int
     /// <summary>The format of entries that use nothing newer.</summary>
     public const byte BaseFormat = 2;
 
-    /// <summary>The newest format that can be read: it has events that have expired.</summary>
-    public const byte NewestFormat = SparseEntry.Format;
+    /// <summary>The format of entries with personal data outside events. Their layout is that of format 4, but a reader of that format
+    /// would take the ciphertext for the value.</summary>
+    public const byte PersonalFormat = 6;
+
+    /// <summary>The newest format that can be read.</summary>
+    public const byte NewestFormat = SparseEntry.PersonalFormat;
 
     public JournalOffset Next => First.Plus(Count);
 

@@ -8,6 +8,9 @@ internal static class SparseEntry
 {
     public const byte Format = 5;
 
+    /// <summary>The same for an entry of <see cref="EntryFrame.PersonalFormat"/>.</summary>
+    public const byte PersonalFormat = 7;
+
     /// <summary>No entry is larger: it has a batch and two records at most.</summary>
     private const int MostBytes = 64 << 20;
 
@@ -28,7 +31,7 @@ internal static class SparseEntry
         encoder.WriteBytes(entry.Data.Span[at..]);
         encoder.WriteVarint(0);
         var bytes = encoder.WrittenSpan.ToArray();
-        entry.Frame.Seal(bytes, Format);
+        entry.Frame.Seal(bytes, entry.Data.Span[1] == EntryFrame.PersonalFormat ? PersonalFormat : Format);
         return bytes;
     }
 
@@ -37,11 +40,11 @@ internal static class SparseEntry
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
     public static ReadOnlyMemory<byte> Fill(ReadOnlyMemory<byte> stored)
     {
-        if (stored.Span[1] != Format)
+        if (stored.Span[1] is not (Format or PersonalFormat))
             return stored;
         var entry = new byte[Run(stored.Span, [])];
         Run(stored.Span, entry);
-        entry[1] = Format - 1; // what it has now that nothing is left out, for the next write of it
+        entry[1]--; // what it has now that nothing is left out, for the next write of it
         return entry;
     }
 

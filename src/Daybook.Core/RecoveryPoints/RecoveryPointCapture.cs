@@ -57,6 +57,7 @@ internal sealed class RecoveryPointCapture : IDisposable
         }
         if (!_full.TryDequeue(out var entry))
             return null;
+        entry.Encoder.Require(_state.RecoveryFormat);
         entry.Seal(epoch);
         return entry;
     }

@@ -11,6 +11,7 @@ internal sealed class RecoveryPointRestore(PartitionState state)
 
     public void Apply(ReadOnlySpan<byte> entry)
     {
+        state.NoteFormat(entry[1]);
         var cursor = new RecordCursor(entry);
         while (cursor.MoveNext())
             Apply(cursor.Kind, cursor.Body);

@@ -1,3 +1,5 @@
+using Daybook.Core.Records;
+
 namespace Daybook.Core.State;
 
 /// <summary>
@@ -15,4 +17,15 @@ internal sealed class PartitionState(int commandWindow)
 
     /// <summary>Transactions this partition decided to commit, and the participants that have not durably resolved them.</summary>
     public Dictionary<TransactionId, PartitionId[]> Decided { get; } = [];
+
+    /// <summary>The format that a recovery point states. A version that would refuse entries of the journal must not skip them by
+    /// starting from a recovery point.</summary>
+    public byte RecoveryFormat { get; private set; } = EntryFrame.BaseFormat;
+
+    /// <summary>Notes the format of an entry of the journal or of its recovery point.</summary>
+    public void NoteFormat(byte format)
+    {
+        if (format == EntryFrame.PersonalFormat)
+            RecoveryFormat = format;
+    }
 }

@@ -62,6 +62,7 @@ internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity,
         if (_open.Entry.Encoder.Length > EntryBytes)
             TurnPage();
         _open.Entry.Encoder.Require(format);
+        State.NoteFormat(format);
         return (_open.Entry.Begin(kind), _open.Entry.Encoder);
     }
 

@@ -34,7 +34,7 @@ internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before
     public void Place(OldJournal from)
     {
         _routing.IsTruncated |= from.IsTruncated;
-        var format = Math.Clamp(from.Entry.Data.Span[1], EntryFrame.BaseFormat, (byte)(SparseEntry.Format - 1));
+        var format = Math.Max(from.Entry.Data.Span[1], EntryFrame.BaseFormat); // a filled entry never states a sparse format
         for (var record = from.Entry.Records; record.MoveNext();)
             Place(from, record, format);
     }

@@ -2,7 +2,7 @@ using Daybook.Core.Records;
 
 namespace Daybook.Core.Tests.Records;
 
-/// <summary>Entries of format 5, some of whose events have expired.</summary>
+/// <summary>Entries of formats 5 and 7, some of whose events have expired.</summary>
 public sealed class SparseEntryTests
 {
     private static readonly JournalEntry s_entry = Entry();
@@ -22,6 +22,18 @@ public sealed class SparseEntryTests
     }
 
     [Fact]
+    public void Entry_of_format_6_has_format_7_however_often_its_events_expire()
+    {
+        var entry = Entry(EntryFrame.PersonalFormat);
+        var once = SparseEntry.Fill(SparseEntry.Write(entry, [(36, 6)]));
+        Assert.Equal(6, once.Span[1]);
+        var twice = SparseEntry.Write(entry with { Data = once }, [(36, 6), (44, 3)]);
+        Assert.Equal("DB07000082F95651070000000000000003000000000000000100000011000000" + "040102030406020B0C0305101112131400",
+            Convert.ToHexString(twice));
+        Assert.Equal(entry.Frame, EntryFrame.Open(twice, default, default));
+    }
+
+    [Fact]
     public void L17_damage_that_the_checksum_does_not_show_is_reported_as_damage()
     {
         var (random, bytes) = (new Random(1), SparseEntry.Write(s_entry, [(36, 6), (44, 3)]));
@@ -34,11 +46,11 @@ public sealed class SparseEntryTests
         }
     }
 
-    private static JournalEntry Entry()
+    private static JournalEntry Entry(byte format = EntryFrame.BaseFormat)
     {
         byte[] bytes = [.. new byte[EntryFrame.HeaderBytes], .. Enumerable.Range(1, 20).Select(i => (byte)i)];
         var frame = new EntryFrame(new Epoch(7), new JournalOffset(3), 1);
-        frame.Seal(bytes, EntryFrame.BaseFormat);
+        frame.Seal(bytes, format);
         return new JournalEntry(default, 0, frame, bytes);
     }
 }
