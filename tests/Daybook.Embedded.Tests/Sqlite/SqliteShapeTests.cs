@@ -38,6 +38,21 @@ public sealed class SqliteShapeTests
         Assert.DoesNotContain("sum", books.Query("SELECT shape FROM daybook_shapes"), StringComparison.OrdinalIgnoreCase);
     }
 
+    [Fact]
+    public async Task Table_of_shapes_is_written_and_read_as_pinned()
+    {
+        const string table = "CREATE TABLE daybook_shapes (name TEXT NOT NULL, shape TEXT NOT NULL, checksum INTEGER NOT NULL) STRICT";
+        const string row = "'projection_tally_v1', '{ Count: long, Note: string, Sum: decimal }', 2858134001";
+        await using var books = await FilledAsync();
+        Assert.Equal(table, books.Query("SELECT sql FROM sqlite_schema WHERE name = 'daybook_shapes'"));
+        Assert.Equal(row, books.Query("SELECT printf('%Q, %Q, %d', name, shape, checksum) FROM daybook_shapes"));
+        books.Sql($"DROP TABLE daybook_shapes; {table}; INSERT INTO daybook_shapes VALUES ({row})");
+        await using var next = books.Open();
+        var refused = await Assert.ThrowsAsync<DaybookException>(
+            async () => await next.Writer(new Changed<Renamed>()).StartAsync(default, new Epoch(2)));
+        Assert.Contains("does not match its stored documents", refused.Message, StringComparison.Ordinal);
+    }
+
     private static async Task<SqliteBooks> FilledAsync()
     {
         var books = new SqliteBooks();

@@ -30,6 +30,30 @@ public sealed class BackupFormatTests
     }
 
     [Fact]
+    public async Task Manifest_in_parts_is_read_and_written_as_pinned()
+    {
+        const string name = "2026-01-02T03.04.05Z";
+        (string Name, byte[] Bytes)[] pinned =
+        [
+            ($"backups/{name}/manifest", Convert.FromHexString("444159424F4F4B4202000000176AA58332")),
+            ($"backups/{name}/parts/0", [.. Convert.FromHexString("444159424F4F4B42010000003460EC80"),
+                .. """{"book":"00112233-4455-6677-8899-aabbccddeeff","taken":"2026-01-02T03:04:05+00:00","ends":[0],"""u8]),
+            ($"backups/{name}/parts/1", [.. "\"cutLedgers\":[],\"records\":"u8,
+                .. """{"book/naming":{"format":1,"naming":"Exact","mixed":false}}}"""u8]),
+        ];
+        foreach (var (each, bytes) in pinned)
+            await _under.PutAsync(each, bytes);
+        var read = await new BackupObjects(_under).ReadAsync(name, default);
+        Assert.Equal(Guid.Parse("00112233-4455-6677-8899-aabbccddeeff"), read.Book);
+        Assert.Equal("""{"format":1,"naming":"Exact","mixed":false}"""u8.ToArray(), read.RecordOf("book/naming"));
+
+        var (written, buffer) = (new MemoryUnderStore(), new byte[1024]);
+        await new BackupObjects(written) { ManifestObjectBytes = pinned[1].Bytes.Length }.CompleteAsync(name, read, default);
+        foreach (var (each, bytes) in pinned)
+            Assert.Equal(bytes, buffer[..await written.ReadAsync(each, 0, buffer)]);
+    }
+
+    [Fact]
     public void Object_that_counts_the_parts_has_the_documented_bytes() => Assert.Equal(
         [.. "DAYBOOKB"u8, 2, 0, 0, 0, .. BitConverter.GetBytes(Crc32C.Compute("12"u8)), .. "12"u8], BackupManifest.HeadOf(12));
 
