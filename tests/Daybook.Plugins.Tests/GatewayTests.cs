@@ -82,6 +82,8 @@ public sealed class GatewayTests : IDisposable
 
     private static class Evictions
     {
+#pragma warning disable CA1859 // a handler must return a Decision
         public static Decision Handle(Evict command, Guest? guest) => Decision.Reject("unused");
+#pragma warning restore CA1859
     }
 }

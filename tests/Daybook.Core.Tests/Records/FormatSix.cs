@@ -119,7 +119,9 @@ internal sealed class FormatSix
 
         public static Decision<string> Handle(Greet c, Member member) => Decision.Nothing.Return($"Hello {member.Email}");
 
+#pragma warning disable CA1859 // a handler must return a Decision
         public static Decision Handle(Ban c, Member member) => Decision.Reject("blocked", $"{member.Email} is blocked");
+#pragma warning restore CA1859
 
         public static Decision<int> Handle(Count c, Member member) => Decision.Nothing.Return(1);
 
