@@ -47,8 +47,9 @@ public sealed class StalledCommandsTests
 
         Assert.IsType<Outcome.Accepted>(await sending);
         Assert.Equal(HealthStatus.Healthy, (await host.HealthAsync("progress")).Status);
+        var earlier = Logged(host, "The progress check passes again");
         _time.Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal(1, Logged(host, "The progress check passes again"));
+        Assert.Equal(earlier + 1, Logged(host, "The progress check passes again"));
     }
 
     private async Task ExpectStallAsync(TestHost host, Task<Outcome> sending)
@@ -65,8 +66,9 @@ public sealed class StalledCommandsTests
         Assert.False(sending.IsCompleted);
         Assert.Equal(HealthStatus.Unhealthy, health.Status);
         Assert.Contains("none has completed", $"{Assert.Single(health.Data).Value}", StringComparison.Ordinal);
+        var earlier = Logged(host, "The progress check fails"); // moving the clock may have made other work look stuck, too
         _time.Advance(TimeSpan.FromSeconds(60));
-        Assert.Equal(2, Logged(host, "The progress check fails"));
+        Assert.Equal(earlier + 1, Logged(host, "The progress check fails"));
     }
 
     private static int Logged(TestHost host, string text) => host.Log.Lines.Count(line => line.Contains(text, StringComparison.Ordinal));
