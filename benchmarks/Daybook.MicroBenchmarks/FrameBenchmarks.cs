@@ -1,5 +1,7 @@
 using BenchmarkDotNet.Attributes;
-using Daybook.Core.Records;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.MicroBenchmarks;
 

@@ -1,6 +1,6 @@
 using BenchmarkDotNet.Attributes;
-using Daybook.Core.State;
-using Daybook.Core.Records;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
 
 namespace Daybook.MicroBenchmarks;
 

@@ -1,7 +1,6 @@
 using BenchmarkDotNet.Attributes;
-using Daybook.Core.Modeling;
-using Daybook.Core.Serialization;
-using Daybook.Core.Subjects;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
 using Daybook.Subjects;
 
 namespace Daybook.MicroBenchmarks;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Reflection;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;

@@ -1,4 +1,4 @@
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;

@@ -1,4 +1,4 @@
-using Daybook.Core.Inputs;
+using Daybook.Core.Partition;
 using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;

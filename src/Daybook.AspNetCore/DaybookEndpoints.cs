@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 using Daybook.Hosting;
 using Microsoft.AspNetCore.Builder;

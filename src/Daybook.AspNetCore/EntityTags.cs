@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Daybook.Core.Inputs;
+using Daybook.Core.Partition;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;

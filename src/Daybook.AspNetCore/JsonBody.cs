@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Daybook.Core.Serialization.Shapes;
+using Daybook.Core.Model;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 

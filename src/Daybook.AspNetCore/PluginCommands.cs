@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Daybook.Core.Inputs;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

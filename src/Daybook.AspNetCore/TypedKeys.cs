@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text;
 using System.Text.Json;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 
 namespace Daybook.AspNetCore;
 

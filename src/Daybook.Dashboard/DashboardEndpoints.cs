@@ -1,5 +1,5 @@
 using Daybook.AspNetCore;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Daybook.Dashboard.Actions;
 using Daybook.Dashboard.Books;
 using Daybook.Dashboard.Ledgers;

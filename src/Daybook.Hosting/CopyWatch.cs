@@ -1,5 +1,5 @@
-using Daybook.Core.Auditing;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
+using Daybook.Core.Operations;
 using Daybook.Diagnostics;
 using Daybook.Ledgers;
 using Microsoft.Extensions.Diagnostics.HealthChecks;

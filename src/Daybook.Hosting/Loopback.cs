@@ -1,7 +1,6 @@
-using Daybook.Core.Inputs;
-using Daybook.Core.Partitions;
-using Daybook.Core.Records;
-using Daybook.Core.Remote;
+using Daybook.Core.Common;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Hosting;
 

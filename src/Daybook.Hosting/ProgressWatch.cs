@@ -1,4 +1,4 @@
-using Daybook.Core.Remote;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 
 namespace Daybook.Hosting;

@@ -1,4 +1,4 @@
-using Daybook.Core.Timers;
+using Daybook.Core.Features;
 using Daybook.Projections;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 

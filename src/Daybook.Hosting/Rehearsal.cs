@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Daybook.Core.Trimming;
+using Daybook.Core.Model;
 using Daybook.Memory;
 using Daybook.Projections;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Daybook.Reactions;
 using MediatR;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,6 +1,6 @@
 using System.Linq.Expressions;
 using System.Reflection;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using MediatR;
 
 namespace Daybook.MediatR;

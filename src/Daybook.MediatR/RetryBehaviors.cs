@@ -1,4 +1,4 @@
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using MediatR;
 using Microsoft.Extensions.DependencyInjection;
 

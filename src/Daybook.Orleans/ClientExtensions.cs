@@ -1,4 +1,4 @@
-using Daybook.Core.Partitions;
+using Daybook.Core.Partition;
 using Daybook.Hosting;
 using Daybook.Orleans.Clients;
 using Daybook.Orleans.Grains;

@@ -1,5 +1,5 @@
-using Daybook.Core.Partitions;
-using Daybook.Core.Remote;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Hosting;
 using Daybook.Orleans.Caching;
 using Daybook.Orleans.Grains;

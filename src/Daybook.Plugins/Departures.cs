@@ -1,4 +1,4 @@
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 
 namespace Daybook.Plugins;

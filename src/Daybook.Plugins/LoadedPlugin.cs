@@ -1,5 +1,4 @@
-using Daybook.Core.Injection;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Plugins;

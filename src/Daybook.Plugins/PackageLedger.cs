@@ -1,5 +1,5 @@
 using System.IO.Compression;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 
 namespace Daybook.Plugins;
 

@@ -1,4 +1,4 @@
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook.Plugins;

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Files;
 using Daybook.Ledgers;
 using Daybook.Tiering.Copies;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json.Serialization.Metadata;
-using Daybook.Core.Checks;
+using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 using Daybook.Embedded;
 using Daybook.Embedded.Subjects;

@@ -1,5 +1,5 @@
 using Daybook.Coordination;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Servers;
 using Daybook.Tiering;

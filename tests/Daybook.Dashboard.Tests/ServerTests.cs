@@ -1,6 +1,6 @@
 using Daybook.BookKeeper;
 using Daybook.Cli;
-using Daybook.Core.State;
+using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Postgres;
 using Daybook.Servers.BookKeeper;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Daybook.Cli;
 using Daybook.Cli.Tests;
-using Daybook.Core.State;
+using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Plugins;
 using Daybook.Projections;

@@ -1,8 +1,6 @@
 using System.Text;
-using Daybook.Core.Hashing;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Daybook.Core.Serialization;
-using Daybook.Core.Serialization.RoundTrips;
 using Daybook.Generated;
 
 namespace Daybook.Native.Tests;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Daybook.Core.Partitions;
+using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
 namespace Daybook.Benchmarks.Measuring;

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Benchmarks.Measuring;
-using Daybook.Core.State;
+using Daybook.Core.Log;
 
 namespace Daybook.Benchmarks.Scenarios;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Daybook.Benchmarks.Scenarios;
-using Daybook.Core.State;
+using Daybook.Core.Log;
 
 namespace Daybook.Benchmarks.Silos;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Daybook.Core.Serialization.Shapes;
+using Daybook.Core.Model;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Diagnostics;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Daybook.Analyzers.Models;
-using Daybook.Core.Serialization.Shapes;
+using Daybook.Core.Model;
 using Microsoft.CodeAnalysis;
 
 namespace Daybook.Analyzers.Locks;

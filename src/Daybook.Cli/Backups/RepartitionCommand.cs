@@ -3,7 +3,7 @@ using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
 using Daybook.Cli.Projections;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Postgres;
 using Daybook.Reactions;
 using Daybook.Scheduling;

@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
-using Daybook.Core.Feeds;
-using Daybook.Core.Journals;
-using Daybook.Core.State;
+using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Ledgers;
 using Daybook.Scheduling;

@@ -1,8 +1,5 @@
-using Daybook.Core.Inputs;
-using Daybook.Core.Journals;
-using Daybook.Core.Partitions;
-using Daybook.Core.State;
-using Daybook.Core.Streams;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 
 namespace Daybook.Cli.Books;
 

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Embedded.Store;
 using Daybook.Files;
 using Daybook.Ledgers;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Daybook.BookKeeper;
 using Daybook.Cli.Books;
-using Daybook.Core.Auditing;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
+using Daybook.Core.Operations;
 using Daybook.Ledgers;
 using Daybook.ZooKeeper;
 

@@ -3,7 +3,7 @@ using Daybook.Cli.Books;
 using Daybook.Cli.Projections;
 using Daybook.Cli.Reports;
 using Daybook.Coordination;
-using Daybook.Core.Auditing;
+using Daybook.Core.Operations;
 using Daybook.Embedded;
 using Daybook.Embedded.Coordination;
 using Daybook.Ledgers;

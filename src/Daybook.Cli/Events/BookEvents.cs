@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using Daybook.Core.Reading;
-using Daybook.Core.Remote;
+using Daybook.Core.Consumers;
+using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
 namespace Daybook.Cli.Events;

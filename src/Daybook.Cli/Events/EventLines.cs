@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
 using Daybook.Terminals;
 
 namespace Daybook.Cli.Events;

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using Daybook.Cli.Views;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
 
 namespace Daybook.Cli.Events;
 

@@ -2,8 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
-using Daybook.Core.Auditing;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 
 namespace Daybook.Cli.Ledgers;

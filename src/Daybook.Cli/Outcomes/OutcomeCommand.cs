@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
-using Daybook.Core.Clients;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Cli.Outcomes;
 

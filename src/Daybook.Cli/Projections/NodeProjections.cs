@@ -1,5 +1,5 @@
 using Daybook.Cli.Nodes;
-using Daybook.Core.Clients;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Cli.Projections;
 

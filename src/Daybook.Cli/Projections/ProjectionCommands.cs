@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using Daybook.Core.Inputs;
+using Daybook.Core.Partition;
 using Daybook.Postgres.Operations;
 
 namespace Daybook.Cli.Projections;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Nodes;
-using Daybook.Core.Clients;
+using Daybook.Core.Rpc;
 using Daybook.Postgres;
 using Daybook.Postgres.Operations;
 

@@ -1,5 +1,5 @@
 using Daybook.Cli.Reports;
-using Daybook.Core.Clients;
+using Daybook.Core.Rpc;
 using Daybook.Postgres.Operations;
 
 namespace Daybook.Cli.Projections;

@@ -2,8 +2,7 @@ using System.Buffers;
 using System.Reflection;
 using System.Text.Json;
 using Daybook.Cli.Books;
-using Daybook.Core.Modeling;
-using Daybook.Core.Serialization.Shapes;
+using Daybook.Core.Model;
 using Daybook.Subjects;
 
 namespace Daybook.Cli.Views;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Daybook.Cli.Books;
-using Daybook.Core.Checks;
-using Daybook.Core.State;
+using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Subjects;
 

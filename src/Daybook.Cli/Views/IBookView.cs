@@ -1,5 +1,5 @@
-using Daybook.Core.Clients;
-using Daybook.Core.Reading;
+using Daybook.Core.Consumers;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Cli.Views;
 

@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Daybook.Cli.Nodes;
-using Daybook.Core.Clients;
-using Daybook.Core.Reading;
-using Daybook.Core.Serialization;
-using Daybook.Core.State;
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 
 namespace Daybook.Cli.Views;

@@ -1,9 +1,8 @@
 using System.Runtime.CompilerServices;
 using Daybook.Cli.Books;
-using Daybook.Core.Clients;
-using Daybook.Core.Journals;
-using Daybook.Core.Reading;
-using Daybook.Core.Streams;
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 using Daybook.Tiering.Backups;
 

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
-using Daybook.Core.Injection;
+using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Microsoft.Extensions.DependencyInjection;

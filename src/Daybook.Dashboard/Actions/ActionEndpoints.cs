@@ -2,7 +2,7 @@ using System.Security.Claims;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.AspNetCore;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
 using Daybook.Dashboard.Books;
 using Daybook.Scheduling;
 using Microsoft.AspNetCore.Authorization;

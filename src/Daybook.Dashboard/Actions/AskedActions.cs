@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
 
 namespace Daybook.Dashboard.Actions;
 

@@ -1,5 +1,5 @@
-using Daybook.Core.Inputs;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Dashboard.Books;
 using Daybook.Projections;
 

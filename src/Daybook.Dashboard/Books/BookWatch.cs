@@ -1,4 +1,4 @@
-using Daybook.Core.Clients;
+using Daybook.Core.Rpc;
 using Daybook.Hosting;
 using Daybook.Scheduling;
 

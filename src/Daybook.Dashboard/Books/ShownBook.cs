@@ -1,5 +1,5 @@
-using Daybook.Core.Journals;
-using Daybook.Core.Partitions;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
 

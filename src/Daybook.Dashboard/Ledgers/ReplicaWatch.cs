@@ -1,6 +1,5 @@
 using System.Globalization;
-using Daybook.Core.Auditing;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Dashboard.Books;
 using Daybook.Ledgers;
 using Daybook.Scheduling;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Clients;
-using Daybook.Core.Inputs;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Dashboard.Books;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Daybook.Core.Telemetry;
+using Daybook.Core.Common;
 
 namespace Daybook.Dashboard.Overview;
 

@@ -1,4 +1,4 @@
-using Daybook.Core.Clients;
+using Daybook.Core.Rpc;
 using Daybook.Dashboard.Books;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,4 +1,4 @@
-using Daybook.Core.Clients;
+using Daybook.Core.Rpc;
 using Daybook.Dashboard.Books;
 using Daybook.Projections;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Daybook.Core.Clients;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Dashboard.Overview;
 

@@ -1,7 +1,7 @@
 using Daybook.AspNetCore;
-using Daybook.Core.Clients;
-using Daybook.Core.Inputs;
-using Daybook.Core.Subscriptions;
+using Daybook.Core.Consumers;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Dashboard.Books;
 using Daybook.Plugins;
 using Microsoft.AspNetCore.Builder;

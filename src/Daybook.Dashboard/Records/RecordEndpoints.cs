@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text.Json;
-using Daybook.Core.Inputs;
-using Daybook.Core.Remote.Questions;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Dashboard.Books;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Inputs;
+using Daybook.Core.Partition;
 
 namespace Daybook.Dashboard.Streams;
 

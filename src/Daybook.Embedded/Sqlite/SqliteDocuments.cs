@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
-using Daybook.Core.Serialization.Shapes;
+using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook.Embedded.Sqlite;

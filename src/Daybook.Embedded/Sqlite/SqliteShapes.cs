@@ -1,5 +1,5 @@
 using System.Text;
-using Daybook.Core.Serialization.Shapes;
+using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook.Embedded.Sqlite;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Daybook.Orleans.Partitions;
 using Orleans.Metadata;
 using Orleans.Placement;

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Scheduling;
 using Orleans.Storage;

@@ -1,4 +1,4 @@
-using Daybook.Core.Partitions;
+using Daybook.Core.Partition;
 
 namespace Daybook.Orleans.Partitions;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Inputs;
-using Daybook.Core.Records;
+using Daybook.Core.Common;
+using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Partitions;

@@ -1,4 +1,4 @@
-using Daybook.Core.Hashing;
+using Daybook.Core.Model;
 
 namespace Daybook.Orleans.Partitions;
 

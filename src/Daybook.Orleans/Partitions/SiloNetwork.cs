@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Remote;
+using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Partitions;

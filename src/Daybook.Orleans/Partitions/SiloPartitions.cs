@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Remote;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
 using Daybook.Hosting;
 using Daybook.Scheduling;
 

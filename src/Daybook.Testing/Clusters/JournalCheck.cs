@@ -1,7 +1,6 @@
 using Daybook.Coordination;
-using Daybook.Core.Journals;
-using Daybook.Core.Partitions;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 using Daybook.Ledgers;
 using Daybook.Testing.Simulation;
 

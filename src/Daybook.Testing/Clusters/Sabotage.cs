@@ -1,8 +1,7 @@
 using Daybook.Coordination;
-using Daybook.Core.Deciding;
-using Daybook.Core.Journals;
-using Daybook.Core.Partitions;
-using Daybook.Core.Subscriptions;
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 
 namespace Daybook.Testing.Clusters;
 

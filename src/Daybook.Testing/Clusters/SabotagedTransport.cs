@@ -1,7 +1,5 @@
-using Daybook.Core.Inputs;
-using Daybook.Core.Modeling;
-using Daybook.Core.Partitions;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 
 namespace Daybook.Testing.Clusters;
 

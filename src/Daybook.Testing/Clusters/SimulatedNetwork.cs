@@ -1,4 +1,4 @@
-using Daybook.Core.Remote;
+using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
 namespace Daybook.Testing.Clusters;

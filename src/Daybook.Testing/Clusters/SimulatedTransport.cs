@@ -1,6 +1,5 @@
-using Daybook.Core.Inputs;
-using Daybook.Core.Partitions;
-using Daybook.Core.Records;
+using Daybook.Core.Common;
+using Daybook.Core.Partition;
 
 namespace Daybook.Testing.Clusters;
 

@@ -1,7 +1,6 @@
-using Daybook.Core.Deciding;
-using Daybook.Core.Modeling;
-using Daybook.Core.Partitions;
-using Daybook.Core.Remote;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Memory;
 using Daybook.Projections.Memory;
 using Daybook.Subjects;

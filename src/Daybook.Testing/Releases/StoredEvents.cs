@@ -1,5 +1,3 @@
-using Daybook.Core.Checks;
-
 namespace Daybook.Testing.Releases;
 
 /// <summary>

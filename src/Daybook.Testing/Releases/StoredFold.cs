@@ -1,4 +1,4 @@
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 
 namespace Daybook.Testing.Releases;
 

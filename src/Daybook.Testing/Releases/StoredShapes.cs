@@ -1,6 +1,5 @@
-using Daybook.Core.Modeling;
-using Daybook.Core.Serialization.Shapes;
-using Daybook.Core.Subjects;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
 
 namespace Daybook.Testing.Releases;
 

@@ -1,7 +1,6 @@
-using Daybook.Core.Inputs;
-using Daybook.Core.Modeling;
-using Daybook.Core.Serialization;
-using Daybook.Core.Timers;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 
 namespace Daybook.Testing.Releases;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Daybook.Core.Timers;
+using Daybook.Core.Features;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Testing.Time;

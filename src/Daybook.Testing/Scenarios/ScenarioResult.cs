@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 
 namespace Daybook.Testing.Scenarios;
 

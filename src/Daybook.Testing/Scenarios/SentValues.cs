@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 
 namespace Daybook.Testing.Scenarios;

@@ -1,8 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Daybook.Coordination;
-using Daybook.Core.Auditing;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 
 namespace Daybook.Tiering.Backups;

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Coordination;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Tiering.Copies;
 
 namespace Daybook.Tiering.Backups;

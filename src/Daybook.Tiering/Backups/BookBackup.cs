@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Daybook.Coordination;
-using Daybook.Core.Clients;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 

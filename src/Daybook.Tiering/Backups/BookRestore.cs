@@ -1,8 +1,8 @@
 using System.Text;
 using Daybook.Coordination;
-using Daybook.Core.Clients;
-using Daybook.Core.Journals;
-using Daybook.Core.Subscriptions;
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
 using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Scheduling;

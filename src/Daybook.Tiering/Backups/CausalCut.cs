@@ -1,5 +1,5 @@
-using Daybook.Core.Journals;
-using Daybook.Core.Records;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
 
 namespace Daybook.Tiering.Backups;
 

@@ -1,6 +1,5 @@
 using System.Text;
-using Daybook.Core.Journals;
-using Daybook.Core.Records;
+using Daybook.Core.Log;
 
 namespace Daybook.Tiering.Backups;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 
 namespace Daybook.Tiering.Backups;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 
 namespace Daybook.Tiering.Copies;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Coordination;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Daybook.Tiering.Copies;

@@ -1,6 +1,6 @@
 using System.Text;
 using Daybook.Coordination;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 using Daybook.Tiering.Backups;
 

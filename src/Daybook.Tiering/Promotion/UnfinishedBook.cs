@@ -1,7 +1,6 @@
 using Daybook.Coordination;
-using Daybook.Core.Clients;
-using Daybook.Core.Journals;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
 using Daybook.Ledgers;
 
 namespace Daybook.Tiering.Promotion;

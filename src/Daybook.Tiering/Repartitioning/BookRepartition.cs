@@ -1,5 +1,4 @@
-using Daybook.Core.Journals;
-using Daybook.Core.State;
+using Daybook.Core.Log;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 using Daybook.Tiering.Backups;

@@ -1,6 +1,6 @@
 using Daybook.Coordination;
-using Daybook.Core.State;
-using Daybook.Core.Subscriptions;
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
 
 namespace Daybook.Tiering.Repartitioning;
 

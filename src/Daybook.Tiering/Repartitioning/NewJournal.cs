@@ -1,7 +1,5 @@
-using Daybook.Core.Journals;
-using Daybook.Core.Records;
-using Daybook.Core.RecoveryPoints;
-using Daybook.Core.State;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 
 namespace Daybook.Tiering.Repartitioning;

@@ -2,10 +2,9 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using Daybook.Coordination;
-using Daybook.Core.Clients;
-using Daybook.Core.Journals;
-using Daybook.Core.Modeling;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Rpc;
 using Daybook.Ledgers;
 using Daybook.Tiering.Promotion;
 

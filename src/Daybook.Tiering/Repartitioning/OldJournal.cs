@@ -1,8 +1,5 @@
 using Daybook.Coordination;
-using Daybook.Core.Journals;
-using Daybook.Core.Records;
-using Daybook.Core.RecoveryPoints;
-using Daybook.Core.State;
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 using Daybook.Tiering.Backups;
 

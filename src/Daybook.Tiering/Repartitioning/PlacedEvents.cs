@@ -1,4 +1,4 @@
-using Daybook.Core.State;
+using Daybook.Core.Log;
 
 namespace Daybook.Tiering.Repartitioning;
 

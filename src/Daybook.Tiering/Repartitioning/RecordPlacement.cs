@@ -1,7 +1,6 @@
 using System.Text;
-using Daybook.Core.Modeling;
-using Daybook.Core.Records;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.Tiering.Repartitioning;
 

@@ -1,8 +1,7 @@
 using System.Security.Authentication;
-using Daybook.Core.Injection;
-using Daybook.Core.Inputs;
-using Daybook.Core.Modeling;
-using Daybook.Core.Remote;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Servers;

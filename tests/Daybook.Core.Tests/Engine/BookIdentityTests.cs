@@ -1,5 +1,5 @@
 using System.Text;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Core.Tests.Journals;
 using Daybook.Memory;
 

@@ -4,8 +4,8 @@ using System.Numerics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Daybook.Core.Modeling;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Memory;
 
 namespace Daybook.Core.Tests.Engine;

@@ -1,4 +1,4 @@
-using Daybook.Core.Remote;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Tests.Engine;
 

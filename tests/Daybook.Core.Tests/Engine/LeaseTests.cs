@@ -1,5 +1,5 @@
 using Daybook.Coordination;
-using Daybook.Core.State;
+using Daybook.Core.Log;
 using Daybook.Core.Tests.Journals;
 using Daybook.Memory;
 using Daybook.Testing.Faults;

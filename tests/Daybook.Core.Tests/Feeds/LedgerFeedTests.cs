@@ -1,4 +1,4 @@
-using Daybook.Core.Feeds;
+using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Projections;
 using Daybook.Memory;

@@ -1,6 +1,6 @@
-using Daybook.Core.Journals;
-using Daybook.Core.Partitions;
-using Daybook.Core.Records;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 using Daybook.Core.Tests.Projections;
 using Daybook.Core.Tests.Streams;
 using Daybook.Memory;

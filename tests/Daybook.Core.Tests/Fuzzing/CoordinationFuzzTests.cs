@@ -1,11 +1,9 @@
 using System.Text;
 using Daybook.Coordination;
-using Daybook.Core.Checks;
-using Daybook.Core.Journals;
-using Daybook.Core.Serialization.Shapes;
-using Daybook.Core.State;
-using Daybook.Core.Subjects;
-using Daybook.Core.Subscriptions;
+using Daybook.Core.Consumers;
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Memory;
 using Daybook.Servers.Fuzzing;
 using Daybook.Subjects;

@@ -1,4 +1,4 @@
-using Daybook.Core.Records;
+using Daybook.Core.Common;
 using Daybook.Servers.Fuzzing;
 
 namespace Daybook.Core.Tests.Fuzzing;

@@ -1,9 +1,7 @@
-using Daybook.Core.Clients;
-using Daybook.Core.Feeds;
-using Daybook.Core.Inputs;
-using Daybook.Core.Records;
-using Daybook.Core.Remote;
-using Daybook.Core.Remote.Questions;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Servers.Fuzzing;

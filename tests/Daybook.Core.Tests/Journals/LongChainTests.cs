@@ -1,8 +1,7 @@
 using System.Text;
 using Daybook.Coordination;
-using Daybook.Core.Journals;
-using Daybook.Core.Partitions;
-using Daybook.Core.Records;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 using Daybook.Memory;
 using Daybook.Scheduling;
 using Daybook.Servers;

@@ -1,5 +1,4 @@
-using Daybook.Core.Journals;
-using Daybook.Core.Records;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Tests.Journals;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Text;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Tests.Modeling;
 

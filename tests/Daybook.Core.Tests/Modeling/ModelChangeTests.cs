@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using System.Text.Json;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 using Daybook.Core.Tests.Engine;
 using Daybook.Servers;

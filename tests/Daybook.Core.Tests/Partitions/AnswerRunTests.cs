@@ -1,7 +1,5 @@
-using Daybook.Core.Deciding;
-using Daybook.Core.Inputs;
-using Daybook.Core.Partitions;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Scheduling;
 using Daybook.Servers;
 

@@ -1,5 +1,5 @@
-using Daybook.Core.Deciding;
-using Daybook.Core.Records;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Tests.Partitions;
 

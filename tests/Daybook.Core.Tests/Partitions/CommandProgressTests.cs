@@ -1,4 +1,4 @@
-using Daybook.Core.Partitions;
+using Daybook.Core.Partition;
 using Daybook.Testing.Time;
 
 namespace Daybook.Core.Tests.Partitions;

@@ -1,7 +1,5 @@
-using Daybook.Core.Inputs;
-using Daybook.Core.Injection;
-using Daybook.Core.Modeling;
-using Daybook.Core.Partitions;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Transcripts;
 using Daybook.Ledgers;

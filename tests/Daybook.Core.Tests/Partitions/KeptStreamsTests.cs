@@ -1,10 +1,7 @@
-using Daybook.Core.Deciding;
-using Daybook.Core.Inputs;
-using Daybook.Core.Modeling;
-using Daybook.Core.Partitions;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
-using Daybook.Core.UserCode;
 
 namespace Daybook.Core.Tests.Partitions;
 

@@ -1,4 +1,4 @@
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Testing.Faults;

@@ -1,10 +1,8 @@
-using Daybook.Core.Deciding;
-using Daybook.Core.Inputs;
-using Daybook.Core.Partitions;
-using Daybook.Core.Records;
-using Daybook.Core.State;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Core.Tests.Transcripts;
-using Daybook.Core.UserCode;
 
 namespace Daybook.Core.Tests.Partitions;
 

@@ -1,6 +1,5 @@
-using Daybook.Core.Journals;
-using Daybook.Core.Partitions;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Scheduling;

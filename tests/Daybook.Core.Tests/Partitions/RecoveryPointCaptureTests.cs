@@ -1,6 +1,5 @@
-using Daybook.Core.RecoveryPoints;
-using Daybook.Core.Records;
-using Daybook.Core.State;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Tests.Partitions;
 

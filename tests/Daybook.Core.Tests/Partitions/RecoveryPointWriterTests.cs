@@ -1,7 +1,5 @@
-using Daybook.Core.Inputs;
-using Daybook.Core.Journals;
-using Daybook.Core.RecoveryPoints;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 using Daybook.Memory;
 using Daybook.Servers;
 using Daybook.Testing.Faults;

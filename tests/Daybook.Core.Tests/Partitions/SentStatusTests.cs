@@ -1,7 +1,6 @@
 using System.Text.Json;
-using Daybook.Core.Clients;
-using Daybook.Core.Records;
-using Daybook.Core.Remote.Questions;
+using Daybook.Core.Common;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 
 namespace Daybook.Core.Tests.Partitions;

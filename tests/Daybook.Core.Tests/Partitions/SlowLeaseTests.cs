@@ -1,5 +1,5 @@
 using Daybook.Coordination;
-using Daybook.Core.Partitions;
+using Daybook.Core.Partition;
 using Daybook.Memory;
 using Daybook.Scheduling;
 using Daybook.Servers;

@@ -1,4 +1,4 @@
-using Daybook.Core.Partitions;
+using Daybook.Core.Partition;
 using Daybook.Memory;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
-using Daybook.Core.Modeling;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 
 namespace Daybook.Core.Tests.Partitions;

@@ -1,5 +1,5 @@
 using System.Reflection;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Timers;
 using Daybook.Projections;
 using Daybook.Reactions;

@@ -1,4 +1,4 @@
-using Daybook.Core.State;
+using Daybook.Core.Log;
 using Daybook.Memory;
 
 namespace Daybook.Core.Tests.Reading;

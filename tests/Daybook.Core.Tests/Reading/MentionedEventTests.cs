@@ -1,6 +1,6 @@
 using System.Reflection;
 using System.Reflection.Emit;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook.Core.Tests.Reading;

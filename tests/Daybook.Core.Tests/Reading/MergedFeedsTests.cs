@@ -1,5 +1,5 @@
-using Daybook.Core.Reading;
-using Daybook.Core.Remote;
+using Daybook.Core.Consumers;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Testing.Simulation;
 

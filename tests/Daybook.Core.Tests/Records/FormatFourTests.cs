@@ -1,4 +1,4 @@
-using Daybook.Core.Records;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Tests.Records;
 

@@ -1,8 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Daybook.Core.Journals;
-using Daybook.Core.Records;
-using Daybook.Core.Serialization;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Servers;
 using static Daybook.Core.Tests.Records.FormatSix;

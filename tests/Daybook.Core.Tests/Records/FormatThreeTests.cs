@@ -1,5 +1,6 @@
-using Daybook.Core.State;
-using Daybook.Core.Records;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Tests.Records;
 

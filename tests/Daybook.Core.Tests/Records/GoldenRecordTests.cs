@@ -1,10 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using Daybook.Coordination;
-using Daybook.Core.Checks;
-using Daybook.Core.Journals;
-using Daybook.Core.State;
-using Daybook.Core.Subscriptions;
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Subjects;
 

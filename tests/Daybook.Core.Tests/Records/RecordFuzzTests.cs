@@ -1,8 +1,5 @@
-using Daybook.Core.RecoveryPoints;
-using Daybook.Core.Journals;
-using Daybook.Core.State;
-using Daybook.Core.Records;
-using Daybook.Core.Streams;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Servers.Fuzzing;

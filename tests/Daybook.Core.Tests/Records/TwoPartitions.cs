@@ -1,13 +1,8 @@
 using System.Reflection;
-using Daybook.Core.RecoveryPoints;
-using Daybook.Core.Modeling;
-using Daybook.Core.Partitions;
-using Daybook.Core.State;
-using Daybook.Core.Deciding;
-using Daybook.Core.Inputs;
-using Daybook.Core.Serialization;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
-using Daybook.Core.UserCode;
 
 namespace Daybook.Core.Tests.Records;
 

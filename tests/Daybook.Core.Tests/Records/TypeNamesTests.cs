@@ -1,5 +1,5 @@
 using System.Text;
-using Daybook.Core.Records;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Tests.Records;
 

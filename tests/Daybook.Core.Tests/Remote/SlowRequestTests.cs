@@ -1,4 +1,4 @@
-using Daybook.Core.Remote;
+using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Servers;

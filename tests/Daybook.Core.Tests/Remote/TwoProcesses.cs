@@ -1,6 +1,5 @@
-using Daybook.Core.Remote;
-using Daybook.Core.Remote.Questions;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
 using Daybook.Memory;
 using Daybook.Servers;
 using Daybook.Testing.Faults;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Daybook.Core.Serialization.Shapes;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Servers;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Model;
 using Daybook.Core.Serialization;
-using Daybook.Core.Serialization.Shapes;
 
 namespace Daybook.Core.Tests.Shapes;
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Daybook.Core.Model;
 using Daybook.Core.Serialization;
-using Daybook.Core.Serialization.RoundTrips;
 
 namespace Daybook.Core.Tests.States;
 

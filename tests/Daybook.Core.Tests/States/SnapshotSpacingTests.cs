@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
-using Daybook.Core.Journals;
-using Daybook.Core.Records;
+using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Servers;
 

@@ -2,7 +2,7 @@ using System.Reflection;
 using System.Reflection.Emit;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Tests.States;
 

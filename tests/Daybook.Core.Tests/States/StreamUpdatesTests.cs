@@ -1,6 +1,6 @@
 using System.Text;
-using Daybook.Core.Records;
-using Daybook.Core.State;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Tests.States;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
+using Daybook.Core.Serialization;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
-using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Tests.States;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Daybook.Core.Checks;
 using Daybook.Core.Tests.Engine;
 using Daybook.Subjects;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Serialization;
-using Daybook.Core.Checks;
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Shapes;
 using Daybook.Memory;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Daybook.Core.Telemetry;
 
 namespace Daybook.Core.Tests.Telemetry;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Daybook.Core.Inputs;
+using Daybook.Core.Partition;
 using Daybook.Projections;
 
 namespace Daybook.Core.Tests.Timers;

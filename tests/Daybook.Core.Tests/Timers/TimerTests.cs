@@ -1,4 +1,4 @@
-using Daybook.Core.Serialization;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Projections;
 
 namespace Daybook.Core.Tests.Timers;

@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Daybook.Core.Modeling;
-using Daybook.Core.Transactions;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Tests.Transactions;
 
@@ -58,7 +58,7 @@ public sealed class BranchPoolTests
             array.SetValue(Used(element), 0);
             return array;
         }
-        var value = RuntimeHelpers.GetUninitializedObject(type.IsAbstract ? typeof(Core.Inputs.CommandRequest<string>) : type);
+        var value = RuntimeHelpers.GetUninitializedObject(type.IsAbstract ? typeof(CommandRequest<string>) : type);
         if (type.IsValueType && type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic).Last(IsPlain) is var field)
             field.SetValue(value, Used(field.FieldType));
         return value;

@@ -1,4 +1,4 @@
-using Daybook.Core.Deciding;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Tests.Transactions;
 

@@ -1,9 +1,7 @@
-using Daybook.Core.Injection;
-using Daybook.Core.Inputs;
-using Daybook.Core.Modeling;
-using Daybook.Core.Records;
-using Daybook.Core.Serialization;
-using Daybook.Core.State;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
 using Daybook.Servers.Fuzzing;
 

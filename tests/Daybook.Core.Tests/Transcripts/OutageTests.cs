@@ -1,4 +1,4 @@
-using Daybook.Core.Inputs;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Tests.Transcripts;
 

@@ -1,10 +1,7 @@
 using System.Reflection;
-using Daybook.Core.Deciding;
-using Daybook.Core.Inputs;
-using Daybook.Core.Journals;
-using Daybook.Core.Modeling;
-using Daybook.Core.Partitions;
-using Daybook.Core.State;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Memory;
 using Daybook.Scheduling;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
-using Daybook.Core.Deciding;
-using Daybook.Core.Inputs;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Tests.Transcripts;
 

@@ -1,11 +1,6 @@
-using Daybook.Core.Deciding;
-using Daybook.Core.Inputs;
-using Daybook.Core.Journals;
-using Daybook.Core.Modeling;
-using Daybook.Core.Partitions;
-using Daybook.Core.State;
-using Daybook.Core.Streams;
-using Daybook.Core.UserCode;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Tests.Transcripts;
 

@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text;
-using Daybook.Core.Inputs;
-using Daybook.Core.Records;
-using Daybook.Core.State;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Tests.Transcripts;
 

@@ -1,7 +1,6 @@
 using System.Text;
-using Daybook.Core.Injection;
-using Daybook.Core.Modeling;
-using Daybook.Core.Remote;
+using Daybook.Core.Model;
+using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
 
 namespace Daybook.Core.Tests.Upgrading;

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 using System.Reflection;
 using System.Text;
 using System.Text.Json.Nodes;
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 using Daybook.Core.Tests.Engine;
 

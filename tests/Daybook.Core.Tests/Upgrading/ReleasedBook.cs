@@ -1,4 +1,4 @@
-using Daybook.Core.Modeling;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Ledgers;
 using Daybook.Memory;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Orleans.Caching;
 using Daybook.Orleans.Partitions;

@@ -1,4 +1,4 @@
-using Daybook.Core.State;
+using Daybook.Core.Log;
 using Daybook.Orleans.Silo;
 using Daybook.Orleans.Tests.Partitions;
 using Microsoft.Extensions.DependencyInjection;

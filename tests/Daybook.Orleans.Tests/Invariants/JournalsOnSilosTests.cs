@@ -1,5 +1,5 @@
-using Daybook.Core.Inputs;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Silo;
 using Daybook.Orleans.Tests.Partitions;

@@ -1,7 +1,7 @@
-using Daybook.Orleans.Tests.Partitions;
 using System.Collections.Concurrent;
-using Daybook.Core.Inputs;
+using Daybook.Core.Partition;
 using Daybook.Orleans.Silo;
+using Daybook.Orleans.Tests.Partitions;
 using Daybook.Orleans.Tests.Silos;
 
 namespace Daybook.Orleans.Tests.Invariants;

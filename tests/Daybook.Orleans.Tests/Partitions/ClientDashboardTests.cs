@@ -1,4 +1,4 @@
-using Daybook.Core.Partitions;
+using Daybook.Core.Partition;
 using Daybook.Dashboard;
 using Daybook.Orleans.Silo;
 using Daybook.Projections;

@@ -1,5 +1,5 @@
 using System.Net;
-using Daybook.Core.State;
+using Daybook.Core.Log;
 using Daybook.Hosting;
 using Daybook.Memory;
 using Daybook.Orleans.Silo;

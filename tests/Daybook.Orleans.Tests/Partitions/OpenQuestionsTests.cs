@@ -1,5 +1,5 @@
-using Daybook.Core.Inputs;
-using Daybook.Core.Records;
+using Daybook.Core.Common;
+using Daybook.Core.Partition;
 using Daybook.Orleans.Partitions;
 using Daybook.Testing.Time;
 

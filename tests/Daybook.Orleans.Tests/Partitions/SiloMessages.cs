@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Inputs;
-using Daybook.Core.Partitions;
+using Daybook.Core.Partition;
 
 namespace Daybook.Orleans.Tests.Partitions;
 

@@ -1,7 +1,6 @@
-using Daybook.Core.Injection;
-using Daybook.Core.Inputs;
-using Daybook.Core.Modeling;
-using Daybook.Core.Records;
+using Daybook.Core.Common;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Silo;
 using Microsoft.Extensions.DependencyInjection;

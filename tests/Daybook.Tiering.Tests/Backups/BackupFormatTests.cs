@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Scheduling;
 using Daybook.Servers.Fuzzing;

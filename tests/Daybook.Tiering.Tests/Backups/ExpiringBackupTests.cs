@@ -1,5 +1,5 @@
 using System.Globalization;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Tiering.Backups;
 using Daybook.Tiering.Tests.Books;

@@ -1,6 +1,6 @@
 using Daybook.Coordination;
-using Daybook.Core.Auditing;
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
+using Daybook.Core.Operations;
 using Daybook.Embedded.Coordination;
 using Daybook.Embedded.Store;
 using Daybook.Embedded.Tests.Truncation;

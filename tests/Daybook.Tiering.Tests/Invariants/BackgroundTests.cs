@@ -1,4 +1,4 @@
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Testing.Faults;
 using Daybook.Tiering.Copies;
 using Daybook.Tiering.Tests.Support;

@@ -1,4 +1,4 @@
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Embedded.Tests.Truncation;
 using Daybook.Projections;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using Daybook.Core.Serialization;
-using Daybook.Core.Timers;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
 using Daybook.Embedded;
 
 namespace Daybook.Tiering.Tests.Repartitioning;

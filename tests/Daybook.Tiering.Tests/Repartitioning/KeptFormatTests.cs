@@ -1,4 +1,4 @@
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Subjects;
 

@@ -1,7 +1,7 @@
 using Daybook.Coordination;
-using Daybook.Core.Journals;
-using Daybook.Core.Modeling;
-using Daybook.Core.Records;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Embedded.Tests.Truncation;
 using Daybook.Ledgers;
 using Daybook.Memory;

@@ -1,4 +1,4 @@
-using Daybook.Core.Journals;
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 
 namespace Daybook.Tiering.Tests.Support;

@@ -1,0 +1,205 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Daybook.Core.Consumers;
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+using Daybook.Projections;
+using Daybook.Reactions;
+using Daybook.Scheduling;
+
+namespace Daybook;
+
+/// <summary>
+/// A book in this process, which owns all its partitions, or none and stands by while another process does; on a cluster of silos it owns
+/// some. Open it, use it as an <see cref="IDaybook"/>, dispose it.
+/// </summary>
+public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IAsyncDisposable
+{
+    private static readonly TimeSpan s_drain = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _adopting = new();
+    private readonly BookClient _client;
+    private readonly PartitionRouter _router;
+    private readonly LocalPartitionClient _partitions;
+    private readonly BookProjections _projections;
+    private readonly BookFeeds _feeds;
+    private readonly OwnedParts _parts;
+    private readonly DaybookOptions _options;
+    private readonly ConcurrentDictionary<PartitionId, StreamId> _ownStreams = new();
+
+    internal Book(
+        BookClient client, LocalPartitionClient partitions, BookNode node, PartitionRouter router,
+        BookProjections projections, BookFeeds feeds, OwnedParts parts, DaybookOptions options)
+    {
+        (_client, _partitions, Node, _router) = (client, partitions, node, router);
+        (_projections, _feeds, _parts, _options) = (projections, feeds, parts, options);
+    }
+
+    /// <inheritdoc/>
+    public IEventStore Streams => _client.Streams;
+
+    /// <summary>What its callers do with it.</summary>
+    internal BookClient Client => _client;
+
+    /// <summary>What a cluster does with it.</summary>
+    internal BookNode Node { get; }
+
+    /// <summary>What was registered.</summary>
+    internal BookModel Model => _client.Models.Now;
+
+    /// <summary>The projections: their progress, and what is to be done with parked ones.</summary>
+    public IProjections Projections => field ??= new RoutedProjections(_projections, _client);
+
+    /// <summary>What its events have about whom, and how somebody is forgotten.</summary>
+    public IPersonalData PersonalData { get; internal set; } = null!;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<PartitionStatus> Partitions => _router.Status();
+
+    /// <inheritdoc/>
+    public string? ReadModelsError => _projections.Error;
+
+    /// <summary>Deletes what has expired; null in a book that keeps everything.</summary>
+    internal ExpiryWorker? Expiry { get; init; }
+
+    /// <summary>How far its start is.</summary>
+    internal BookStart Beginning { get; private set; } = null!;
+
+    /// <inheritdoc/>
+    public ValueTask ReadyAsync(CancellationToken cancellationToken = default) => new(Beginning.ReadyAsync(cancellationToken));
+
+    /// <inheritdoc/>
+    public ValueTask<Outcome> SendAsync<TCommand>(
+        TCommand command, CommandId id, CommandOptions? options = null, CancellationToken cancellationToken = default)
+        where TCommand : notnull => _client.SendAsync(command, id, options, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<Outcome> SendAsync(
+        string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        _client.SendAsync(name, body, id, options, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate = null, CancellationToken cancellationToken = default) =>
+        _client.OutcomeOfAsync(id, aggregate, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken = default) =>
+        _client.PositionsOfAsync(accepted, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<Aggregate<TState>> ReadAsync<TState>(object key, StreamVersion? at = null,
+        CancellationToken cancellationToken = default)
+        where TState : class => _client.ReadAsync<TState>(key, at, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before,
+        CancellationToken cancellationToken = default) =>
+        _client.TruncateAsync(partition, before, cancellationToken);
+
+    /// <inheritdoc/>
+    ValueTask<Outcome> IReactingBook.RecordAsync(PartitionId partition, object @event, CommandId id, CancellationToken cancellationToken) =>
+        Streams.AppendAsync(_ownStreams.GetOrAdd(partition, OwnStreamIn), ExpectedVersion.Any, new[] { Model.Codec.Encode(@event) }, id,
+            null, cancellationToken);
+
+    /// <summary>
+    /// Opens the committed events of a partition, in order. Any process of the book can read them, whichever owns the partition: also one
+    /// that stands by. The feed goes on when the owner changes. Its <see cref="IEventFeed.Head"/> is the end as far as this feed has read
+    /// or been told. There is nothing to dispose of.
+    /// </summary>
+    /// <param name="partition">The partition.</param>
+    /// <param name="cancellationToken">Stops waiting for the store, or for the first owner.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such partition.
+    /// <see cref="ErrorCode.Closed"/>.</exception>
+    public ValueTask<IEventFeed> OpenFeedAsync(PartitionId partition, CancellationToken cancellationToken = default) =>
+        _feeds.OpenAsync(partition, cancellationToken);
+
+    /// <summary>All events that are there, partition by partition. What was truncated is left out.</summary>
+    internal async IAsyncEnumerable<RecordedEvent> StoredEventsAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        foreach (var partition in Partitions)
+        {
+            var filter = new EventFilter { Partition = partition.Partition, IncludesEngineEvents = true };
+            await foreach (var stored in Streams.ReadAllAsync(filter: filter, cancellationToken: cancellationToken).ConfigureAwait(false))
+                yield return stored.Recorded;
+        }
+    }
+
+    /// <summary>The documents of a projection.</summary>
+    /// <exception cref="DaybookException">No projection of that document was added (<see cref="ErrorCode.UnknownType"/>), or the store of
+    /// the read models is not open yet (<see cref="ErrorCode.Unavailable"/>).</exception>
+    public IReadModel<TDocument> ReadModel<TDocument>()
+        where TDocument : class => ReadModels.Of<TDocument>();
+
+    /// <summary>The documents of all projections.</summary>
+    internal ReadModels ReadModels => _projections.Models;
+
+    /// <summary>Its projections, to which others can be added.</summary>
+    internal BookProjections Running => _projections;
+
+    /// <summary>Makes projections to be added.</summary>
+    internal Func<ReadModelPlan, ProjectionSet> NewProjections { get; init; } = null!;
+
+    /// <summary>Its ledgers and records.</summary>
+    internal Opening<BookStorage> Storage { get; init; } = null!;
+
+    /// <summary>Its options.</summary>
+    internal DaybookOptions Options => _options;
+
+    /// <summary>Its threads.</summary>
+    internal Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
+
+    /// <summary>Its clock.</summary>
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>The end of a journal that is written here, up to which it is durable; null for one that is not.</summary>
+    internal JournalOffset? HeadOf(PartitionId partition) => _router.HeadOf(partition);
+
+    /// <summary>
+    /// Stops all partitions, then the projections; requests under way are answered or refused. A handler, projection or reaction that does
+    /// not return within a few seconds is left behind with its thread.
+    /// </summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _partitions.CloseAsync(s_drain).ConfigureAwait(false);
+        await _parts.DisposeAsync().ConfigureAwait(false);
+        if (Extension is not null)
+            await Extension.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Its plugins, if it has any.</summary>
+    internal IBookExtension? Extension { get; set; }
+
+    /// <inheritdoc cref="PartitionRouter.StepDown"/>
+    internal void StepDown(DaybookException why) => _router.StepDown(why);
+
+    /// <summary>Is cancelled when it is closed.</summary>
+    internal CancellationToken Closing => _router.Closing.Token;
+
+    /// <summary>
+    /// Goes on with another model: commands that come from now on are decided by it, those under way end on the one that they began with.
+    /// Each partition forgets, between two turns, the states that it would not make.
+    /// </summary>
+    /// <param name="model">The model; null to have the partitions forget once more what late commands have left of an earlier one.</param>
+    internal void Adopt(BookModel? model)
+    {
+        lock (_adopting)
+        {
+            _client.Models.Now = model ?? _client.Models.Now;
+            _router.Adopt(_client.Models.Now);
+        }
+    }
+
+    StreamId IReactingBook.OwnStreamIn(PartitionId partition) => OwnStreamIn(partition);
+
+    private StreamId OwnStreamIn(PartitionId partition) => OwnStream.In(partition, _router.Map);
+
+    internal void Start(BookStart start)
+    {
+        Beginning = start;
+        start.Begin(this, _options.Partitions);
+    }
+}

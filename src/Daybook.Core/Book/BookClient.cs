@@ -1,0 +1,229 @@
+using Daybook.Core.Consumers;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+using Daybook.Scheduling;
+
+namespace Daybook;
+
+/// <summary>What the callers of a book do with it, wherever its partitions are owned.</summary>
+/// <param name="models">What is registered.</param>
+/// <param name="partitions">Where requests go.</param>
+/// <param name="streams">The event store.</param>
+/// <param name="maxStreams">The most aggregates that a command may name.</param>
+/// <param name="telemetry">Measures commands.</param>
+internal sealed class BookClient(CurrentModel models, IPartitionClient partitions, IEventStore streams, int maxStreams,
+    CommandTelemetry telemetry)
+{
+    private CommandPipeline Pipeline => field ??= new(models, Recorded, Send);
+
+    private KeyedStreams Keys => field ??= new(models, partitions);
+
+    /// <summary>Finds the outcomes of earlier attempts.</summary>
+    public RecordedOutcomes Recorded => field ??= new(models, partitions);
+
+    /// <summary>What is registered now.</summary>
+    public CurrentModel Models => models;
+
+    /// <summary>Where requests go.</summary>
+    public IPartitionClient Partitions => partitions;
+
+    public IEventStore Streams => streams;
+
+    /// <summary>Makes what a process of the book offers to its callers.</summary>
+    /// <param name="models">What is registered.</param>
+    /// <param name="partitions">Where requests go.</param>
+    /// <param name="feeds">Where the events of all streams are read.</param>
+    /// <param name="options">The options of the book.</param>
+    /// <param name="scheduler">Runs what goes on beside the callers.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="observedAs">As <see cref="BookSeams.ObservedAs"/>.</param>
+    public static BookClient For(
+        CurrentModel models, IPartitionClient partitions, IFeedSource feeds, DaybookOptions options, Scheduler scheduler, TimeProvider time,
+        string? observedAs)
+    {
+        var reader = new BookReader(feeds, models, new Retries(options.RequestTimeout, scheduler, time), scheduler);
+        var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time);
+        var telemetry = new CommandTelemetry(observedAs, options.MaxTracesPerSecond);
+        var streams = new BookStreams(models, partitions, reader, subscriptions, options.MaxRecordBytes, telemetry);
+        return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry);
+    }
+
+    /// <summary>Makes a client that owns nothing: it sends everything, reads included, as questions through a network.</summary>
+    public static BookClient Remote(
+        CurrentModel models, Guid book, IPartitionNetwork network, BookClosing closing, DaybookOptions options, Scheduler scheduler,
+        TimeProvider time, string? observedAs)
+    {
+        var partitions = RemotePartitions.For(models, options, () => book, network, closing, scheduler, time);
+        return For(models, partitions, new OwnersFeeds(partitions, book, closing), options, scheduler, time, observedAs);
+    }
+
+    public ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CommandId id, CommandOptions? options,
+        CancellationToken cancellationToken)
+        where TCommand : notnull
+    {
+        if (cancellationToken.IsCancellationRequested)
+            return ValueTask.FromCanceled<Outcome>(cancellationToken);
+        ArgumentNullException.ThrowIfNull(command);
+        return telemetry.IsOn ? SendTracedAsync(command, id, options, cancellationToken)
+            : SendPlainAsync(command, id, options, cancellationToken);
+    }
+
+    private ValueTask<Outcome> SendTracedAsync<TCommand>(TCommand command, CommandId id, CommandOptions? options,
+        CancellationToken cancellationToken)
+        where TCommand : notnull =>
+        telemetry.SendAsync(
+            command.GetType().Name, id, static sent => sent.Client.SendPlainAsync(sent.Command, sent.Id, sent.Options, sent.Token),
+            (Client: this, Command: command, Id: id, Options: options, Token: cancellationToken));
+
+    private ValueTask<Outcome> SendPlainAsync<TCommand>(TCommand command, CommandId id, CommandOptions? options,
+        CancellationToken cancellationToken)
+        where TCommand : notnull
+    {
+        CommandOptions? given = null;
+        try
+        {
+            given = RequestCheck.Command(id, options);
+            var model = models.Now;
+            return models.MayChange || model.Behaviors.Length > 0 || model.TryCommand<TCommand>() is not { IsPlain: true } binding
+                || FormerIds.Of(id) is not null
+                ? SendThroughPipelineAsync(command, id, given, cancellationToken)
+                : Send(new CommandRequest<TCommand>(binding.For(command, given), command, id, given));
+        }
+        catch (DaybookException e)
+        {
+            // the pipeline meets the same failure, and then looks for a recorded outcome
+            return given is null || e.IsTransient ? ValueTask.FromException<Outcome>(e)
+                : SendThroughPipelineAsync(command, id, given, cancellationToken);
+        }
+    }
+
+    /// <summary>Sends a command by the name of its type and its stored form, for a sender that does not know the type. A failure is met as
+    /// with a typed one.</summary>
+    public ValueTask<Outcome> SendAsync(
+        string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options, CancellationToken cancellationToken)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        if (SealedBody.Is(body.Span))
+            return SealedSending.SendAsync(this, name, body, id, options, cancellationToken);
+        return telemetry.IsOn
+            ? telemetry.SendAsync(name[(name.LastIndexOf('.') + 1)..], id, static send => send(), (Func<ValueTask<Outcome>>)SendPlainAsync)
+            : SendPlainAsync();
+
+        ValueTask<Outcome> SendPlainAsync() =>
+            SendAsync(model => model.Names.Find(name).Accept(new CommandBody(body, model.Codec.Serializer)), id, options,
+                name, cancellationToken);
+    }
+
+    /// <summary>Sends a command that is looked for again when the model has changed meanwhile.</summary>
+    public ValueTask<Outcome> SendAsync(Func<BookModel, SentCommand> find, CommandId id, CommandOptions? options,
+        string? name, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return Pipeline.SendAsync(find, name, id, RequestCheck.Command(id, options), cancellationToken);
+    }
+
+    /// <inheritdoc cref="IDaybook.OutcomeOfAsync(CommandId, StreamId?, CancellationToken)"/>
+    public async ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate, CancellationToken cancellationToken)
+    {
+        var asked = aggregate is { } first ? [partitions.Map.Of(first)]
+            : Enumerable.Range(0, partitions.Map.Count).Select(number => new PartitionId(number));
+        var answers = await Task.WhenAll(asked.Select(partition => partitions.OutcomeOfAsync(partition, id, cancellationToken).AsTask()))
+            .ConfigureAwait(false);
+        return answers.OfType<Outcome>().ToArray() switch
+        {
+            [] => null,
+            [var outcome] => models.Now.Open(outcome),
+            var several => await AreOneAsync(several, cancellationToken).ConfigureAwait(false)
+                ? models.Now.Open(several[0])
+                : throw new DaybookException(ErrorCode.CommandIdReused,
+                    $"{several.Length} commands of aggregates in different partitions have the id {id}. Pass the stream of the aggregate " +
+                    "that yours names first."),
+        };
+    }
+
+    /// <summary>
+    /// Whether outcomes from several partitions are that of one command. Where the number of partitions was changed, each that may have the
+    /// command's first aggregate has a record of it: with the same refusal, or of the same transaction.
+    /// </summary>
+    private async ValueTask<bool> AreOneAsync(Outcome[] outcomes, CancellationToken cancellationToken)
+    {
+        if (outcomes.Distinct().Count() == 1)
+            return true;
+        var transactions = await Task.WhenAll(outcomes.Select(async outcome => outcome is Outcome.Accepted accepted
+            ? await partitions.TransactionAtAsync(accepted.Position, cancellationToken).ConfigureAwait(false) : null))
+            .ConfigureAwait(false);
+        return transactions[0] is { } first && transactions.All(other => other?.Id == first.Id);
+    }
+
+    /// <summary>Nothing is kept for this: the coordinator's journal names the participants,
+    /// and each of those knows whether it has resolved.</summary>
+    public async ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(accepted);
+        if (await partitions.TransactionAtAsync(accepted.Position, cancellationToken).ConfigureAwait(false) is not { } transaction)
+            return [accepted.Position];
+        var others = await Task.WhenAll(transaction.Participants.Select(async participant => new Position(
+            participant, await partitions.ResolvedAsync(participant, transaction.Id, cancellationToken).ConfigureAwait(false))))
+            .ConfigureAwait(false);
+        return [accepted.Position, .. others];
+    }
+
+    public async ValueTask<Aggregate<TState>> ReadAsync<TState>(object key, StreamVersion? at, CancellationToken cancellationToken)
+        where TState : class
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var aggregate = models.Now.Aggregate(typeof(TState));
+        var stream = aggregate.StreamOf(KeyText.Of(key));
+        if (KeyText.HasTwoSpellings(key))
+            stream = await Keys.OfAsync(aggregate, key, cancellationToken).ConfigureAwait(false);
+        var (version, state) = await partitions.ReadStateAsync(stream, aggregate, at, cancellationToken).ConfigureAwait(false);
+        return new Aggregate<TState>(stream, version, (TState?)state);
+    }
+
+    /// <summary>Reads an aggregate by the name of its stream.</summary>
+    public async ValueTask ReadAsync(StreamId stream, AggregateModel aggregate, CancellationToken cancellationToken) =>
+        await partitions.ReadStateAsync(stream, aggregate, null, cancellationToken).ConfigureAwait(false);
+
+    public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken) =>
+        partitions.TruncateAsync(partition, before, cancellationToken);
+
+    /// <summary>Has all owners serve what the processes of the book have agreed on, or only find out whether they could serve what is
+    /// proposed.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one cannot; the message has the reason.</exception>
+    public Task AgreeAsync(bool considers, CancellationToken cancellationToken) => Task.WhenAll(
+        Enumerable.Range(0, partitions.Map.Count)
+            .Select(i => partitions.AgreeAsync(new PartitionId(i), considers, cancellationToken).AsTask()));
+
+    /// <summary>Waits until a projection shows everything up to an event.</summary>
+    public ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken) =>
+        partitions.ProjectedAsync(projection, position, cancellationToken);
+
+    // Apart from its caller, where the captured variables would cost every command an object.
+    private ValueTask<Outcome> SendThroughPipelineAsync<TCommand>(TCommand command, CommandId id, CommandOptions given,
+        CancellationToken cancellationToken)
+        where TCommand : notnull =>
+        Pipeline.SendAsync(model => Found(model, command), command.GetType().Name, id, given, cancellationToken);
+
+    /// <summary>A command that was sent as an <see cref="object"/> or a base type is looked for by its own type.</summary>
+    public static SentCommand Found<TCommand>(BookModel model, TCommand command)
+        where TCommand : notnull => model.TryCommand<TCommand>() is { } binding
+        ? new SentCommand<TCommand>(binding, command)
+        : model.Command(command.GetType()).Accept(new CommandObject(command));
+
+    private ValueTask<Outcome> Send(WriteRequest request)
+    {
+        if (request.HasTwoSpellings)
+            return SendRespelledAsync(request);
+        RequestCheck.Targets(request, maxStreams);
+        return partitions.SendAsync(request);
+    }
+
+    private async ValueTask<Outcome> SendRespelledAsync(WriteRequest request)
+    {
+        await Keys.RespellAsync(request).ConfigureAwait(false);
+        RequestCheck.Targets(request, maxStreams);
+        return await partitions.SendAsync(request).ConfigureAwait(false);
+    }
+}

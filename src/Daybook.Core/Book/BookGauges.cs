@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Daybook.Core.Common;
+using Daybook.Projections;
+
+namespace Daybook;
+
+/// <summary>What can be seen of a book at any time: how its partitions and projections are. Looks only when it is asked.</summary>
+/// <remarks>All books of the process share the instruments. OpenTelemetry knows an instrument by its name,
+/// and drops it for all when one of that name is disposed of.</remarks>
+internal sealed class BookGauges : IDisposable
+{
+    private static readonly ConcurrentDictionary<BookGauges, bool> s_books = new();
+    private static readonly Meter s_meter = new(BookTelemetry.Name);
+
+    private readonly Func<IReadOnlyList<PartitionStatus>> _partitions;
+    private readonly Func<IReadOnlyList<ProjectionStatus>> _projections;
+    private readonly KeyValuePair<string, object?>[] _name;
+
+    static BookGauges()
+    {
+        Observe("daybook.partition.owned", null, "1 for each partition that this process owns, else 0.",
+            Partitions(each => each.IsOwned ? 1 : 0));
+        Observe("daybook.partition.stalled", "s", "For how long requests have waited for the ledger.",
+            Partitions(each => each.StalledFor.TotalSeconds));
+        Observe("daybook.transaction.in_doubt", "s", "For how long the oldest prepared transaction has waited for its decision.",
+            Partitions(each => each.InDoubtFor.TotalSeconds));
+        Observe("daybook.projection.lag", null, "How many records a projection or reaction is behind.", Projections(each => each.Lag));
+        Observe("daybook.projection.halted", null, "1 for each projection or reaction that is parked or stopped, else 0.",
+            Projections(each => each.State is ProjectionState.Parked or ProjectionState.Stopped ? 1 : 0));
+    }
+
+    /// <param name="name">Distinguishes the book from others of the process; empty for the only one.</param>
+    /// <param name="partitions">How its partitions are.</param>
+    /// <param name="projections">How its projections are.</param>
+    public BookGauges(string name, Func<IReadOnlyList<PartitionStatus>> partitions, Func<IReadOnlyList<ProjectionStatus>> projections)
+    {
+        (_partitions, _projections, _name) = (partitions, projections, name.Length > 0 ? [new("daybook.book", name)] : []);
+        s_books[this] = true;
+    }
+
+    public void Dispose() => s_books.TryRemove(this, out _);
+
+    private static void Observe(string name, string? unit, string description, Func<BookGauges, IEnumerable<Measurement<double>>> read) =>
+        s_meter.CreateObservableGauge(name, () => s_books.Keys.SelectMany(read), unit, description);
+
+    private static Func<BookGauges, IEnumerable<Measurement<double>>> Partitions(Func<PartitionStatus, double> value) =>
+        book => book._partitions()
+            .Select(each => new Measurement<double>(value(each), [new("daybook.partition", each.Partition.Value), .. book._name]));
+
+    private static Func<BookGauges, IEnumerable<Measurement<double>>> Projections(Func<ProjectionStatus, double> value) =>
+        book => book._projections().Select(each => new Measurement<double>(
+            value(each), [new("daybook.projection", each.Projection.Name), new("daybook.partition", each.Partition.Value), .. book._name]));
+}

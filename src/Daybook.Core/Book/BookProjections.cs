@@ -1,0 +1,119 @@
+using System.Collections.Immutable;
+using Daybook.Core.Features;
+using Daybook.Core.Partition;
+using Daybook.Projections;
+using Daybook.Reactions;
+
+namespace Daybook;
+
+/// <summary>The projections of a book: those of the program, and those that plugins add and take away while it runs.</summary>
+/// <param name="own">Those of the program.</param>
+/// <param name="partitions">How many partitions the book has.</param>
+/// <param name="closing">Ends all waits.</param>
+internal sealed class BookProjections(ProjectionSet own, int partitions, BookClosing closing) : IProjections, IAsyncDisposable
+{
+    private readonly Lock _lock = new();
+    private ImmutableArray<ProjectionSet> _sets = [own];
+
+    public ReadModels Models => own.Models;
+
+    public IReadOnlyList<ProjectionId> Registered => [.. _sets.SelectMany(set => set.Host?.Registered ?? [])];
+
+    public IReadOnlyList<ProjectionStatus> Status => [.. _sets.SelectMany(set => set.Host?.Status ?? []), .. Unsent?.Status ?? []];
+
+    /// <summary>Reports pending timers in a book that sends none; null in one that does.</summary>
+    public UnsentTimers? Unsent { get; set; }
+
+    /// <summary>Why some read models cannot be read; null when all can.</summary>
+    public string? Error => _sets.Select(set => set.Models.Opening.Why?.Message).FirstOrDefault(why => why is not null);
+
+    public async ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default)
+    {
+        RequestCheck.Position(position, partitions);
+        await closing.EndsAsync(
+            async token => await (await SetOf(projection).OpenedAsync(token).ConfigureAwait(false))
+                .WaitForAsync(projection, position, token).ConfigureAwait(false),
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    public void Retry(string projection, PartitionId partition)
+    {
+        RequestCheck.Partition(partition, partitions);
+        SetOf(projection).Models.Opened().Host.Retry(projection, partition);
+    }
+
+    public void Skip(string projection, Position position)
+    {
+        RequestCheck.Position(position, partitions);
+        SetOf(projection).Models.Opened().Host.Skip(projection, position);
+    }
+
+    /// <summary>Starts every projection on a partition, now or when its sink is open. A later feed of the partition replaces it.</summary>
+    public void Attach(PartitionOwner owner)
+    {
+        Unsent?.Watch(owner);
+        lock (_lock)
+        {
+            foreach (var set in _sets)
+                set.Attach(owner.Feed);
+        }
+    }
+
+    /// <summary>Waits until the program's projections run on every partition that is owned now.</summary>
+    public Task AttachedAsync() => own.AttachedAsync();
+
+    /// <summary>Waits until every projection has applied everything before an offset, and keeps it through a power loss.</summary>
+    public ValueTask SettleAsync(PartitionId partition, JournalOffset next, CancellationToken cancellationToken) => closing.EndsAsync(
+        async token =>
+        {
+            foreach (var set in _sets)
+                await (await set.OpenedAsync(token).ConfigureAwait(false)).SettleAsync(partition, next, token).ConfigureAwait(false);
+        },
+        cancellationToken);
+
+    /// <summary>Runs further projections from now on.</summary>
+    /// <param name="set">The projections.</param>
+    /// <param name="book">What its reactions send commands to.</param>
+    public void Add(ProjectionSet set, IReactingBook book)
+    {
+        lock (_lock)
+        {
+            _sets = _sets.Add(set);
+            foreach (var feed in own.Feeds)
+                set.Attach(feed);
+        }
+        set.Models.Opening.Start();
+        _ = BindAsync(set, book);
+    }
+
+    /// <summary>Ends projections that were added, and closes their sink.</summary>
+    public async ValueTask RemoveAsync(ProjectionSet set)
+    {
+        lock (_lock)
+            _sets = _sets.Remove(set);
+        await set.Models.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Ends those that were added. The others have their own place in the order of a book's end.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var added in _sets.Remove(own))
+            await RemoveAsync(added).ConfigureAwait(false);
+    }
+
+    private static async Task BindAsync(ProjectionSet set, IReactingBook book)
+    {
+        try
+        {
+            var opened = await set.Models.Opening.OpenedAsync().ConfigureAwait(false);
+            foreach (var reaction in opened.Reactions)
+                reaction.Bind(book);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Closed)
+        {
+        }
+    }
+
+    private ProjectionSet SetOf(string projection) =>
+        _sets.FirstOrDefault(set => set.Host?.Registered.Any(id => id.Name == projection) == true) ?? own;
+}

@@ -1,0 +1,32 @@
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+using Daybook.Tiering;
+
+namespace Daybook;
+
+/// <summary>Parts of a book that have no option: a simulation and a cluster bring their own.</summary>
+internal sealed record BookSeams
+{
+    /// <summary>Makes what carries messages between partitions.</summary>
+    public Func<MessageCodec, ITransport> Transport { get; init; } = static _ => new DirectTransport();
+
+    /// <summary>Reaches partitions that other processes own. Null where one process owns the whole book.</summary>
+    public IPartitionNetwork? Network { get; init; }
+
+    /// <summary>The processes that cache moved ledgers together with this one; null where there are none.</summary>
+    public ICachePeers? CachePeers { get; init; }
+
+    /// <summary>What another book of this builder was opened with, to be used once more; null to build it.</summary>
+    public BookModel? Model { get; init; }
+
+    /// <summary>Distinguishes the metrics of the book from those of others in the process; null for a book that has none.</summary>
+    public string? ObservedAs { get; init; } = "";
+
+    /// <summary>Whether the book checks its key store and its unique values when it opens.</summary>
+    public bool IsChecked { get; init; } = true;
+
+    /// <summary>Changes the sizes that partitions keep to; smaller ones than options allow make rolls and recovery points
+    /// frequent.</summary>
+    public Func<PartitionLimits, PartitionLimits> Limits { get; init; } = static limits => limits;
+}

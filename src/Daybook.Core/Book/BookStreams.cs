@@ -1,0 +1,136 @@
+using System.Runtime.CompilerServices;
+using Daybook.Core.Consumers;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+
+namespace Daybook;
+
+/// <summary>The event store of a book.</summary>
+internal sealed class BookStreams(CurrentModel models, IPartitionClient partitions, BookReader reader, NamedSubscriptions subscriptions,
+    int maxRecordBytes, CommandTelemetry telemetry)
+    : IEventStore
+{
+    public ValueTask<Outcome> AppendAsync(
+        StreamId stream,
+        ExpectedVersion expected,
+        ReadOnlyMemory<EventData> events,
+        CommandId id,
+        CommandOptions? options = null,
+        CancellationToken cancellationToken = default) => telemetry.IsOn
+        ? AppendTracedAsync(stream, expected, events, id, options, cancellationToken)
+        : AppendPlainAsync(stream, expected, events, id, options, cancellationToken);
+
+    private ValueTask<Outcome> AppendTracedAsync(StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id,
+        CommandOptions? options, CancellationToken token) =>
+        telemetry.SendAsync(CommandTelemetry.Append, id,
+            static sent => sent.store.AppendPlainAsync(sent.stream, sent.expected, sent.events, sent.id, sent.options, sent.token),
+            (store: this, stream, expected, events, id, options, token));
+
+    private ValueTask<Outcome> AppendPlainAsync(StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id,
+        CommandOptions? options, CancellationToken cancellationToken)
+    {
+        if (cancellationToken.IsCancellationRequested)
+            return ValueTask.FromCanceled<Outcome>(cancellationToken);
+        if (FormerIds.Of(id) is { } former)
+            return AppendAsync(former, stream, expected, events, id, options, cancellationToken);
+        try
+        {
+            var given = RequestCheck.Command(id, options);
+            RequestCheck.Stream(stream);
+            RequestCheck.Events(events.Span, maxRecordBytes);
+            return partitions.SendAsync(AppendRequest.For(models.Now, stream, expected, events.Span, id, given));
+        }
+        catch (KeysNeededException needed)
+        {
+            return AppendAsync(needed, stream, expected, events, id, options, cancellationToken);
+        }
+        catch (DaybookException e)
+        {
+            return new RecordedOutcomes(models, partitions).OfAppendAsync(e, stream, events, id, options, cancellationToken);
+        }
+    }
+
+    /// <summary>Appends under the id that earlier releases gave the request, if its tenant has used that id.</summary>
+    private async ValueTask<Outcome> AppendAsync(CommandId former, StreamId stream, ExpectedVersion expected,
+        ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options, CancellationToken cancellationToken)
+    {
+        FormerIds.Clear();
+        var isUsed = await new RecordedOutcomes(models, partitions).HasUsedAsync(stream, events, former, options, cancellationToken)
+            .ConfigureAwait(false);
+        return await AppendPlainAsync(stream, expected, events, isUsed ? former : id, options, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Appends once the keys of data subjects are loaded.</summary>
+    private async ValueTask<Outcome> AppendAsync(
+        KeysNeededException needed, StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id,
+        CommandOptions? options,
+        CancellationToken cancellationToken)
+    {
+        await KeysNeededException.LoadAsync([needed], cancellationToken).ConfigureAwait(false);
+        return await AppendPlainAsync(stream, expected, events, id, options, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async IAsyncEnumerable<RecordedEvent> ReadAsync(
+        StreamId stream,
+        StreamVersion? from = null,
+        ReadDirection direction = ReadDirection.Forwards,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        RequestCheck.Stream(stream);
+        if (!Enum.IsDefined(direction))
+            throw new DaybookException(ErrorCode.InvalidArgument, $"A stream is read forwards or backwards; {direction} is neither.");
+        await foreach (var recorded in partitions.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
+        {
+            if (EngineEvents.IsShownInStream(recorded))
+                yield return recorded;
+        }
+    }
+
+    public IAsyncEnumerable<BookEvent> ReadAllAsync(BookPosition? from = null, EventFilter? filter = null,
+        CancellationToken cancellationToken = default) =>
+        reader.ReadAsync(from, filter, isEndless: false, cancellationToken);
+
+    public IAsyncEnumerable<BookEvent> SubscribeAsync(BookPosition? from = null, EventFilter? filter = null,
+        CancellationToken cancellationToken = default) =>
+        reader.ReadAsync(from, filter, isEndless: true, cancellationToken);
+
+    public IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
+        string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default) =>
+        subscriptions.SubscribeAsync(name, filter, from, cancellationToken);
+
+    public ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
+        subscriptions.ParkedAsync(name, cancellationToken);
+
+    public ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
+        subscriptions.ReplayAsync(parked, cancellationToken);
+
+    public ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
+        subscriptions.DropAsync(parked, cancellationToken);
+
+    public ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default) => reader.HeadAsync(cancellationToken);
+
+    public async IAsyncEnumerable<StreamSummary> StreamsAsync(string category,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var prefix = EventSelection.Prefix(category);
+        for (var partition = new PartitionId(0); partition.Value < partitions.Map.Count; partition = new PartitionId(partition.Value + 1))
+        {
+            var page = await partitions.ListStreamsAsync(partition, prefix, 0, cancellationToken).ConfigureAwait(false);
+            for (var owner = page.Epoch; ; page = await partitions.ListStreamsAsync(partition, prefix, page.Next,
+                cancellationToken).ConfigureAwait(false))
+            {
+                if (page.Epoch != owner)
+                    throw new DaybookException(ErrorCode.NotOwner,
+                        $"Partition {partition} got another owner while its streams were listed; list them again.");
+                foreach (var stream in page.Streams)
+                    yield return stream;
+                if (page.Next == 0)
+                    break;
+            }
+        }
+    }
+}

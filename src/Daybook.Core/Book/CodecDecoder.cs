@@ -1,0 +1,24 @@
+using Daybook.Core.Model;
+using Daybook.Projections;
+
+namespace Daybook;
+
+/// <summary>Reads event bodies for projections with the book's codec.</summary>
+internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedactingDecoder
+{
+    public object? Decode(RecordedEvent recorded)
+    {
+        var codec = models.Now.Codec;
+        return codec.IsKnown(recorded.Type) ? codec.Read(recorded.Type, recorded.Data.Span) : null;
+    }
+
+    public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) =>
+        models.Now.Codec.Personal.PrepareAsync(events, cancellationToken);
+
+    public string Redact(RecordedEvent? recorded, string text) => models.Now.Codec.Personal.Redact(recorded, text);
+
+    public bool Ignores(RecordedEvent recorded) => models.Now.Codec.IsIgnored(recorded.Type);
+
+    bool IEventDecoder.IsForeign(RecordedEvent recorded) =>
+        !models.Now.Codec.IsKnown(recorded.Type) && models.Now.AggregateOf(recorded.Stream) is null;
+}

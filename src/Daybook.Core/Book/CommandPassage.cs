@@ -1,0 +1,146 @@
+using System.Runtime.ExceptionServices;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook;
+
+/// <summary>One attempt of a command to pass the behaviors and its preparation. Where one of them fails, the outcome of an earlier
+/// attempt takes precedence (decision 56).</summary>
+/// <param name="pipeline">Sends it.</param>
+/// <param name="model">The model whose behaviors it passes.</param>
+/// <param name="command">The command, with its handler in that model.</param>
+/// <param name="find">Finds it in a later model.</param>
+/// <param name="id">Its id.</param>
+/// <param name="cancellationToken">That of its sender.</param>
+internal sealed partial class CommandPassage(
+    CommandPipeline pipeline, BookModel model, SentCommand command, Func<BookModel, SentCommand> find, CommandId id,
+    CancellationToken cancellationToken)
+{
+    private CommandId _id = id;
+    private int _reached;
+
+    /// <summary>The rejection or exception of the first behavior that was skipped. Those after it still run, and may deny access.</summary>
+    private object? _skipped;
+
+    /// <summary>The options as the last behavior has passed them on.</summary>
+    private CommandOptions? _final;
+
+    /// <summary>Whether the pipeline has found that an earlier attempt was accepted, and no behavior has denied access since.</summary>
+    private bool _wasAccepted;
+
+    public ValueTask<Outcome> RunAsync(CommandOptions options) =>
+        FormerIds.Of(_id) is { } former ? RunUnderEitherIdAsync(former, options) : PassAsync(0, options);
+
+    private async ValueTask<Outcome> RunUnderEitherIdAsync(CommandId former, CommandOptions options)
+    {
+        if (await pipeline.Recorded.HasUsedAsync(command, former, options, cancellationToken).ConfigureAwait(false))
+            _id = former;
+        return await PassAsync(0, options).ConfigureAwait(false);
+    }
+
+    private ValueTask<Outcome> PassAsync(int step, CommandOptions options)
+    {
+        _reached = step;
+        if (step < model.Behaviors.Length)
+            return BehaveAsync(step, options);
+        _final = options;
+        return _skipped is null ? DecideAsync(options) : AnswerFromRecordAsync(options);
+    }
+
+    private async ValueTask<Outcome> BehaveAsync(int step, CommandOptions options)
+    {
+        Outcome outcome;
+        try
+        {
+            outcome = await pipeline.Models.Objects.UseAsync(model.Behaviors[step], behavior => ((ICommandBehavior)behavior).HandleAsync(
+                command.Command, _id, options, changed => PassAsync(step + 1, changed), cancellationToken)).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            var isAllowed = RecordedOutcomes.MayOverrule(e, cancellationToken) && !AccessDenial.IsSuggestedBy(e.GetType().Name);
+            if (await OverruleAsync(step, options, e, isAllowed).ConfigureAwait(false) is { } recorded)
+                return Logged(recorded, e);
+            throw;
+        }
+        if (outcome is not (Outcome.Rejected or Outcome.Conflict) || (_reached > step && !_wasAccepted))
+            return outcome;
+        var isDenied = outcome is Outcome.Rejected rejected && AccessDenial.IsSuggestedBy(rejected.Reason);
+        return await OverruleAsync(step, options, outcome, !isDenied).ConfigureAwait(false) ?? outcome;
+    }
+
+    /// <summary>What replaces the failure of a behavior; null when the failure stands.</summary>
+    private async ValueTask<Outcome?> OverruleAsync(int step, CommandOptions options, object failure, bool isAllowed)
+    {
+        isAllowed &= !AccessDenial.IsSuggestedBy(model.Behaviors[step].Type.Name);
+        if (_reached > step)
+        {
+            var accepted = isAllowed && _wasAccepted
+                ? await pipeline.Recorded.OfSameSenderAsync(command, _id, _final!, cancellationToken).ConfigureAwait(false)
+                : null;
+            _wasAccepted = accepted is not null;
+            return accepted;
+        }
+        var recorded = isAllowed
+            ? await pipeline.Recorded.OfAsync(command, _id, options, checksSender: true, cancellationToken).ConfigureAwait(false)
+            : null;
+        if (recorded is null or Outcome.InDoubt)
+            return recorded;
+        _skipped ??= failure;
+        return await PassAsync(step + 1, options).ConfigureAwait(false);
+    }
+
+    /// <summary>If a recorded header is missing now, the skipped behavior may be the one that identifies the sender. Its failure then
+    /// stands.</summary>
+    private async ValueTask<Outcome> AnswerFromRecordAsync(CommandOptions options)
+    {
+        if (await pipeline.Recorded.OfSameSenderAsync(command, _id, options, cancellationToken).ConfigureAwait(false) is { } recorded)
+            return Recorded(recorded);
+        if (_skipped is Exception failure)
+            ExceptionDispatchInfo.Throw(failure);
+        return (Outcome)_skipped!;
+    }
+
+    /// <summary>Has the command prepared and decided. If it fails and the model has changed, its handler may have met events of its
+    /// successor. Then it is sent again, and the behaviors do not see that.</summary>
+    private ValueTask<Outcome> DecideAsync(CommandOptions options) => pipeline.Models.UseAsync(async now =>
+    {
+        var (current, isSent) = (now == model ? command : find(now), false);
+        try
+        {
+            var prepared = await current.PrepareAsync(pipeline.Models.Objects, _id, RequestCheck.Command(_id, options), cancellationToken)
+                .ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+            var request = current.Request(_id, prepared);
+            isSent = true;
+            var outcome = current.Open(await pipeline.SendAsync(request).ConfigureAwait(false));
+            return request.IsRetry ? Recorded(outcome) : outcome;
+        }
+        catch (Exception e) when (isSent ? IsInvalid(e) : RecordedOutcomes.MayOverrule(e, cancellationToken))
+        {
+            if (await pipeline.Recorded.OfAsync(current, _id, options, checksSender: false, cancellationToken).ConfigureAwait(false)
+                is { } recorded)
+                return Logged(Recorded(recorded), e);
+            throw;
+        }
+    });
+
+    /// <summary>Whether an error may come from a check that runs before the partition looks up the id.</summary>
+    private static bool IsInvalid(Exception e) =>
+        e is DaybookException { Code: ErrorCode.InvalidArgument or ErrorCode.TooLarge or ErrorCode.UnknownType };
+
+    private Outcome Recorded(Outcome outcome)
+    {
+        _wasAccepted = outcome is Outcome.Accepted;
+        return outcome;
+    }
+
+    private Outcome Logged(Outcome recorded, Exception failure)
+    {
+        LogOverruled(pipeline.Models.Objects.Logger, failure, command.Command.GetType().Name, _id);
+        return recorded;
+    }
+
+    [LoggerMessage(2110, LogLevel.Warning, "An exception in the retry of command {Command} {Id} was replaced by its recorded outcome")]
+    public static partial void LogOverruled(ILogger logger, Exception exception, string command, CommandId id);
+}

@@ -1,0 +1,123 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Daybook.Coordination;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+using Daybook.Ledgers;
+using Daybook.Projections;
+using Daybook.Projections.Memory;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook;
+
+/// <content>What was chosen, for those who open a book or a part of one: hosts, silos, simulations and the tool.</content>
+public sealed partial class DaybookBuilder
+{
+    /// <summary>
+    /// What is registered, for a process that owns nothing, and for a host that needs it before its book is started. The book uses the
+    /// same; nothing can be registered after it.
+    /// </summary>
+    /// <exception cref="DaybookException">An option or registration is wrong; the message names it.</exception>
+    internal BookModel BuildModel()
+    {
+        _options.Validate();
+        return _built ??= Build();
+    }
+
+    private BookModel Build()
+    {
+        ApplyOptions(_model);
+        return _model.Build();
+    }
+
+    private void ApplyOptions(BookModelBuilder model) => model.WritesSnapshots = _options.SnapshotEvery > 0;
+
+    /// <summary>All that handlers, states and events were registered by so far: what makes the same model anew.</summary>
+    internal IReadOnlyList<Action<BookModelBuilder>> Registrations => [ApplyOptions, .. _registrations];
+
+    /// <summary>The read models alone, for a process that owns nothing of the book. It must have chosen their store.</summary>
+    internal ReadModels ReadModels(IServiceProvider services, BookClosing closing, TimeProvider time, ILoggerFactory logging) =>
+        new(PlanOf(_projections, new CodecDecoder(new CurrentModel(BuildModel(), new InjectedObjects(services))), services),
+            new BookReadiness(Scheduler), closing, time, logging);
+
+    /// <summary>How documents are written where nothing else was chosen. A program without reflection has only the contexts of its
+    /// models.</summary>
+    internal JsonSerializerOptions DocumentJson => TypeReflection.IsSupported
+        ? JsonSerializerOptions.Default
+        : new() { TypeInfoResolver = JsonTypeInfoResolver.Combine([.. _model.Json, TimerJson.Default]) };
+
+    /// <summary>Whether somebody chose where read models are kept.</summary>
+    internal bool HasProjectionSink => _sink is not null;
+
+    /// <summary>The options as they are now.</summary>
+    internal DaybookOptions Options => _options;
+
+    /// <summary>Makes the parts that a simulation or a cluster replaces; given the services of the host, if there is one.</summary>
+    internal Func<IServiceProvider?, BookSeams> Seams { get; set; } = static _ => new();
+
+    /// <summary>Keeps another book, which is only a rehearsal, in a folder and in the kind of store that this book has; null for a store
+    /// that other processes can open too.</summary>
+    internal Action<DaybookBuilder, string>? KeepRehearsal { get; set; }
+
+    /// <summary>Opens the ledgers; null while none were chosen.</summary>
+    internal Func<CancellationToken, ValueTask<ILedgerStore>>? Ledgers { get; private set; }
+
+    /// <summary>Opens the coordinator; null while none was chosen.</summary>
+    internal Func<CancellationToken, ValueTask<ICoordinator>>? Coordinator { get; private set; }
+
+    /// <summary>Puts tiers under the ledgers; null for none.</summary>
+    internal TierFactory? Tiers { get; set; }
+
+    /// <summary>Whether the book may open with a key store that has none of its keys.</summary>
+    internal bool AllowsMissingKeys { get; set; }
+
+    /// <summary>Which events expire; null for none.</summary>
+    internal RetentionPolicies? Retention { get; set; }
+
+    /// <summary>The plugins of the book; null when it has none.</summary>
+    internal IBookExtension? Extension { get; set; }
+
+    /// <summary>Registers what the book needs beside it in a host; given the key of the book, or null where it has none.</summary>
+    internal Action<IServiceCollection, string?> AddToHost { get; set; } = static (_, _) => { };
+
+    internal DaybookBuilder Register(Action<BookModelBuilder> registration)
+    {
+        registration(_model);
+        _registrations.Add(registration);
+        return this;
+    }
+
+    /// <summary>The projections that were added so far.</summary>
+    internal ProjectionRegistrations Projections => _projections;
+
+    /// <summary>Forgets projections, reactions and plugins, for a program that only reads what is stored.</summary>
+    internal DaybookBuilder WithoutProjections()
+    {
+        (_projections, _sink, Extension) = (new(), null, null);
+        return this;
+    }
+
+    /// <summary>What projections are opened on: a sink of their own, of the kind that the book has.</summary>
+    internal ReadModelPlan PlanOf(ProjectionRegistrations projections, IEventDecoder decoder, IServiceProvider? services)
+    {
+        _projectionOptions.Validate();
+        projections.Check();
+        var (scheduler, json) = (Scheduler, DocumentJson); // as they are now: the builder may go on to open another book
+        return new ReadModelPlan
+        {
+            Sink = _sink ?? (_ => new(new MemoryProjections(json))),
+            Projections = (sink, time) => [.. projections.Open(sink, new ProjectionParts(services, scheduler, time))],
+            Options = _projectionOptions,
+            Documents = projections.Documents,
+            SendsTimers = projections.SendsTimers,
+            Decoder = decoder,
+            Scheduler = scheduler,
+        };
+    }
+
+    internal static T Chosen<T>(T? chosen, string what)
+        where T : class =>
+        chosen ?? throw new DaybookException(ErrorCode.InvalidArgument,
+            $"No {what} were chosen for the book; call UseEmbedded(folder), UseBookKeeper(zooKeeper), or UseMemory() in a test.");
+}

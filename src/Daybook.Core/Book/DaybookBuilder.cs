@@ -1,0 +1,327 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
+using Daybook.Coordination;
+using Daybook.Core.Model;
+using Daybook.Ledgers;
+using Daybook.Memory;
+using Daybook.Projections;
+using Daybook.Reactions;
+using Daybook.Scheduling;
+using Daybook.Subjects;
+using Daybook.Terminals;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Daybook;
+
+/// <summary>
+/// Builds a book from its parts. <c>Use…</c> chooses one thing, <c>Add…</c> adds another. Nothing is opened before <see cref="OpenAsync"/>.
+/// </summary>
+public sealed partial class DaybookBuilder : IStorageBuilder
+{
+    private readonly BookModelBuilder _model = new();
+    private readonly List<Action<BookModelBuilder>> _registrations = [];
+    private ProjectionRegistrations _projections = new();
+    private readonly DaybookOptions _options = new();
+    private ProjectionOptions _projectionOptions = new();
+    private Func<CancellationToken, ValueTask<IProjectionSink>>? _sink;
+    private BookModel? _built;
+    private KeyNaming? _keyNaming;
+    private ILoggerFactory? _logging;
+
+    /// <summary>The documents of the projections that were added; for hosts that register read models elsewhere.</summary>
+    public IReadOnlyList<Type> DocumentTypes => _projections.Documents;
+
+    /// <summary>The threads that the book runs on; the process's pool by default.</summary>
+    public Scheduler Scheduler { get; private set; } = Scheduler.ThreadPool;
+
+    /// <summary>Sets options.</summary>
+    public DaybookBuilder Configure(Action<DaybookOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        configure(_options);
+        return this;
+    }
+
+    /// <summary>Registers all event types and handlers of the assembly that <typeparamref name="T"/> is in. What was registered before
+    /// counts once.</summary>
+    /// <exception cref="DaybookException">One of them cannot be used; the message names it and the reason.</exception>
+    [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
+    public DaybookBuilder AddHandlersFrom<T>() =>
+        Register(model => model.AddAssembly(typeof(T).Assembly));
+
+    /// <summary>Registers the handlers of one class: public static methods named <c>Handle</c> that return a
+    /// <see cref="Decision"/>.</summary>
+    /// <exception cref="DaybookException">There is none, or a method named <c>Handle</c> cannot be used; the message names it.</exception>
+    [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
+    public DaybookBuilder AddHandlers(Type handlers)
+    {
+        ArgumentNullException.ThrowIfNull(handlers);
+        return Register(model => model.AddHandlers(handlers));
+    }
+
+    /// <summary>Has a behaviour run around every command, inside of those that were added before. The container where there is one supplies
+    /// what its constructor needs.</summary>
+    /// <param name="lifetime">Whether one object serves them all (the default), or each command gets a new one in a scope of its own, for
+    /// services such as a <c>DbContext</c>.</param>
+    public DaybookBuilder AddBehavior<[DynamicallyAccessedMembers(InjectedClass.Needed)] TBehavior>(
+        ServiceLifetime lifetime = ServiceLifetime.Singleton)
+        where TBehavior : class, ICommandBehavior =>
+        Register(model => model.AddBehavior(typeof(TBehavior), lifetime != ServiceLifetime.Singleton));
+
+    /// <summary>Adds a class that prepares commands: an <see cref="IPrepare{TCommand, TResult}"/>. <see cref="AddHandlersFrom"/> finds
+    /// those of its assembly. The container where there is one supplies what its constructor needs.</summary>
+    /// <param name="lifetime">Whether one object serves them all (the default), or each command gets a new one in a scope of its own, for
+    /// services such as a <c>DbContext</c>.</param>
+    /// <exception cref="DaybookException">It implements no such interface, or another class prepares the same.</exception>
+    public DaybookBuilder AddPreparation<[DynamicallyAccessedMembers(Preparations.Needed)] TPreparation>(
+        ServiceLifetime lifetime = ServiceLifetime.Singleton)
+        where TPreparation : class => Register(model => model.AddPreparation(typeof(TPreparation), lifetime != ServiceLifetime.Singleton));
+
+    /// <summary>Registers an aggregate that no handler names, so that it can be read.</summary>
+    [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
+    public DaybookBuilder AddAggregate<TState>()
+        where TState : class => Register(model => model.AddAggregate(typeof(TState)));
+
+    /// <summary>Registers an event type that no method of a state names, so that handlers may emit it and projections read it.</summary>
+    /// <exception cref="DaybookException">It has no <see cref="EventTypeAttribute"/>, or another type has its name.</exception>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    public DaybookBuilder AddEvent<TEvent>()
+        where TEvent : notnull => Register(model => model.AddEvent(typeof(TEvent)));
+
+    /// <summary>Reads events of an old type as a new one. Chains of upcasts are followed.</summary>
+    public DaybookBuilder AddUpcast<TOld, TNew>(Func<TOld, TNew> upcast)
+        where TOld : class
+        where TNew : class =>
+        Register(BookModelBuilder.Upcast(upcast));
+
+    /// <summary>
+    /// Has states, projections and reactions skip the stored events of a type that the program no longer has. Without it they fail at such
+    /// an event as <see cref="ErrorCode.UnknownType"/>. Streams still return it.
+    /// </summary>
+    /// <param name="eventType">The stored name: what <see cref="EventTypeAttribute"/> had.</param>
+    /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>:
+    /// a registered type has that name.</exception>
+    public DaybookBuilder Ignore(string eventType)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(eventType);
+        return Register(model => model.Ignore(eventType));
+    }
+
+    /// <summary>Gives the JSON codec a source-generated context.</summary>
+    public DaybookBuilder AddJson(JsonSerializerContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        return Register(model => model.AddJson(context));
+    }
+
+    /// <summary>Replaces the JSON codec.</summary>
+    public DaybookBuilder UseSerializer(IEventSerializer serializer)
+    {
+        ArgumentNullException.ThrowIfNull(serializer);
+        return Register(model => model.Serializer = serializer);
+    }
+
+    /// <summary>Adds a read model. The container where there is one supplies what its constructor needs.</summary>
+    public DaybookBuilder AddProjection<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection, TDocument>()
+        where TProjection : class, IDocumentProjection<TDocument>
+        where TDocument : class
+    {
+        _projections.AddDocuments<TProjection, TDocument>();
+        return this;
+    }
+
+    /// <summary>Adds a projection that only one kind of sink knows; see
+    /// <see cref="IStorageBuilder.AddProjectionWriter{TProjection}"/>.</summary>
+    public DaybookBuilder AddProjectionWriter<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection>(
+        Func<IProjectionSink, TProjection, IProjectionWriter> open)
+        where TProjection : class
+    {
+        _projections.AddWriter(open);
+        return this;
+    }
+
+    /// <summary>Sets how projections and reactions are run.</summary>
+    /// <param name="with">Gets the options so far and returns what they shall be: <c>o => o with { BatchRecords = 1024 }</c>.</param>
+    public DaybookBuilder ConfigureProjections(Func<ProjectionOptions, ProjectionOptions> with)
+    {
+        ArgumentNullException.ThrowIfNull(with);
+        _projectionOptions = with(_projectionOptions);
+        return this;
+    }
+
+    /// <summary>
+    /// Adds a reaction: side effects that follow from events, at least once and in order. It runs on every partition that is owned here,
+    /// and is shown, waited for, retried and skipped as a projection is. The container where there is one supplies what its constructor
+    /// needs.
+    /// </summary>
+    /// <param name="lifetime">Whether one object reacts to all events (the default), or each event gets a new one in a scope of its own,
+    /// for services such as a <c>DbContext</c>. <see cref="IReaction.Concerns"/> and <see cref="IReaction.IsTransient"/> are then asked of
+    /// one object that does not react.</param>
+    /// <exception cref="DaybookException">When the book is opened, <see cref="ErrorCode.InvalidArgument"/>: the class has no valid
+    /// <see cref="ReactionAttribute"/> or cannot be made, or the sink of read models keeps no progress of reactions.</exception>
+    public DaybookBuilder AddReaction<[DynamicallyAccessedMembers(InjectedClass.Needed)] TReaction>(
+        ServiceLifetime lifetime = ServiceLifetime.Singleton)
+        where TReaction : class, IReaction
+    {
+        _projections.AddReaction<TReaction>(lifetime != ServiceLifetime.Singleton);
+        return this;
+    }
+
+    /// <summary>
+    /// Lets handlers schedule commands (<see cref="Decision.Schedule"/>), and has them sent at their time. Timers are kept beside the read
+    /// models, and are made anew from the events where those are in memory.
+    /// </summary>
+    public DaybookBuilder AddTimers()
+    {
+        if (SendsScheduled)
+            _projections.AddTimers();
+        return Register(model => model.HasTimers = true);
+    }
+
+    /// <summary>Whether the commands that handlers schedule are sent; a scenario only looks at them. Default true.</summary>
+    internal bool SendsScheduled { get; init; } = true;
+
+    /// <summary>Adds side effects that no class of the application names; <paramref name="kind"/> stands for them where classes are
+    /// listed.</summary>
+    internal DaybookBuilder AddSideEffects(string name, Type kind, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffectWriter> open)
+    {
+        _projections.AddSideEffects(ProjectionId.OfReaction(name), kind, open);
+        return this;
+    }
+
+    /// <summary>Chooses where ledgers are kept. The store is disposed with the book if it can be.</summary>
+    public DaybookBuilder UseLedgers(Func<CancellationToken, ValueTask<ILedgerStore>> open)
+    {
+        ArgumentNullException.ThrowIfNull(open);
+        Ledgers = open;
+        return this;
+    }
+
+    /// <summary>Chooses the coordinator. It is disposed with the book if it can be.</summary>
+    public DaybookBuilder UseCoordinator(Func<CancellationToken, ValueTask<ICoordinator>> open)
+    {
+        ArgumentNullException.ThrowIfNull(open);
+        Coordinator = open;
+        return this;
+    }
+
+    /// <summary>Chooses where read models are kept.</summary>
+    public DaybookBuilder UseProjectionSink(Func<CancellationToken, ValueTask<IProjectionSink>> open)
+    {
+        ArgumentNullException.ThrowIfNull(open);
+        _sink = open;
+        return this;
+    }
+
+    ILoggerFactory? IStorageBuilder.Logging => _logging;
+
+    void IStorageBuilder.ChooseLedgers(Func<CancellationToken, ValueTask<ILedgerStore>> open) => UseLedgers(open);
+
+    void IStorageBuilder.ChooseCoordinator(Func<CancellationToken, ValueTask<ICoordinator>> open) => UseCoordinator(open);
+
+    void IStorageBuilder.ChooseProjectionSink(Func<CancellationToken, ValueTask<IProjectionSink>> open) => UseProjectionSink(open);
+
+    void IStorageBuilder.AddProjectionWriter<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection>(
+        Func<IProjectionSink, TProjection, IProjectionWriter> open) => AddProjectionWriter(open);
+
+    /// <summary>Keeps everything in memory; for tests.</summary>
+    public DaybookBuilder UseMemory() =>
+        UseLedgers(_ => new(new MemoryLedgerStore { Scheduler = Scheduler }))
+            .UseCoordinator(_ => new(new MemoryCoordinator { Scheduler = Scheduler }))
+            .UseSubjectKeysByDefault(new MemorySubjectKeyStore());
+
+    /// <summary>
+    /// Chooses the stream of a key that may mean two, in a book that both 0.1.0-preview and 0.1.0 have written to. No other book needs
+    /// this. The book records the choice; stop all of its processes before you make or change it.
+    /// </summary>
+    /// <param name="naming">The naming to use where the existing streams do not decide.</param>
+    public DaybookBuilder UseKeyNaming(KeyNaming naming)
+    {
+        _keyNaming = Enum.IsDefined(naming) ? naming : throw new ArgumentOutOfRangeException(nameof(naming), naming, "No such naming.");
+        return this;
+    }
+
+    /// <summary>Chooses the threads that the book runs on.</summary>
+    public DaybookBuilder UseScheduler(Scheduler scheduler)
+    {
+        ArgumentNullException.ThrowIfNull(scheduler);
+        Scheduler = scheduler;
+        return this;
+    }
+
+    /// <summary>
+    /// Opens the book for a program that works with it: checks everything, takes all partitions over, starts the projections. A store that
+    /// cannot be opened, such as a folder in use, is an error. A book that another process owns is waited for, for
+    /// <see cref="DaybookOptions.OwnershipTimeout"/>.
+    /// </summary>
+    /// <param name="services">Makes projections that need something; may be null.</param>
+    /// <param name="time">The clock; the system's by default.</param>
+    /// <param name="logging">Where to log; nowhere by default.</param>
+    /// <param name="cancellationToken">Stops opening.</param>
+    /// <exception cref="DaybookException">An option or registration is wrong, a folder is in use, damaged or newer, a server is down
+    /// (<see cref="ErrorCode.Unavailable"/>), another process owns the book (<see cref="ErrorCode.NotOwner"/>);
+    /// the message names it.</exception>
+    public async ValueTask<Book> OpenAsync(
+        IServiceProvider? services = null, TimeProvider? time = null, ILoggerFactory? logging = null,
+        CancellationToken cancellationToken = default)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var book = Start(services, time, logging);
+        try
+        {
+            await book.Beginning.OwnedWithinAsync(_options.OwnershipTimeout, Scheduler, time ?? TimeProvider.System,
+                cancellationToken).ConfigureAwait(false);
+            return book;
+        }
+        catch
+        {
+            await book.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Starts the book for a program that runs on: returns immediately, opens everything in the background and tries again for as long as a
+    /// server is down, a folder is in use or another process owns the book. <see cref="Book.ReadyAsync"/> waits for the end of that. Until
+    /// then commands are refused as <see cref="ErrorCode.NotOwner"/>, and read models are served as soon as their store is open.
+    /// </summary>
+    /// <param name="services">Makes projections that need something; may be null.</param>
+    /// <param name="time">The clock; the system's by default.</param>
+    /// <param name="logging">Where to log; nowhere by default.</param>
+    /// <exception cref="DaybookException">An option or registration is wrong; the message names it.</exception>
+    public Book Start(IServiceProvider? services = null, TimeProvider? time = null, ILoggerFactory? logging = null)
+    {
+        _options.Validate();
+        _logging = logging = TerminalText.Escaping(logging);
+        var seams = Seams(services);
+        var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services, logging));
+        if (Extension is not null)
+            (models.Now, models.MayChange) = (Extension.Begin(this, services, logging ?? NullLoggerFactory.Instance, seams.Network is null),
+                true);
+        models.Now.Codec.Personal.CheckKeys();
+        var plan = new BookPlan
+        {
+            Ledgers = Chosen(Ledgers, "ledgers"),
+            Coordinator = Chosen(Coordinator, "coordinator"),
+            Tiers = Tiers,
+            KeyNaming = _keyNaming,
+            AllowsMissingKeys = AllowsMissingKeys,
+            Retention = Retention?.For(models.First),
+            ReadModels = PlanOf(_projections, new CodecDecoder(models), services),
+            Models = models,
+            Options = _options,
+            Scheduler = Scheduler,
+            Seams = seams,
+            Agree = Extension is null ? null : Extension.AgreeAsync,
+            Made = book =>
+            {
+                if (services is not null)
+                    models.Objects.MakeAll(models.First.Injected);
+                Extension?.Attach(book, Scheduler, time ?? TimeProvider.System);
+            },
+        };
+        return BookFactory.Start(plan, time ?? TimeProvider.System, logging ?? NullLoggerFactory.Instance);
+    }
+}

@@ -1,0 +1,61 @@
+using Daybook.Core.Features;
+using Daybook.Core.Partition;
+using Daybook.Scheduling;
+
+namespace Daybook;
+
+/// <summary>
+/// Learns whom other processes have forgotten, and then forgets the keys and states that this one has. If the key store does not answer for
+/// a while, it forgets all of them: nobody knows what was erased meanwhile.
+/// </summary>
+/// <param name="keys">The keys.</param>
+/// <param name="router">The partitions that are owned here.</param>
+/// <param name="scheduler">Runs it.</param>
+/// <param name="time">The clock.</param>
+internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter router, Scheduler scheduler, TimeProvider time)
+{
+    /// <summary>How long after an erasure another process may still know the key.</summary>
+    public static readonly TimeSpan Bound = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
+
+    private int _seen;
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        await scheduler.YieldAsync().ConfigureAwait(false);
+        for (var known = time.GetTimestamp(); !stopping.IsCancellationRequested;)
+        {
+            var asked = time.GetTimestamp();
+            if (await TryFollowAsync(stopping).ConfigureAwait(false))
+                known = asked;
+            else if (time.GetElapsedTime(known) + s_interval + s_patience > Bound)
+            {
+                keys.Clear();
+                router.ForgetPersonalData();
+            }
+            await scheduler.DelayAsync(s_interval, time, stopping).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<bool> TryFollowAsync(CancellationToken stopping)
+    {
+        try
+        {
+            var forgotten = await keys.Store.ForgottenAsync(_seen, stopping).AsTask().WaitAsync(s_patience, time,
+                stopping).ConfigureAwait(false);
+            if (forgotten.Count > 0)
+            {
+                keys.Forget(forgotten);
+                router.ForgetPersonalData();
+            }
+            _seen += forgotten.Count;
+            return true;
+        }
+        catch (Exception) when (!stopping.IsCancellationRequested)
+        {
+            return false; // the next call that needs a key gets the error
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using Daybook.Core.Log;
+using Daybook.Projections;
+using Daybook.Reactions;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook;
+
+/// <summary>A projection on its sink.</summary>
+/// <param name="Writer">What its runner writes.</param>
+/// <param name="Document">The document type; null when it has no documents.</param>
+/// <param name="ReadModel">An <see cref="IReadModel{TDocument}"/>; null when it has no documents.</param>
+internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, object? ReadModel)
+{
+    /// <summary>Which events it gets.</summary>
+    public EventAudience Audience { get; init; } = (Writer as SideEffectWriter)?.Audience ?? EventAudience.Default;
+}
+
+/// <summary>The projections of a book on their open sink, and what runs them.</summary>
+internal sealed record OpenProjections(
+    IProjectionSink Sink, IReadOnlyList<OpenProjection> Projections, ProjectionHost Host, IAsyncDisposable Parts, TimeProvider Time)
+    : IAsyncDisposable
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+
+    public IEnumerable<SideEffectWriter> Reactions => Projections.Select(p => p.Writer).OfType<SideEffectWriter>();
+
+    /// <summary>Names the book whose events are written, before anything is.</summary>
+    /// <param name="book">Its id.</param>
+    /// <param name="former">What it has of a former book, whose reactions go on.</param>
+    public void Identify(Guid book, FormerPositions? former)
+    {
+        Sink.Bind(book);
+        foreach (var reaction in Reactions)
+        {
+            reaction.Former = former;
+            reaction.Identify(book);
+        }
+    }
+
+    /// <summary>Opens the sink and the projections on it; when anything fails, nothing stays open.</summary>
+    public static async ValueTask<OpenProjections> OpenAsync(
+        ReadModelPlan plan, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)
+    {
+        var parts = new OwnedParts();
+        try
+        {
+            var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
+            var projections = plan.Projections(sink, time);
+            foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffectWriter>())
+                reaction.Logger = logging.CreateLogger<ProjectionHost>();
+            var audiences = projections.DistinctBy(p => p.Writer.Projection.Name)
+                .ToDictionary(p => p.Writer.Projection.Name, p => p.Audience);
+            var host = parts.Own(new ProjectionHost(
+                projections.Select(p => p.Writer), plan.Decoder, plan.Options, time, plan.Scheduler.NewRandom(),
+                logging.CreateLogger<ProjectionHost>(), plan.Scheduler) { Audiences = audiences });
+            if (sink is ISupervisedSink supervised)
+                parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));
+            return new OpenProjections(sink, projections, host, parts, time);
+        }
+        catch
+        {
+            await parts.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Stops the projections and closes the sink. A sink that a projection left behind still works in is left behind with
+    /// it.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await Host.DisposeAsync().ConfigureAwait(false);
+        var closing = Parts.DisposeAsync().AsTask();
+        if (Host.HasLeftBehind)
+            await closing.WaitAsync(s_patience, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        else
+            await closing.ConfigureAwait(false);
+    }
+}

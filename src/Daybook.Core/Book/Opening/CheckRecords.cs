@@ -1,0 +1,82 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Daybook.Coordination;
+using Daybook.Core.Log;
+
+namespace Daybook;
+
+/// <summary>
+/// The coordination records that let a book skip a check that it has passed before. They are caches: a record that is missing, damaged or
+/// of another format only makes the check run again. Backups, restores, promotions and re-partitionings must not copy them.
+/// </summary>
+internal static class CheckRecords
+{
+    public const int Format = 1;
+
+    /// <summary>Holds <see cref="KeyWitnesses"/>.</summary>
+    public const string Keys = "checks/subject-keys";
+
+    /// <summary>Holds <see cref="BackfilledBuild"/>.</summary>
+    public const string Unique = "checks/unique-values";
+
+    public static T? Parse<T>(CoordinationRecord? record, JsonTypeInfo<T> type)
+        where T : class, ICheckRecord
+    {
+        try
+        {
+            return record is not null && JsonSerializer.Deserialize(record.Value.Span, type) is { Format: Format } parsed
+                && parsed.IsWhole() ? parsed : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Changes a record by compare-and-set.</summary>
+    /// <param name="coordinator">Where it is.</param>
+    /// <param name="key">Its key.</param>
+    /// <param name="change">Gets the record, if any, and returns its new content; null to delete it.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public static async Task ChangeAsync(
+        ICoordinator coordinator, string key, Func<CoordinationRecord?, byte[]?> change, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                var record = await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+                if (change(record) is { } value)
+                    await SettledWrite.WriteAsync(coordinator, key, value, record?.Version, cancellationToken).ConfigureAwait(false);
+                else if (record is not null)
+                    await coordinator.DeleteAsync(key, record.Version, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+            }
+        }
+    }
+}
+
+/// <summary>The content of one of the <see cref="CheckRecords"/>.</summary>
+internal interface ICheckRecord
+{
+    int Format { get; }
+
+    /// <summary>Checks what the deserializer does not, such as the elements of arrays.</summary>
+    bool IsWhole() => true;
+}
+
+/// <summary>The build of the application for which every unique value has its claim.</summary>
+/// <param name="Format">The format of the record.</param>
+/// <param name="Build">A hash of the code that determines the values.</param>
+internal sealed record BackfilledBuild(int Format, string Build) : ICheckRecord;
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(BackfilledBuild))]
+[JsonSerializable(typeof(KeyWitnesses))]
+internal sealed partial class CheckJson : JsonSerializerContext;

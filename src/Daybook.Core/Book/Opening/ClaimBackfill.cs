@@ -1,0 +1,130 @@
+using System.Collections.Concurrent;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+using Daybook.Core.Modeling;
+using Daybook.Core.Partition;
+
+namespace Daybook;
+
+/// <summary>
+/// Writes the missing claims of unique values while the book is in use. It locks no aggregate: if a value changes before its claim is
+/// written, the claim does not count, because its owner no longer has the value.
+/// </summary>
+internal sealed class ClaimBackfill(StoredBook book)
+{
+    private const int AtOnce = 64;
+
+    private readonly BookModel _model = book.Models.Now;
+    private readonly ConcurrentQueue<UniqueConflict> _conflicts = new();
+    private int _claimed;
+
+    public async Task<UniqueBackfill> RunAsync(CancellationToken cancellationToken)
+    {
+        foreach (var aggregate in _model.Aggregates.Where(aggregate => aggregate.Unique is not null))
+        {
+            var streams = book.StreamsAsync(aggregate.Category, cancellationToken).Where(stream => _model.AggregateOf(stream) == aggregate);
+            await foreach (var some in streams.Chunk(AtOnce).ConfigureAwait(false))
+                await Task.WhenAll(some.Select(stream => FillAsync(aggregate, stream, cancellationToken))).ConfigureAwait(false);
+        }
+        var result = new UniqueBackfill(_claimed, [.. _conflicts.OrderBy(conflict => conflict.Aggregate)]);
+        book.Findings.Backfilled(result.Conflicts);
+        return result;
+    }
+
+    private async Task FillAsync(AggregateModel aggregate, StreamId stream, CancellationToken cancellationToken)
+    {
+        foreach (var rule in aggregate.Unique!.Rules)
+        {
+            var conflict = await FillAsync(aggregate, rule, stream, cancellationToken).ConfigureAwait(false);
+            if (conflict is not null && !await IsErasedAsync(aggregate, conflict, cancellationToken).ConfigureAwait(false))
+                _conflicts.Enqueue(conflict);
+            if (conflict?.Kind == UniqueConflictKind.Unreadable)
+                return; // its other properties would report the same
+        }
+    }
+
+    private async Task<UniqueConflict?> FillAsync(
+        AggregateModel aggregate, UniqueRule rule, StreamId stream, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var (value, conflict) = await ValueAsync(aggregate, rule, stream, cancellationToken).ConfigureAwait(false);
+            if (value is null)
+                return conflict;
+            var claim = await ClaimOfAsync(aggregate, rule, value, cancellationToken).ConfigureAwait(false);
+            var (version, state) = await book.Partitions.ReadStateAsync(claim, rule.Claims, null, cancellationToken).ConfigureAwait(false);
+            var owner = ((UniqueValue?)state)?.Owner is { } name ? new StreamId(name) : (StreamId?)null;
+            if (owner == stream)
+                return null;
+            if (owner is { } other && (await ValueAsync(aggregate, rule, other, cancellationToken).ConfigureAwait(false)).Value == value)
+            {
+                if ((await ValueAsync(aggregate, rule, stream, cancellationToken).ConfigureAwait(false)).Value == value)
+                    return new(UniqueConflictKind.Duplicate, stream, rule.Property,
+                        $"'{stream}' and '{other}' have the same [Unique] {rule.Property}. Change it in one of them.") { Other = other };
+            }
+            else if (await TryClaimAsync(claim, version, stream, cancellationToken).ConfigureAwait(false))
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <returns>The value if it is valid, or else what is wrong; neither for an aggregate without a value.</returns>
+    private async Task<(string? Value, UniqueConflict? Conflict)> ValueAsync(
+        AggregateModel aggregate, UniqueRule rule, StreamId stream, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (_, state) = await book.Partitions.ReadStateAsync(stream, aggregate, null, cancellationToken).ConfigureAwait(false);
+            var value = rule.ValueOf(state, out var failure);
+            var flaw = failure is not null ? $"The property {rule.Property} throws {failure.GetType()}."
+                : value is null ? null : rule.FlawOf(value);
+            return flaw is null ? (value, null)
+                : (null, new(UniqueConflictKind.Invalid, stream, rule.Property, $"'{stream}' has an invalid value. {flaw}"));
+        }
+        catch (DaybookException e) when (!e.IsTransient && e.Code != ErrorCode.Closed)
+        {
+            return (null, new(UniqueConflictKind.Unreadable, stream, rule.Property, $"'{stream}' cannot be read. {e.Message}"));
+        }
+    }
+
+    private static async Task<StreamId> ClaimOfAsync(
+        AggregateModel aggregate, UniqueRule rule, string value, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return rule.ClaimOf(aggregate, value).Stream;
+            }
+            catch (KeysNeededException needed)
+            {
+                await KeysNeededException.LoadAsync([needed], cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <returns>False if the claim has changed since it was read, or if the outcome is in doubt.</returns>
+    private async Task<bool> TryClaimAsync(StreamId claim, StreamVersion read, StreamId owner, CancellationToken cancellationToken)
+    {
+        var request = AppendRequest.For(_model, claim, ExpectedVersion.Exactly(read), [_model.Codec.Encode(new ValueTaken(owner.Value))],
+            new CommandId(book.Scheduler.NewId()), CommandOptions.None);
+        if (await book.Partitions.SendAsync(request).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false) is not Outcome.Accepted)
+            return false;
+        Interlocked.Increment(ref _claimed);
+        return true;
+    }
+
+    /// <summary>Forgotten people all have the same replacement, which is not a conflict.</summary>
+    private async Task<bool> IsErasedAsync(AggregateModel aggregate, UniqueConflict conflict, CancellationToken cancellationToken)
+    {
+        if (!aggregate.HoldsPersonalData || conflict.Kind == UniqueConflictKind.Unreadable)
+            return false;
+        var events = book.Partitions.ReadEventsAsync(conflict.Aggregate, null, ReadDirection.Backwards, cancellationToken);
+        if (await events.FirstOrDefaultAsync(e => SealedBody.Is(e.Data.Span), cancellationToken).ConfigureAwait(false) is not { } latest)
+            return false;
+        await _model.Codec.Personal.PrepareAsync(latest, cancellationToken).ConfigureAwait(false);
+        return SealedBody.Read(latest.Data.Span, out _)
+            .Exists(part => _model.Codec.Personal.Keys!.Find(part.Subject)?.ForgottenAt is not null);
+    }
+}

@@ -1,0 +1,79 @@
+using Daybook.Core.Features;
+using Daybook.Subjects;
+
+namespace Daybook;
+
+/// <summary>Reads all events of a book, and tries the stored key of each data subject on the first event or timer about it.</summary>
+/// <param name="store">The key store.</param>
+/// <param name="isForgotten">Whether the book has forgotten a subject, which then needs no key.</param>
+internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForgotten)
+{
+    private const int AtOnce = 1000;
+
+    /// <summary>A smaller book is read again at each start until it has personal data.</summary>
+    private const int FewEvents = 1000;
+
+    private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
+    private readonly List<SealedPart> _untried = [];
+    private SubjectKey? _lastRight;
+    private long _events;
+
+    /// <summary>The subjects for which the store has no key or the wrong one.</summary>
+    public HashSet<string> Lost { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Whether keys are missing and none is right: the store is empty, or belongs to another book.</summary>
+    public bool IsForeign => Lost.Count > 0 && _lastRight is null;
+
+    public async Task RunAsync(StoredBook book, CancellationToken cancellationToken)
+    {
+        await foreach (var recorded in book.EventsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            _events++;
+            _untried.AddRange(SealedPartsOf(recorded).Where(part => _seen.Add(part.Subject)));
+            if (_untried.Count >= AtOnce)
+                await TryKeysAsync(cancellationToken).ConfigureAwait(false);
+        }
+        if (_untried.Count > 0)
+            await TryKeysAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The first <see cref="KeyWitnesses"/> of the book: a new key without a subject, which no earlier copy of the store has, and
+    /// the key with the last name, which an interrupted copy lacks.</summary>
+    /// <returns>None for a small book that has no personal data yet.</returns>
+    public async Task<IReadOnlyList<SubjectKey>> MarkAsync(Guid id, CancellationToken cancellationToken)
+    {
+        if (_seen.Count == 0 && _events < FewEvents)
+            return [];
+        var mark = await store.AddAsync([SubjectKeyRing.NewKey($"{SubjectKeyRing.OwnPrefix}check-{id:N}")], cancellationToken)
+            .ConfigureAwait(false);
+        return _lastRight is null ? mark : [_lastRight, .. mark];
+    }
+
+    private static List<SealedPart> SealedPartsOf(RecordedEvent recorded)
+    {
+        try
+        {
+            return PersonalEvents.PartsOf(recorded.Type, recorded.Data.Span);
+        }
+        catch (DaybookException)
+        {
+            return []; // reading this event reports the damage; it says nothing about keys
+        }
+    }
+
+    private async Task TryKeysAsync(CancellationToken cancellationToken)
+    {
+        var keys = (await store.FindAsync(_untried.ConvertAll(part => part.Subject), cancellationToken).ConfigureAwait(false))
+            .ToDictionary(key => key.Subject, StringComparer.Ordinal);
+        foreach (var (subject, type, data) in _untried)
+        {
+            var key = keys.GetValueOrDefault(subject);
+            var isRight = key is { ForgottenAt: null } && PersonalEvents.Opens(key, type, data);
+            if (isRight && string.CompareOrdinal(subject, _lastRight?.Subject) > 0)
+                _lastRight = key;
+            if (key is null ? !isForgotten(subject) : key.ForgottenAt is null && !isRight)
+                Lost.Add(subject);
+        }
+        _untried.Clear();
+    }
+}

@@ -1,0 +1,166 @@
+using System.Collections.Concurrent;
+using Daybook.Core.Features;
+using Daybook.Subjects;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook;
+
+/// <summary>
+/// Checks that a key store is the book's own and is up to date. Usually the <see cref="KeyWitnesses"/> prove that with one lookup.
+/// Otherwise the journals decide, in two steps: no key is loaded until the book's erasures are read, and none is created until every
+/// subject's key has been tried.
+/// </summary>
+/// <param name="book">The book.</param>
+/// <param name="keys">Its keys.</param>
+/// <param name="logger">Where findings go.</param>
+/// <param name="closing">Cancelled when the book is closed.</param>
+internal sealed partial class KeyStoreCheck(StoredBook book, SubjectKeyRing keys, ILogger logger, CancellationToken closing) : IKeyGuard
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly KeyWitnessWriter _witnesses = new(book);
+    private readonly ConcurrentDictionary<string, SubjectKey> _erasures = new(StringComparer.Ordinal);
+    private volatile HashSet<string> _lost = [];
+    private volatile DaybookException? _refusal;
+    private Task<bool>? _loading;
+    private Task? _creating;
+
+    /// <summary>Whether the book may be used although the store has none of its keys.</summary>
+    public bool MayLackKeys { get; init; }
+
+    /// <summary>Why the book must not be used with this store; null if it may, or if that is not known yet.</summary>
+    public DaybookException? Refusal => _refusal;
+
+    private bool IsNeeded => !book.Models.Now.Codec.Personal.IsEmpty;
+
+    /// <summary>Runs the check, or joins the run in progress. After a failure, the next call runs it again.</summary>
+    public Task RunAsync()
+    {
+        lock (_lock)
+            return !IsNeeded ? Task.CompletedTask : _creating is { IsFaulted: false } running ? running : _creating = CheckAsync();
+    }
+
+    /// <summary>Waits for the run in progress, after the book has begun to close.</summary>
+    public async Task EndAsync() =>
+        await Task.WhenAll(_loading ?? Task.CompletedTask, _creating ?? Task.CompletedTask)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    public ValueTask BeforeLoadingAsync(CancellationToken cancellationToken) =>
+        IsNeeded ? WaitAsync(IsCurrentAsync(), cancellationToken) : default;
+
+    public ValueTask BeforeCreatingAsync(CancellationToken cancellationToken) => WaitAsync(RunAsync(), cancellationToken);
+
+    public SubjectKey? ErasureOf(string subject) => _erasures.GetValueOrDefault(subject);
+
+    public bool IsLost(string subject) => _refusal is not null || _lost.Contains(subject);
+
+    public void Forgotten(string subject) => book.Findings.Forgotten(subject);
+
+    public async Task NoteAsync(IReadOnlyList<SubjectKey> changed)
+    {
+        try
+        {
+            await _witnesses.AddAsync(changed, closing).WaitAsync(s_patience, book.Time, closing).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            if (!closing.IsCancellationRequested)
+                LogNotNoted(logger, ExceptionText.Of(e));
+        }
+    }
+
+    private async ValueTask WaitAsync(Task step, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await step.WaitAsync(s_patience, book.Time, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TimeoutException) when (!step.IsFaulted)
+        {
+            throw new DaybookException(ErrorCode.Unavailable, "The book is still comparing its key store with its events; try again.");
+        }
+    }
+
+    private Task<bool> IsCurrentAsync()
+    {
+        lock (_lock)
+            return _loading is { IsFaulted: false } running ? running : _loading = FindErasuresAsync();
+    }
+
+    /// <returns>True if the store has the book's latest changes.</returns>
+    private async Task<bool> FindErasuresAsync()
+    {
+        await book.Scheduler.YieldAsync().ConfigureAwait(false);
+        var coordinator = await book.CoordinatorAsync(closing).ConfigureAwait(false);
+        var record = await coordinator.ReadAsync(CheckRecords.Keys, closing).ConfigureAwait(false);
+        var witnesses = CheckRecords.Parse(record, CheckJson.Default.KeyWitnesses);
+        if (witnesses is not null && await witnesses.AreInAsync(keys.Store, closing).WaitAsync(closing).ConfigureAwait(false))
+            return true;
+        var forgotten = await book.ForgottenAsync(closing).ConfigureAwait(false);
+        foreach (var erased in witnesses?.Erased ?? [])
+            forgotten.TryAdd(erased.Subject, erased.At);
+        foreach (var some in forgotten.Keys.Chunk(1000))
+        {
+            var known = await keys.Store.FindAsync(some, closing).ConfigureAwait(false);
+            foreach (var subject in some.Except(known.Where(key => key.ForgottenAt is not null).Select(key => key.Subject)))
+                _erasures[subject] = new SubjectKey(subject, default, forgotten[subject]);
+        }
+        return false;
+    }
+
+    private async Task CheckAsync()
+    {
+        await book.Scheduler.YieldAsync().ConfigureAwait(false);
+        if (await IsCurrentAsync().ConfigureAwait(false))
+        {
+            _witnesses.AllowCreating();
+            return;
+        }
+        var audit = new KeyAudit(keys.Store, _erasures.ContainsKey);
+        await audit.RunAsync(book, closing).ConfigureAwait(false);
+        _lost = audit.Lost;
+        book.Findings.KeysAreMissing(audit.Lost);
+        if (audit.Lost.Count > 0)
+            LogLost(logger, audit.Lost.Count, MissingKeys.Describe(audit.Lost));
+        if (audit.IsForeign && !MayLackKeys)
+            _refusal = Foreign(audit.Lost);
+        else
+            await AcceptAsync(audit).ConfigureAwait(false);
+    }
+
+    private async Task AcceptAsync(KeyAudit audit)
+    {
+        // A store of another book has other people under the same names.
+        SubjectKey[] erasures = audit.IsForeign ? [] : [.. _erasures.Values.Where(key => !audit.Lost.Contains(key.Subject))];
+        foreach (var key in erasures)
+            await keys.Store.EraseAsync(key.Subject, key.ForgottenAt!.Value, closing).ConfigureAwait(false);
+        if (erasures.Length > 0)
+            LogErasedAgain(logger, erasures.Length);
+        // The claims of unique values depend on a key, which this store may lack.
+        var coordinator = await book.CoordinatorAsync(closing).ConfigureAwait(false);
+        await CheckRecords.ChangeAsync(coordinator, CheckRecords.Unique, _ => null, closing).ConfigureAwait(false);
+        await CheckRecords.ChangeAsync(coordinator, CheckRecords.Keys, _ => null, closing).ConfigureAwait(false);
+        if (audit.Lost.Count > 0)
+            return;
+        _witnesses.AllowCreating();
+        var mark = await audit.MarkAsync(book.Scheduler.NewId(), closing).ConfigureAwait(false);
+        await _witnesses.AddAsync(mark, closing).ConfigureAwait(false);
+    }
+
+    private static DaybookException Foreign(HashSet<string> lost) => new(ErrorCode.Corrupted,
+        $"The key store has none of this book's keys. Keys are missing for {lost.Count} data subjects: " +
+        $"{MissingKeys.Describe(lost)}. A restore, promotion or re-partitioning does not copy them: copy them with 'daybook keys " +
+        "copy', or choose the right store with UseSubjectKeys. If they are lost for good, open the book with AllowMissingSubjectKeys and " +
+        "forget the subjects that FindMissingSubjectKeysAsync returns.");
+
+    [LoggerMessage(1220, LogLevel.Error,
+        "The key store lacks the keys of {Count} data subjects: {Subjects}. FindMissingSubjectKeysAsync lists them all")]
+    private static partial void LogLost(ILogger logger, int count, string subjects);
+
+    [LoggerMessage(1221, LogLevel.Warning, "The key store is older than the book; {Count} forgotten data subjects were erased again")]
+    private static partial void LogErasedAgain(ILogger logger, int count);
+
+    [LoggerMessage(1222, LogLevel.Warning, "A change of the key store could not be noted in the book: {Reason}")]
+    private static partial void LogNotNoted(ILogger logger, string reason);
+}

@@ -1,0 +1,61 @@
+using Daybook.Core.Model;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook;
+
+/// <summary>Checks the types of a release against the shapes that the book has recorded, and records the new ones.</summary>
+/// <param name="storage">The store of the book.</param>
+/// <param name="model">The types of the release.</param>
+internal sealed partial class ShapeCheck(BookStorage storage, ModelShapes model)
+{
+    /// <summary>Whether commands travel between processes.</summary>
+    public bool SendsCommands { get; init; }
+
+    /// <summary>Whether this process is writing to the book, as it is when a plugin is replaced.</summary>
+    public bool IsWriting { get; init; }
+
+    /// <summary>Compares, and writes nothing.</summary>
+    /// <exception cref="DaybookException">The records cannot be read.</exception>
+    public async ValueTask<(ShapePlan Plan, ShapeRecords Records)> CompareAsync(CancellationToken cancellationToken)
+    {
+        var records = model.Types.Count == 0 ? new([], 0)
+            : await ShapeRecords.ReadAsync(storage.Coordinator, cancellationToken).ConfigureAwait(false);
+        model.Known.Learn(records.Shapes);
+        model.Known.Categories = records.Categories;
+        var plan = new ShapePlan(model, records.Shapes, SendsCommands);
+        if (plan.Mismatches.Count == 0 || IsWriting)
+            return (plan, records);
+        var unused = await StoredNames.UnusedAsync(storage, plan.Mismatches.Select(found => found.Type.Name), cancellationToken)
+            .ConfigureAwait(false);
+        plan.Mismatches.FindAll(found => unused.Contains(found.Type.Name)).ForEach(plan.Replace);
+        return (plan, records);
+    }
+
+    /// <summary>Call it before the release stores a value.</summary>
+    /// <param name="logger">Receives warnings.</param>
+    /// <param name="records">False to find out only whether the release would be admitted.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a type has changed incompatibly.</exception>
+    public async ValueTask AdmitAsync(ILogger logger, bool records, CancellationToken cancellationToken)
+    {
+        while (!model.IsTrial)
+        {
+            var (plan, found) = await CompareAsync(cancellationToken).ConfigureAwait(false);
+            if (plan.Refusal is { } refusal)
+                throw new DaybookException(ErrorCode.InvalidArgument, refusal);
+            if (!records)
+                return;
+            if (!await found.TryAddAsync(storage.Coordinator, plan.Additions, cancellationToken).ConfigureAwait(false))
+                continue;
+            plan.Rollbacks.ForEach(rollback => LogRollback(logger, rollback.Message));
+            plan.Timers.ForEach(command => LogTimers(logger, command.Message));
+            return;
+        }
+    }
+
+    [LoggerMessage(1210, LogLevel.Warning, "This release may misread values that a later release has stored: {Finding}")]
+    private static partial void LogRollback(ILogger logger, string finding);
+
+    [LoggerMessage(1211, LogLevel.Warning, "Pending timers with this command will fail, if there are any: {Finding}")]
+    private static partial void LogTimers(ILogger logger, string finding);
+}

@@ -1,0 +1,89 @@
+using System.Runtime.CompilerServices;
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Rpc;
+using Daybook.Scheduling;
+
+namespace Daybook;
+
+/// <summary>An open book as its checks read it: through the owners of its partitions, wherever they run.</summary>
+/// <param name="Models">What is registered.</param>
+/// <param name="Partitions">Where requests go.</param>
+/// <param name="CoordinatorAsync">Waits for the coordinator.</param>
+/// <param name="Scheduler">Runs the work.</param>
+/// <param name="Time">The clock.</param>
+internal sealed record StoredBook(
+    CurrentModel Models, IPartitionClient Partitions, Func<CancellationToken, ValueTask<ICoordinator>> CoordinatorAsync,
+    Scheduler Scheduler, TimeProvider Time)
+{
+    private const int RecordsAtOnce = 512;
+
+    /// <summary>Where the checks leave what they find.</summary>
+    public CheckFindings Findings { get; init; } = new();
+
+    private IEnumerable<PartitionId> All => Enumerable.Range(0, Partitions.Map.Count).Select(number => new PartitionId(number));
+
+    /// <summary>The streams of a category.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: an owner has changed meanwhile.</exception>
+    public async IAsyncEnumerable<StreamId> StreamsAsync(string category, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var partition in All)
+        {
+            for (StreamPage? page = null; page?.Next != 0;)
+            {
+                var owner = page?.Epoch;
+                page = await Partitions.ListStreamsAsync(partition, $"{category}/", page?.Next ?? 0, cancellationToken)
+                    .ConfigureAwait(false);
+                if (owner is not null && page.Epoch != owner)
+                    throw new DaybookException(ErrorCode.NotOwner, $"Partition {partition} changed its owner during the read; try again.");
+                foreach (var stream in page.Streams)
+                    yield return stream.Stream;
+            }
+        }
+    }
+
+    /// <summary>Every committed event that is stored, partition by partition.</summary>
+    public async IAsyncEnumerable<RecordedEvent> EventsAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var partition in All)
+        {
+            // A restored book may end in the middle of transactions, whose events appear when they are resolved.
+            foreach (var open in (await Partitions.InDoubtAsync(partition, false, cancellationToken).ConfigureAwait(false)).Prepared)
+                await Partitions.ResolvedAsync(partition, open.Id, cancellationToken).ConfigureAwait(false);
+            var range = await Partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false);
+            for (var next = range.Start; next < range.End;)
+            {
+                var batch = await Partitions.ReadFeedAsync(partition, next, RecordsAtOnce, cancellationToken).ConfigureAwait(false);
+                foreach (var recorded in batch.Events)
+                    yield return recorded;
+                next = batch.Next;
+            }
+        }
+    }
+
+    /// <summary>The subjects that the book has recorded as forgotten. Truncation removes such a record only after all the events about
+    /// the subject in the same partition.</summary>
+    public async Task<Dictionary<string, DateTimeOffset>> ForgottenAsync(CancellationToken cancellationToken)
+    {
+        var forgotten = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
+        foreach (var partition in All)
+        {
+            try
+            {
+                var own = OwnStream.In(partition, Partitions.Map);
+                await foreach (var e in Partitions.ReadEventsAsync(own, null, ReadDirection.Backwards, cancellationToken)
+                    .ConfigureAwait(false))
+                {
+                    if (e.Type == DataSubjectForgotten.Type && Models.Now.Codec.Read(e.Type, e.Data.Span) is DataSubjectForgotten found)
+                        forgotten[found.Subject] = found.At;
+                }
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+            {
+                // The rest of the stream is gone.
+            }
+        }
+        return forgotten;
+    }
+}

@@ -1,0 +1,137 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+using Daybook.Projections;
+using Daybook.Reactions;
+using Daybook.Scheduling;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Daybook;
+
+/// <summary>What projections and reactions are made with.</summary>
+/// <param name="Services">Supplies what their constructors need; null when there is no container.</param>
+/// <param name="Scheduler">The book's.</param>
+/// <param name="Time">The clock of the book.</param>
+internal sealed record ProjectionParts(IServiceProvider? Services, Scheduler Scheduler, TimeProvider Time);
+
+/// <summary>The projections and reactions that were added to a book: checked before anything is opened, made when the sink is.</summary>
+internal sealed partial class ProjectionRegistrations
+{
+    private readonly List<Registration> _all = [];
+
+    /// <summary>The document types, in the order of their projections.</summary>
+    internal List<Type> Documents { get; } = [];
+
+    /// <summary>Register the read models in a container, given the key of the book.</summary>
+    internal List<Action<IServiceCollection, string?>> Services { get; } = [];
+
+    /// <summary>What implements those that read the application's events.</summary>
+    internal IReadOnlyList<Type> Classes =>
+        [.. _all.Select(r => r.Class).Except([typeof(TimerTable), typeof(FailedTimers), typeof(TimerWriter)])];
+
+    /// <summary>Whether the commands of timers are sent.</summary>
+    internal bool SendsTimers => _all.Exists(r => r.Class == typeof(TimerWriter));
+
+    /// <summary>The names of all whose class is known, each with its class.</summary>
+    internal IEnumerable<(string Name, Type Class)> Names =>
+        // What the container makes of an interface is known only then.
+        _all.Where(r => !r.Class.IsAbstract).Select(r => (r.IdOf(r.Class).Name, r.Class));
+
+    internal void AddDocuments<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection, TDocument>()
+        where TProjection : class, IDocumentProjection<TDocument>
+        where TDocument : class
+    {
+        Documents.Add(typeof(TDocument));
+        Services.Add(ReadModelRegistration.Add<TDocument>);
+        _all.Add(new Registration(typeof(TProjection), typeof(TDocument), ProjectionId.Of, (sink, parts) =>
+        {
+            var projection = Make<TProjection>(parts.Services);
+            return new OpenProjection(sink.Writer(projection), typeof(TDocument), sink.ReadModel(projection))
+            {
+                Audience = AudienceOf(projection.GetType()),
+            };
+        }));
+    }
+
+    internal void AddWriter<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection>(
+        Func<IProjectionSink, TProjection, IProjectionWriter> open)
+        where TProjection : class => _all.Add(new Registration(typeof(TProjection), null, ProjectionId.Of, (sink, parts) =>
+        {
+            var projection = Make<TProjection>(parts.Services);
+            return new OpenProjection(open(sink, projection), null, null) { Audience = AudienceOf(projection.GetType()) };
+        }));
+
+    /// <summary>Adds what keeps the timers of the book, and what sends their commands.</summary>
+    internal void AddTimers()
+    {
+        AddWriter<TimerTable>(static (sink, table) => sink.Writer(table)); // its documents are no read model of the application
+        AddReaction<FailedTimers>();
+        _all.Add(new Registration(typeof(TimerWriter), null, _ => TimerWriter.Id, static (sink, parts) =>
+            new OpenProjection(new TimerWriter(sink.ReadModel(new TimerTable()), parts.Time, parts.Scheduler), null, null)));
+    }
+
+    internal void AddReaction<[DynamicallyAccessedMembers(InjectedClass.Needed)] TReaction>(bool isScoped = false)
+        where TReaction : class, IReaction => _all.Add(new Registration(
+            typeof(TReaction), null, ProjectionId.OfReaction,
+            (sink, parts) => new OpenProjection(ReactionOn<TReaction>(sink, parts, isScoped), null, null)
+            {
+                Audience = AudienceOf(typeof(TReaction)) with { GetsForeignEvents = true },
+            }));
+
+    /// <summary>Adds side effects that no class of the application names.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is taken.</exception>
+    internal void AddSideEffects(ProjectionId id, Type kind, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffectWriter> open)
+    {
+        if (_all.Any(r => r.Class == kind && string.Equals(r.IdOf(kind).Name, id.Name, StringComparison.OrdinalIgnoreCase)))
+            throw new DaybookException(ErrorCode.InvalidArgument, $"{id.Label} was added twice; names must differ by more than case.");
+        _all.Add(new Registration(kind, null, _ => id,
+            (sink, parts) => new OpenProjection(open(id, ProgressOf(id, sink), parts), null, null)));
+    }
+
+    /// <summary>Refuses what would mean two read models in one place.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names both classes.</exception>
+    internal void Check()
+    {
+        foreach (var same in Names.GroupBy(n => n.Name, StringComparer.OrdinalIgnoreCase).Where(g => g.Count() > 1))
+            throw Refused(same.ElementAt(0).Class, same.ElementAt(1).Class,
+                $"both have the name '{same.ElementAt(1).Name}'. Names must differ by more than case; a new version replaces the class " +
+                "of the old one");
+        foreach (var same in _all.Where(r => r.Document is not null).GroupBy(r => r.Document).Where(g => g.Count() > 1))
+            throw Refused(same.ElementAt(0).Class, same.ElementAt(1).Class,
+                $"both make documents of the type {same.Key!.Name}, so a read model of that type would be either's. Give each a document " +
+                "type of its own");
+    }
+
+    internal IEnumerable<OpenProjection> Open(IProjectionSink sink, ProjectionParts parts) => _all.Select(r => r.Open(sink, parts));
+
+    private static EventAudience AudienceOf(Type reader) =>
+        reader == typeof(TimerTable) || reader == typeof(FailedTimers) ? EventAudience.Timers : EventAudience.Of(reader);
+
+    private static DaybookException Refused(Type first, Type second, string why) => new(ErrorCode.InvalidArgument, first == second
+        ? $"The class {first.FullName} was added twice."
+        : $"The classes {first.FullName} and {second.FullName} {why}.");
+
+    private static ReactionWriter ReactionOn<[DynamicallyAccessedMembers(InjectedClass.Needed)] TReaction>(IProjectionSink sink,
+        ProjectionParts parts, bool isScoped)
+        where TReaction : class, IReaction
+    {
+        var id = ProjectionId.OfReaction(typeof(TReaction));
+        var start = typeof(TReaction).GetCustomAttribute<ReactionAttribute>()!.Start;
+        IReaction reaction = isScoped ? new ScopedReaction(new InjectedClass(typeof(TReaction)), parts.Services)
+            : Make<TReaction>(parts.Services);
+        return new ReactionWriter(id, reaction, start, ProgressOf(id, sink), parts.Time, parts.Scheduler);
+    }
+
+    private static ICheckpoints ProgressOf(ProjectionId id, IProjectionSink sink) => sink is ICheckpointSink keeper
+        ? keeper.Checkpoints(id.Name)
+        : throw new DaybookException(ErrorCode.InvalidArgument,
+            $"The reaction '{id.Name}' needs a sink that keeps its progress; {sink.GetType().Name} does not. Choose memory, SQLite or " +
+            "PostgreSQL for read models.");
+
+    private static T Make<[DynamicallyAccessedMembers(InjectedClass.Needed)] T>(IServiceProvider? services)
+        where T : class => (T)new InjectedClass(typeof(T)).Make(services);
+
+    private sealed record Registration(Type Class, Type? Document, Func<Type, ProjectionId> IdOf,
+        Func<IProjectionSink, ProjectionParts, OpenProjection> Open);
+}

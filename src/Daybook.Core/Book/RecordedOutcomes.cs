@@ -1,0 +1,167 @@
+using System.Runtime.ExceptionServices;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+
+namespace Daybook;
+
+/// <summary>
+/// Finds the outcome of an earlier attempt, for a command that fails before it reaches its partition (decision 56). Nothing is written.
+/// If the partition cannot be asked, its transient error replaces the failure, which might be the wrong answer.
+/// </summary>
+internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient partitions)
+{
+    /// <summary>Whether a recorded outcome takes precedence over an exception.</summary>
+    public static bool MayOverrule(Exception failure, CancellationToken cancellationToken) =>
+        !(failure is OperationCanceledException && cancellationToken.IsCancellationRequested) && !AccessDenial.Is(failure);
+
+    /// <summary>The name of a command without its namespace and the types around it, as fingerprints have it.</summary>
+    public static string ShortName(string name) => name[(name.AsSpan().LastIndexOfAny('.', '+') + 1)..];
+
+    /// <summary>The recorded outcome of a command, or in doubt while it cannot be read; null when there is none.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="id">Its id.</param>
+    /// <param name="options">Its options.</param>
+    /// <param name="checksSender">True if authorization may have stopped it. Its tenant and headers must then fit the record.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async ValueTask<Outcome?> OfAsync(
+        SentCommand command, CommandId id, CommandOptions options, bool checksSender, CancellationToken cancellationToken)
+    {
+        if (await RequestOfAsync(command, id).ConfigureAwait(false) is not { } request)
+            return null;
+        var probe = new RetryProbe(request.First.Stream, id, checksSender ? options : TenantOf(options), request.Fingerprint, "",
+            checksSender);
+        return await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } outcome ? command.Open(outcome) : null;
+    }
+
+    /// <summary>The same, but only if the options have the tenant and all headers of the record.</summary>
+    public async ValueTask<Outcome?> OfSameSenderAsync(
+        SentCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken)
+    {
+        if (await RequestOfAsync(command, id).ConfigureAwait(false) is not { } request)
+            return null;
+        var probe = new RetryProbe(request.First.Stream, id, options, request.Fingerprint, "", requiresTenant: true, requiresHeaders: true);
+        return await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } outcome ? command.Open(outcome) : null;
+    }
+
+    /// <summary>The same for a command that cannot be created or has no handler, so that only its name can be compared. No behavior can
+    /// run for it, so a book with one that authorizes finds nothing. All partitions are asked, and those that do not answer are left
+    /// out: otherwise one of them would hide every such mistake.</summary>
+    public async ValueTask<Outcome?> OfNameAsync(string name, CommandId id, CommandOptions options, CancellationToken cancellationToken)
+    {
+        if (Array.Exists(models.Now.Behaviors, behavior => AccessDenial.IsSuggestedBy(behavior.Type.Name)))
+            return null;
+        var (map, command) = (partitions.Map, ShortName(name));
+        CommandId[] ids = FormerIds.Of(id) is { } former ? [id, former] : [id];
+        var found = await Task.WhenAll(
+            from each in ids from partition in Enumerable.Range(0, map.Count) select FindAsync(new PartitionId(partition), each))
+            .ConfigureAwait(false);
+        return found.OfType<Outcome>().ToArray() is [var outcome, ..] ? models.Now.Open(outcome) : null;
+
+        async Task<Outcome?> FindAsync(PartitionId partition, CommandId each)
+        {
+            try
+            {
+                var probe = new RetryProbe(
+                    OwnStream.In(partition, map), each, options, 0, command, requiresTenant: true, requiresHeaders: true);
+                return await partitions.OutcomeOfAsync(partition, each, cancellationToken).ConfigureAwait(false) is null ? null
+                    : await AskAsync(probe, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException)
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <summary>The recorded outcome of an append that failed validation.</summary>
+    /// <exception cref="DaybookException">There is none: the failure itself.</exception>
+    public async ValueTask<Outcome> OfAppendAsync(DaybookException failure, StreamId stream, ReadOnlyMemory<EventData> events, CommandId id,
+        CommandOptions? options, CancellationToken cancellationToken)
+    {
+        if (!failure.IsTransient && !id.IsEmpty && FingerprintOf(stream, events.Span) is { } fingerprint
+            && await AskAsync(new RetryProbe(stream, id, TenantOf(options), fingerprint, "", requiresTenant: false), cancellationToken)
+                .ConfigureAwait(false) is { } outcome)
+            return outcome;
+        ExceptionDispatchInfo.Throw(failure);
+        return null;
+    }
+
+    /// <summary>Whether a command must be sent under the id that earlier releases gave it, since its tenant has used that id.</summary>
+    public async ValueTask<bool> HasUsedAsync(SentCommand command, CommandId former, CommandOptions options,
+        CancellationToken cancellationToken) =>
+        await RequestOfAsync(command, former).ConfigureAwait(false) is { } request
+        && await HasUsedAsync(request.First.Stream, request.Fingerprint, former, options, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>The same for an append.</summary>
+    public ValueTask<bool> HasUsedAsync(StreamId stream, ReadOnlyMemory<EventData> events, CommandId former, CommandOptions? options,
+        CancellationToken cancellationToken) =>
+        FingerprintOf(stream, events.Span) is { } fingerprint ? HasUsedAsync(stream, fingerprint, former, options, cancellationToken)
+            : new(false);
+
+    /// <summary>Where no tenant is recorded, only the content shows whose command it was.</summary>
+    private async ValueTask<bool> HasUsedAsync(
+        StreamId stream, ulong fingerprint, CommandId former, CommandOptions? options, CancellationToken cancellationToken)
+    {
+        if (await partitions.OutcomeOfAsync(partitions.Map.Of(stream), former, cancellationToken).ConfigureAwait(false) is null)
+            return false;
+        try
+        {
+            var content = options?.Tenant is null ? fingerprint : 0;
+            var probe = new RetryProbe(stream, former, TenantOf(options), content, "", requiresTenant: true);
+            return await SendAsync(probe, cancellationToken).ConfigureAwait(false) switch
+            {
+                Outcome.InDoubt doubt => throw new DaybookException(ErrorCode.Unavailable, doubt.Cause),
+                var outcome => outcome is not null,
+            };
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.UnknownType)
+        {
+            return true; // the owner runs an earlier release, where all tenants share the id
+        }
+    }
+
+    private static CommandOptions TenantOf(CommandOptions? options) => new() { Tenant = options?.Tenant };
+
+    private static ulong? FingerprintOf(StreamId stream, ReadOnlySpan<EventData> events)
+    {
+        foreach (var e in events)
+        {
+            if (string.IsNullOrEmpty(e.Type))
+                return null;
+        }
+        return stream.Value.Length == 0 || events.IsEmpty ? null : CommandFingerprint.Of(stream, events);
+    }
+
+    /// <summary>Null for a command that names no aggregate, and so cannot have been recorded.</summary>
+    private async ValueTask<WriteRequest?> RequestOfAsync(SentCommand command, CommandId id)
+    {
+        try
+        {
+            var request = command.Unprepared(id);
+            if (request.HasTwoSpellings)
+                await new KeyedStreams(models, partitions).RespellAsync(request).ConfigureAwait(false);
+            return request;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
+        {
+            return null;
+        }
+    }
+
+    private async ValueTask<Outcome?> AskAsync(RetryProbe probe, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await SendAsync(probe, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.UnknownType or ErrorCode.InvalidArgument)
+        {
+            return null; // the owner runs an earlier release, or the options cannot be sent
+        }
+    }
+
+    private async ValueTask<Outcome?> SendAsync(RetryProbe probe, CancellationToken cancellationToken) =>
+        RetryProbe.OutcomeIn(await partitions.SendAsync(probe).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false));
+}

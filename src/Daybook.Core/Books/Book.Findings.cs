@@ -1,9 +1,0 @@
-using Daybook.Core.Checks;
-
-namespace Daybook;
-
-public sealed partial class Book
-{
-    /// <summary>What its checks of keys and unique values have found.</summary>
-    internal CheckFindings Findings { get; } = new();
-}

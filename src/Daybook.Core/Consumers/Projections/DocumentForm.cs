@@ -1,0 +1,92 @@
+using System.Buffers;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Daybook.Core.Model;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// How documents of one type are handed from event to event and to readers: as they are when it is proved that their stored form equals
+/// them and cannot be changed, else as copies by way of their stored form. A document so depends on events alone,
+/// not on which of them shared a batch.
+/// </summary>
+/// <typeparam name="TDocument">The document type.</typeparam>
+public sealed class DocumentForm<TDocument>
+    where TDocument : class
+{
+    private readonly JsonTypeInfo<TDocument> _info;
+    private readonly Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? _kept;
+    private readonly bool _isIdentity;
+    private readonly RuntimeTypeCheck _runtimeTypes;
+
+    /// <summary>Examines the document type.</summary>
+    /// <param name="json">How documents are written.</param>
+    /// <param name="kept">What the store makes of a written document, as one that orders members anew; null when it keeps the bytes. Such a
+    /// store may make 0 of a -0.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: JSON loses a member, or cannot read the type back; the
+    /// message names the member and the cure.</exception>
+    public DocumentForm(JsonSerializerOptions json, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? kept = null)
+    {
+        ArgumentNullException.ThrowIfNull(json);
+        _kept = kept;
+        var type = typeof(TDocument);
+        if (TypeReflection.IsSupported)
+        {
+            json.MakeReadOnly(populateMissingResolver: true);
+            StoredForms.Check("document", type, RoundTrip.Of(type, json, isExact: false));
+            _isIdentity = RoundTrip.Of(type, json, isExact: true, keepsSignOfZero: kept is null).IsIdentity;
+        }
+        _info = InfoIn(json);
+        _runtimeTypes = new(json);
+    }
+
+    private static JsonTypeInfo<TDocument> InfoIn(JsonSerializerOptions json)
+    {
+        try
+        {
+            json.MakeReadOnly();
+            return (JsonTypeInfo<TDocument>)json.GetTypeInfo(typeof(TDocument));
+        }
+        catch (Exception e) when (!TypeReflection.IsSupported && e is InvalidOperationException or NotSupportedException)
+        {
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"This program runs without reflection, and no source-generated context has the document '{typeof(TDocument)}'. " +
+                "Add [JsonSerializable(typeof(…))] for it to the class marked with [BookModel].", e);
+        }
+    }
+
+    /// <summary>The document as it is read back from its stored form.</summary>
+    /// <exception cref="JsonException">It cannot be written or read back.</exception>
+    /// <exception cref="ArgumentException">A text of it holds half of a surrogate pair. The document's own code may throw other
+    /// exceptions.</exception>
+    public TDocument Restore(TDocument document)
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        if (_isIdentity && document.GetType() == typeof(TDocument))
+            return document;
+        var written = new ArrayBufferWriter<byte>();
+        Write(document, written);
+        if (_runtimeTypes.Loss(document, typeof(TDocument)) is { } loss)
+            throw new JsonException($"The document would lose data. {loss}");
+        var stored = _kept is null ? written.WrittenMemory : _kept(written.WrittenMemory);
+        return Read(stored.Span) ?? throw new JsonException("It is stored as null.");
+    }
+
+    /// <summary>Reads a document from its stored form.</summary>
+    /// <exception cref="JsonException">It is no such document.</exception>
+    internal TDocument? Read(ReadOnlySpan<byte> stored) => JsonSerializer.Deserialize(stored, _info);
+
+    /// <summary>Writes the document as JSON, which is how every sink writes it.</summary>
+    /// <exception cref="JsonException">It cannot be written.</exception>
+    /// <exception cref="ArgumentException">A text of it holds half of a surrogate pair. The document's own code may throw other
+    /// exceptions.</exception>
+    public void Write(TDocument document, IBufferWriter<byte> destination)
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        ArgumentNullException.ThrowIfNull(destination);
+        using var writer = new Utf8JsonWriter(destination,
+            new JsonWriterOptions { SkipValidation = true, Encoder = WholeTextEncoder.Instance });
+        JsonSerializer.Serialize(writer, document, _info);
+        writer.Flush();
+    }
+}

@@ -1,0 +1,42 @@
+using System.Reflection;
+using Daybook.Core.Model;
+
+namespace Daybook.Projections;
+
+/// <summary>Which events of a partition a projection, reaction or outlet gets. It passes over the others without decoding them.</summary>
+/// <param name="Named">The stored names of the event types that its code mentions. Most readers never need them.</param>
+internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
+{
+    /// <summary>All events but those of the engine (<see cref="EngineEvents"/>).</summary>
+    public static EventAudience Default { get; } = new(new Lazy<IReadOnlySet<string>>(new HashSet<string>()));
+
+    /// <summary>The events of timers and nothing else, so that no event of the application can stop them.</summary>
+    public static EventAudience Timers { get; } = new(new Lazy<IReadOnlySet<string>>(EngineEvents.OfTimers)) { GetsNamedOnly = true };
+
+    /// <summary>Whether it gets the events of the engine that it does not name, too.</summary>
+    public bool GetsEngineEvents { get; init; }
+
+    /// <summary>Whether it gets foreign events (<see cref="IEventDecoder.IsForeign"/>) undecoded, instead of parking at them.</summary>
+    public bool GetsForeignEvents { get; init; }
+
+    private bool GetsNamedOnly { get; init; }
+
+    /// <summary>The application's events, and the public events of the engine that the code of a class mentions.</summary>
+    public static EventAudience Of(Type reader) =>
+        new(new Lazy<IReadOnlySet<string>>(() => TypeReflection.IsSupported ? MentionedEvents.In(reader) : Default.Named.Value));
+
+    /// <summary>The same for the code of a method.</summary>
+    public static EventAudience Of(MethodInfo reader) =>
+        new(new Lazy<IReadOnlySet<string>>(() => TypeReflection.IsSupported ? MentionedEvents.In(reader) : Default.Named.Value));
+
+    public bool Gets(RecordedEvent recorded) =>
+        (!GetsNamedOnly && (GetsEngineEvents || !EngineEvents.Has(recorded.Type))) || Named.Value.Contains(recorded.Type);
+
+    /// <summary>A reader that has a class for an unregistered type needs its events, so it parks at them.</summary>
+    public bool GetsUndecoded(RecordedEvent recorded, IEventDecoder decoder) =>
+        GetsForeignEvents && decoder.IsForeign(recorded) && !Named.Value.Contains(recorded.Type);
+
+    /// <summary>A batch without the events that it does not get.</summary>
+    public FeedBatch Narrow(FeedBatch batch) =>
+        batch.Events.All(Gets) ? batch : new FeedBatch(batch.First, batch.Next, [.. batch.Events.Where(Gets)]);
+}

@@ -1,0 +1,121 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Daybook.Core.Model;
+
+namespace Daybook.Projections;
+
+/// <summary>Finds the stored names of the event types that code mentions, in itself or in the application's methods that it may
+/// call.</summary>
+/// <param name="reader">The class of that code; null for a method without one.</param>
+[RequiresUnreferencedCode(TypeReflection.Needed)]
+[RequiresDynamicCode(TypeReflection.Needed)]
+internal sealed class MentionedEvents(Type? reader)
+{
+    /// <summary>How many calls are followed: enough for a reader's helpers, without reading the whole application.</summary>
+    private const int Depth = 8;
+
+    private const BindingFlags Declared =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
+
+    private readonly HashSet<string> _names = new(StringComparer.Ordinal);
+    private readonly HashSet<MethodBase> _seen = [];
+    private readonly Queue<(MethodBase Method, int Depth)> _open = [];
+    private readonly Dictionary<Assembly, Type[]> _types = [];
+
+    public static IReadOnlySet<string> In(MethodInfo reader) => new MentionedEvents(reader.DeclaringType).Find([reader]);
+
+    public static IReadOnlySet<string> In(Type reader)
+    {
+        var methods = new List<MethodBase>();
+        for (var type = reader; type is not null && type != typeof(object); type = type.BaseType)
+            methods.AddRange([.. type.GetMethods(Declared), .. type.GetConstructors(Declared)]);
+        return new MentionedEvents(reader).Find(methods);
+    }
+
+    private HashSet<string> Find(IEnumerable<MethodBase> methods)
+    {
+        foreach (var method in methods)
+            Follow(method, 0);
+        while (_open.TryDequeue(out var next))
+        {
+            try
+            {
+                Read(next.Method, next.Depth);
+            }
+            catch (Exception e) when (e is IOException or TypeLoadException or MissingMemberException or ArgumentException
+                or InvalidOperationException)
+            {
+                // It needs an assembly that is not there, or was made at run time and shows no code.
+            }
+        }
+        return _names;
+    }
+
+    private void Read(MethodBase method, int depth)
+    {
+        foreach (var step in method.GetCustomAttribute<StateMachineAttribute>()?.StateMachineType.GetMethods(Declared) ?? [])
+            Follow(step, depth);
+        foreach (var parameter in method.GetParameters()) // an overload that is found at run time need not use its event
+            Note(parameter.ParameterType);
+        _names.UnionWith(CodeReferences.TextsOf(method).Where(EngineEvents.Has));
+        foreach (var member in CodeReferences.WithTypes(method))
+        {
+            Note(member as Type ?? member.DeclaringType);
+            foreach (var argument in member is MethodInfo { IsGenericMethod: true } generic ? generic.GetGenericArguments() : [])
+                Note(argument);
+            foreach (var reached in depth < Depth ? ReachedBy(member) : [])
+                Follow(reached, depth + 1);
+        }
+    }
+
+    /// <summary>The application's code that may run when a member is used.</summary>
+    private IEnumerable<MethodBase> ReachedBy(MemberInfo member) => member switch
+    {
+        _ when member.DeclaringType is not { } owner || TypesOf(owner.Assembly).Length == 0 => [],
+        MethodInfo { IsVirtual: true, IsFinal: false } called when !called.DeclaringType!.IsAssignableFrom(reader) =>
+            OverridesOf(called).Append(called),
+        MethodBase called => [called],
+        FieldInfo { IsStatic: true, DeclaringType.TypeInitializer: { } initializer } => [initializer],
+        _ => [],
+    };
+
+    private IEnumerable<MethodBase> OverridesOf(MethodInfo called) =>
+        from type in TypesOf(called.Module.Assembly).Union(reader is null ? [] : TypesOf(reader.Assembly))
+        where called.DeclaringType!.IsAssignableFrom(type)
+        from method in type.GetMethods(Declared)
+        where method.Name == called.Name || method.Name.EndsWith($".{called.Name}", StringComparison.Ordinal)
+        select (MethodBase)method;
+
+    /// <summary>None for the engine, and for a library that does not reference Daybook.</summary>
+    private Type[] TypesOf(Assembly assembly)
+    {
+        if (_types.TryGetValue(assembly, out var types))
+            return types;
+        var daybook = typeof(EventTypeAttribute).Assembly.GetName().Name;
+        var isOfApplication = assembly == reader?.Assembly
+            || (assembly != typeof(MentionedEvents).Assembly && assembly.GetReferencedAssemblies().Any(name => name.Name == daybook));
+        try
+        {
+            return _types[assembly] = isOfApplication ? assembly.GetTypes() : [];
+        }
+        catch (ReflectionTypeLoadException e)
+        {
+            return _types[assembly] = [.. e.Types.OfType<Type>()];
+        }
+    }
+
+    private void Follow(MethodBase method, int depth)
+    {
+        if (_seen.Add(method))
+            _open.Enqueue((method, depth));
+    }
+
+    private void Note(Type? type)
+    {
+        if (type?.GetCustomAttribute<EventTypeAttribute>() is { } attribute)
+            _names.Add(attribute.Name);
+        foreach (var argument in type?.GenericTypeArguments ?? [])
+            Note(argument);
+    }
+}

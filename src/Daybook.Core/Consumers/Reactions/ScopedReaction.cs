@@ -1,0 +1,25 @@
+using Daybook.Core.Model;
+using Daybook.Projections;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Daybook.Reactions;
+
+/// <summary>A reaction of which each event gets a new object. Questions go to one object that does not react,
+/// in a scope that lasts as long as the book.</summary>
+internal sealed class ScopedReaction(InjectedClass injected, IServiceProvider? services) : IReaction
+{
+    private readonly IReaction _asked = (IReaction)injected.Make(services?.CreateScope().ServiceProvider);
+
+    public TimeSpan Deadline => _asked.Deadline;
+
+    public bool Concerns(ProjectedEvent projected) => _asked.Concerns(projected);
+
+    public bool IsTransient(Exception error) => _asked.IsTransient(error);
+
+    public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
+        await injected.UseNewAsync(services, async reaction =>
+        {
+            await ((IReaction)reaction).ReactAsync(context, cancellationToken).ConfigureAwait(false);
+            return true;
+        }).ConfigureAwait(false);
+}

@@ -1,0 +1,135 @@
+using System.Collections.Concurrent;
+using Daybook.Core.Log;
+using Daybook.Projections;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Daybook.Reactions;
+
+/// <summary>
+/// Side effects in the shape of a projection, so that the runner of projections drives them: start, batches, retries, parking. What it
+/// writes to the sink is its progress only.
+/// </summary>
+internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, ICheckpoints checkpoints, Scheduler scheduler)
+    : ISideEffectWriter
+{
+    private readonly ConcurrentDictionary<PartitionId, Progress> _progress = new();
+    private readonly ConcurrentDictionary<PartitionId, bool> _started = new();
+    private readonly Signal _changed = new(scheduler);
+
+    public abstract int BatchRecords { get; }
+
+    public ProjectionId Projection => id;
+
+    /// <summary>What the book has of a former one, where the reaction may have run before.</summary>
+    internal FormerPositions? Former { get; set; }
+
+    internal ILogger Logger { get; set; } = NullLogger.Instance;
+
+    /// <summary>Which events it gets, unless its registration knows better.</summary>
+    internal virtual EventAudience Audience => EventAudience.Default;
+
+    /// <summary>The name without its prefix.</summary>
+    protected string Name { get; } = id.Name[ProjectionId.ReactionPrefix.Length..];
+
+    /// <summary>Sets the book that commands go to.</summary>
+    internal virtual void Bind(IReactingBook book)
+    {
+    }
+
+    /// <summary>Names the book whose events it gets, before it is started on any partition.</summary>
+    internal virtual void Identify(Guid book)
+    {
+    }
+
+    /// <summary>
+    /// Waits until "now" is recorded for each partition of a book that is being opened: what is sent once it is open must not fall before
+    /// it. While the sink is away, that takes as long as it is.
+    /// </summary>
+    internal Task StartedAsync(int partitions, CancellationToken cancellationToken) => start == ReactionStart.Now
+        ? _changed.WaitForAsync(() => _started.Count >= partitions, cancellationToken).AsTask()
+        : Task.CompletedTask;
+
+    public ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException("Side effects are started on a feed.");
+
+    public async ValueTask<JournalOffset> StartAsync(IEventFeed feed, CancellationToken cancellationToken)
+    {
+        var (partition, epoch, first) = (feed.Partition, feed.Epoch, start == ReactionStart.Now ? feed.TakenOverAt : default);
+        first = Former?.StartOf(id.Name, partition, feed.TakenOverAt) ?? first;
+        try
+        {
+            var next = await checkpoints.StartAsync(partition, epoch, first, cancellationToken).ConfigureAwait(false);
+            _progress[partition] = new Progress(epoch, next);
+            await PrepareAsync(feed, cancellationToken).ConfigureAwait(false);
+            Started(partition);
+            await ClaimAsync(feed, cancellationToken).ConfigureAwait(false);
+            return next;
+        }
+        catch (Exception error) when (ProjectionFailures.Of(error) != FailureKind.Retry)
+        {
+            Started(partition); // it is parked or stopped, visibly; nobody has to wait for it
+            throw;
+        }
+    }
+
+    public virtual (string Reason, TimeSpan Lasting)? TroubleIn(PartitionId partition) => null;
+
+    public virtual ValueTask EndAsync(PartitionId partition, Epoch epoch) => ValueTask.CompletedTask;
+
+    public ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
+        checkpoints.DisownAsync(partition, epoch, head, cancellationToken);
+
+    public async ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default)
+    {
+        if (!_progress.TryGetValue(batch.Partition, out var progress) || progress.Epoch != batch.Epoch)
+            throw ProjectionErrors.Stale(id, batch.Partition, batch.Epoch, progress?.Epoch ?? default);
+        if (batch.First > progress.Next)
+            throw ProjectionErrors.Gap(id, batch, progress.Next);
+        foreach (var skipped in batch.Skipped)
+            await checkpoints.SkipAsync(skipped, CancellationToken.None).ConfigureAwait(false);
+        await EffectAsync(batch, progress, cancellationToken).ConfigureAwait(false);
+        if (batch.Next > progress.Next)
+            await AdvanceAsync(batch, progress, batch.Next).ConfigureAwait(false);
+    }
+
+    public ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default) =>
+        checkpoints.SkippedAsync(partition, cancellationToken);
+
+    /// <summary>There are no older versions that could be dropped.</summary>
+    public ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
+        ValueTask.CompletedTask;
+
+    public ValueTask FlushAsync(CancellationToken cancellationToken = default) => checkpoints.FlushAsync(cancellationToken);
+
+    /// <summary>Does what must be done on a partition before the book counts as open.</summary>
+    protected virtual ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken) => ValueTask.CompletedTask;
+
+    /// <summary>Claims the partition where the effects go, after the sink has accepted the epoch.</summary>
+    protected virtual ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken) => ValueTask.CompletedTask;
+
+    /// <summary>Has the effects of the events from <see cref="Progress.Next"/> on.</summary>
+    protected abstract ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken);
+
+    /// <summary>Records progress. The effect is there, so that is done even if the host is stopping.</summary>
+    protected async ValueTask AdvanceAsync(ProjectionBatch batch, Progress progress, JournalOffset next)
+    {
+        await checkpoints.AdvanceAsync(batch.Partition, batch.Epoch, progress.Next, next, CancellationToken.None).ConfigureAwait(false);
+        progress.Next = next;
+    }
+
+    private void Started(PartitionId partition)
+    {
+        if (_started.TryAdd(partition, true))
+            _changed.Raise();
+    }
+
+    /// <summary>How far the owner of an epoch has come on a partition.</summary>
+    protected sealed class Progress(Epoch epoch, JournalOffset next)
+    {
+        internal Epoch Epoch => epoch;
+
+        internal JournalOffset Next { get; set; } = next;
+    }
+}

@@ -1,0 +1,127 @@
+using System.Runtime.CompilerServices;
+using Daybook.Core.Model;
+using Daybook.Core.Rpc;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>Reads the events of all streams, merged over the partitions.</summary>
+internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries retries, Scheduler scheduler)
+{
+    /// <summary>About the most records that all partitions together read ahead.</summary>
+    private const int RecordsAhead = 65_536;
+
+    /// <summary>Checks a filter.</summary>
+    public EventSelection SelectionOf(EventFilter? filter) => new(filter, feeds.Partitions, models);
+
+    /// <summary>The position after the last event of each partition.</summary>
+    public async ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken)
+    {
+        var all = SelectionOf(null);
+        var (book, opened) = (await feeds.BookAsync(cancellationToken).ConfigureAwait(false),
+            await OpenAsync(all, null, cancellationToken).ConfigureAwait(false));
+        return new BookPosition(book, Array.ConvertAll(opened, feed => new ReadPlace(feed.End)));
+    }
+
+    /// <summary>The offset after the last record of a partition.</summary>
+    public async ValueTask<JournalOffset> EndOfAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        (await feeds.MeasureAsync(partition, default, cancellationToken).ConfigureAwait(false)).End;
+
+    /// <summary>Reads from a position on.</summary>
+    /// <param name="from">The position; null for the first event that is kept.</param>
+    /// <param name="filter">Which events; null for all.</param>
+    /// <param name="isEndless">Whether to go on after what there is now.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async IAsyncEnumerable<BookEvent> ReadAsync(
+        BookPosition? from, EventFilter? filter, bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var batch in ReadBatchesAsync(from, filter, isEndless, cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var found in batch.Events)
+                yield return found;
+        }
+    }
+
+    /// <summary>The same in batches, each of one partition; those without a wanted event are among them.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async IAsyncEnumerable<EventBatch> ReadBatchesAsync(
+        BookPosition? from, EventFilter? filter, bool isEndless, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var selection = SelectionOf(filter);
+        var (position, opened) = await BeginAsync(from, selection, cancellationToken).ConfigureAwait(false);
+        var merged = new MergedFeeds(Math.Clamp(RecordsAhead / opened.Length, 16, 512), retries, feeds.Closing, scheduler);
+        await using var disposing = merged.ConfigureAwait(false);
+        foreach (var feed in opened)
+            merged.Add(feed, position.Places[feed.Partition.Value].Next, isEndless ? new JournalOffset(long.MaxValue) : feed.End);
+        while (await merged.NextAsync(cancellationToken).ConfigureAwait(false) is { } next)
+        {
+            var events = selection.CountedIn(next.Batch);
+            await models.Now.Codec.Personal.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
+            var after = new ReadPlace(next.Batch.Next);
+            yield return new EventBatch(Select(events, next.Partition, selection, position), after);
+            position = position.With(next.Partition, after);
+        }
+    }
+
+    /// <summary>Checks a position from which somebody will read, or finds the first event that is kept.</summary>
+    /// <exception cref="DaybookException">It is no position of this book, or cannot be read from.</exception>
+    public async ValueTask<BookPosition> BeginAsync(BookPosition? from, CancellationToken cancellationToken) =>
+        (await BeginAsync(from, SelectionOf(null), cancellationToken).ConfigureAwait(false)).Position;
+
+    private async ValueTask<(BookPosition Position, MeasuredFeed[] Opened)> BeginAsync(BookPosition? from, EventSelection selection,
+        CancellationToken cancellationToken)
+    {
+        var book = await feeds.BookAsync(cancellationToken).ConfigureAwait(false);
+        if (from is not null && from.Book != book && await feeds.FormerAsync(cancellationToken).ConfigureAwait(false) is { } former
+            && former.Book == from.Book)
+            from = former.Find(from, book);
+        PositionCheck.Book(from, book, feeds.Partitions);
+        var opened = await OpenAsync(selection, from, cancellationToken).ConfigureAwait(false);
+        var position = from ?? Start(book, opened);
+        foreach (var feed in opened)
+            PositionCheck.Range(position, feed);
+        return (position, opened);
+    }
+
+    private Task<MeasuredFeed[]> OpenAsync(EventSelection selection, BookPosition? from, CancellationToken cancellationToken) =>
+        Task.WhenAll(selection.Partitions.Select(partition => retries.RunAsync(
+            _ => feeds.MeasureAsync(partition, from?.Places[partition.Value].Next ?? default, cancellationToken), isEndless: false,
+            cancellationToken).AsTask()));
+
+    private BookPosition Start(Guid book, MeasuredFeed[] opened)
+    {
+        var places = new ReadPlace[feeds.Partitions];
+        foreach (var feed in opened)
+            places[feed.Partition.Value] = new ReadPlace(feed.Start);
+        return new BookPosition(book, places);
+    }
+
+    /// <summary>The events of a batch that were not seen and are wanted. A record may have several:
+    /// the place after each counts them.</summary>
+    private IEnumerable<BookEvent> Select(IReadOnlyList<RecordedEvent> events, PartitionId partition, EventSelection selection,
+        BookPosition before)
+    {
+        var (begun, seen) = (before.Places[partition.Value], 0);
+        for (var i = 0; i < events.Count; i++)
+        {
+            var (recorded, offset) = (events[i], events[i].Position.Offset);
+            seen++;
+            var isLast = i + 1 == events.Count || events[i + 1].Position.Offset != offset;
+            if ((offset > begun.Next || seen > begun.Seen) && selection.Has(recorded))
+                yield return new BookEvent(recorded, before, isLast ? new ReadPlace(offset.Plus(1)) : new ReadPlace(offset, seen), Decode);
+            if (isLast)
+                seen = 0;
+        }
+    }
+
+    /// <inheritdoc cref="Features.PersonalEvents.Redact"/>
+    public string Redact(RecordedEvent recorded, string text) => models.Now.Codec.Personal.Redact(recorded, text);
+
+    private object Decode(RecordedEvent recorded) => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
+}
+
+/// <summary>What was read of a partition.</summary>
+/// <param name="Events">Those that are wanted.</param>
+/// <param name="After">The place after the last record, wanted or not.</param>
+internal readonly record struct EventBatch(IEnumerable<BookEvent> Events, ReadPlace After);

@@ -1,0 +1,91 @@
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Projections;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>A filter that was checked. It decides which events a reader of all streams gets.</summary>
+internal sealed class EventSelection
+{
+    private readonly CurrentModel _models;
+    private readonly string? _prefix;
+    private readonly HashSet<string>? _types;
+    private readonly PartitionId? _only;
+    private readonly bool _includesEngineEvents;
+    private ExpandedTypes? _expanded;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a condition that no event can fulfil.</exception>
+    public EventSelection(EventFilter? filter, int partitions, CurrentModel models)
+    {
+        if (filter?.Category is { } category)
+            _prefix = Prefix(category);
+        if (filter?.Types is { } types)
+            _types = types.Count > 0 && !types.Any(string.IsNullOrEmpty)
+                ? [.. types]
+                : throw Bad($"{nameof(EventFilter.Types)} must name one type at least, and none by an empty name; leave it null for all types");
+        if (filter?.Partition is { } one)
+            RequestCheck.Partition(one, partitions);
+        (_models, _only, _includesEngineEvents) = (models, filter?.Partition, filter is { IncludesEngineEvents: true });
+        Partitions = _only is { } only ? [only] : [.. Enumerable.Range(0, partitions).Select(i => new PartitionId(i))];
+    }
+
+    /// <summary>The partitions to be read.</summary>
+    public IReadOnlyList<PartitionId> Partitions { get; }
+
+    /// <summary>The events of a batch that a position counts: all but copies, and the copies in the filter's category.</summary>
+    public IReadOnlyList<RecordedEvent> CountedIn(FeedBatch batch) => _prefix is not null && batch.WithCopies is { } all
+        ? [.. all.Where(recorded => !recorded.IsCopy || IsInCategory(recorded))]
+        : batch.Events;
+
+    /// <summary>Whether the reader gets one of the events that are counted.</summary>
+    public bool Has(RecordedEvent recorded)
+    {
+        if (_prefix is not null && !IsInCategory(recorded))
+            return false;
+        if (_types is not null)
+            return Expanded(_types).Contains(recorded.Type);
+        return _includesEngineEvents || (_prefix is null ? !EngineEvents.Has(recorded.Type) : EngineEvents.IsShownInStream(recorded));
+    }
+
+    /// <summary>Whether it can continue from where another filter has read to: it is the same but for its types, and selects each type of
+    /// the other that the program does not ignore.</summary>
+    /// <param name="other">The other filter in words (<see cref="ToString"/>).</param>
+    public bool CanContinue(string other)
+    {
+        var (head, tail) = ($"{StreamsText}, types '", $"'{PartitionText}");
+        if (_types is null || other.Length < head.Length + tail.Length || !other.StartsWith(head, StringComparison.Ordinal)
+            || !other.EndsWith(tail, StringComparison.Ordinal))
+            return other == ToString();
+        return other == ToString()
+            || other[head.Length..^tail.Length].Split("', '")
+                .All(type => Expanded(_types).Contains(type) || _models.Now.Codec.IsIgnored(type));
+    }
+
+    /// <summary>In words that are the same for equal filters. Named subscriptions store them.</summary>
+    public override string ToString() =>
+        $"{StreamsText}{(_types is null ? "" : $", types '{string.Join("', '", _types.Order(StringComparer.Ordinal))}'")}{PartitionText}";
+
+    /// <summary>What the names of a category's streams begin with.</summary>
+    public static string Prefix(string category) => !string.IsNullOrEmpty(category) && !category.Contains('/', StringComparison.Ordinal)
+        ? category + "/"
+        : throw Bad($"'{category}' is no category: that is the part of a stream's name before the first '/'");
+
+    private string StreamsText => _prefix is null ? "all streams" : $"streams '{_prefix}…'";
+
+    private string PartitionText => _only is null ? "" : $", partition {_only}";
+
+    private bool IsInCategory(RecordedEvent recorded) => recorded.Stream.Value.StartsWith(_prefix!, StringComparison.Ordinal);
+
+    /// <summary>The types with their other versions. A plugin may add a version while the reader runs.</summary>
+    private HashSet<string> Expanded(HashSet<string> types)
+    {
+        var (versions, expanded) = (_models.Now.Codec.Versions, _expanded);
+        if (expanded?.By != versions)
+            _expanded = expanded = new ExpandedTypes(versions, versions.Expand(types));
+        return expanded.Types;
+    }
+
+    private static DaybookException Bad(string what) => new(ErrorCode.InvalidArgument, $"{what}.");
+
+    private sealed record ExpandedTypes(EventVersions By, HashSet<string> Types);
+}

@@ -1,0 +1,130 @@
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>Hands the events of several partitions to one loop, one at a time, and only while the subscriber is sure to hold them
+/// (invariant F4).</summary>
+internal sealed class Handover(Scheduler scheduler, TimeProvider time)
+{
+    /// <summary>A subscriber that was silent for this long has lost its partitions.</summary>
+    public static readonly TimeSpan Session = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly List<Run> _ready = [];
+    private readonly Signal _changed = new(scheduler);
+    private Run? _inHand;
+    private DeliveredEvent? _delivery;
+    private long _since;
+    private long _renewed;
+    private Exception? _failure;
+
+    /// <summary>How long the loop has been busy with one event.</summary>
+    public TimeSpan Busy
+    {
+        get
+        {
+            lock (_lock)
+                return _inHand is null ? TimeSpan.Zero : time.GetElapsedTime(_since);
+        }
+    }
+
+    /// <summary>The run whose event the loop has; null between two events.</summary>
+    public Run? InHand
+    {
+        get
+        {
+            lock (_lock)
+                return _inHand;
+        }
+    }
+
+    /// <summary>Offers events to the loop. It takes them in turn with those of other partitions, and completes the run.</summary>
+    /// <exception cref="OperationCanceledException">The partition is no longer held.</exception>
+    public void Offer(Run run)
+    {
+        lock (_lock)
+        {
+            run.Held.Lost.ThrowIfCancellationRequested();
+            _ready.Add(run);
+        }
+        _changed.Raise();
+    }
+
+    /// <summary>Waits for the next event. The one before must be settled.</summary>
+    public ValueTask<DeliveredEvent> NextAsync(BookClosing closing, CancellationToken cancellationToken) =>
+        !closing.HasBegun && !cancellationToken.IsCancellationRequested && TryTake()
+            ? new(_delivery!)
+            : closing.EndsAsync(static (handover, token) => handover.WaitAsync(token), this, cancellationToken);
+
+    /// <summary>Holds back the events of a partition that is to be let go of, or no longer does.</summary>
+    /// <returns>Whether they are held back. Those of a partition with an event in hand are not.</returns>
+    public bool Pause(HeldPartition held, bool isWanted)
+    {
+        bool wasPaused, isPaused;
+        lock (_lock)
+            (wasPaused, isPaused) = (held.IsPaused, held.IsPaused = isWanted && _inHand?.Held != held);
+        if (wasPaused && !isPaused)
+            _changed.Raise();
+        return isPaused;
+    }
+
+    /// <summary>Takes back what was offered of a partition that is lost.</summary>
+    public void Withdraw(HeldPartition held)
+    {
+        lock (_lock)
+        {
+            foreach (var run in _ready.Append(_inHand).Where(run => run?.Held == held))
+                run!.TrySetException(new OperationCanceledException(held.Lost));
+            _ready.RemoveAll(run => run.Held == held);
+        }
+    }
+
+    /// <summary>The subscriber lives, as of a moment before it said so.</summary>
+    public void Renew(long timestamp)
+    {
+        lock (_lock)
+            _renewed = timestamp;
+        _changed.Raise();
+    }
+
+    /// <summary>Ends the loop.</summary>
+    public void Fail(Exception failure)
+    {
+        lock (_lock)
+            _failure ??= failure;
+        _changed.Raise();
+    }
+
+    /// <summary>The loop is done with the event in hand.</summary>
+    public void Settle()
+    {
+        lock (_lock)
+        {
+            if (_inHand!.Settle())
+                _ready.Add(_inHand);
+            _inHand = null;
+        }
+    }
+
+    private async ValueTask<DeliveredEvent> WaitAsync(CancellationToken cancellationToken)
+    {
+        await _changed.WaitForAsync(TryTake, cancellationToken).ConfigureAwait(false);
+        return _delivery!;
+    }
+
+    private bool TryTake()
+    {
+        lock (_lock)
+        {
+            if (_failure is not null)
+                throw _failure;
+            var next = time.GetElapsedTime(_renewed) < Session ? _ready.FindIndex(run => !run.Held.IsPaused) : -1;
+            if (next < 0)
+                return false;
+            (_inHand, _since) = (_ready[next], time.GetTimestamp());
+            _ready.RemoveAt(next);
+            _delivery = _inHand.Deliver();
+            return true;
+        }
+    }
+}

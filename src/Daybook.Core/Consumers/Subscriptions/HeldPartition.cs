@@ -1,0 +1,204 @@
+namespace Daybook.Core.Consumers;
+
+/// <summary>A partition that a subscriber holds: offers its events in order, again after a refusal,
+/// and parks those that are refused too often.</summary>
+internal sealed class HeldPartition : IAsyncDisposable
+{
+    private const string Abandoned = "The loop ended while it had the event, by an exception or a break.";
+    private static readonly TimeSpan s_measuring = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(1);
+
+    private readonly SubscriptionContext _context;
+    private readonly PartitionId _partition;
+    private readonly BookPosition _start;
+    private readonly EventFilter _filter;
+    private readonly CancellationTokenSource _lost = new();
+    private readonly Dictionary<ParkedRecord, Task> _replays = [];
+    private readonly Lock _lock = new();
+    private readonly Task _following;
+    private readonly Task _measuring;
+    private ReadPlace _place;
+
+    /// <summary>Goes on after what is done.</summary>
+    public HeldPartition(SubscriptionContext context, PartitionId partition, BookPosition start, IEnumerable<AttemptRecord> attempts)
+    {
+        Attempts = new FailedAttempts(partition, attempts, context.Time);
+        (_context, _partition, _start, _place) = (context, partition, start, start.Places[partition.Value]);
+        _filter = context.Filter with { Partition = partition };
+        Lost = _lost.Token;
+        (_following, _measuring) = (InsistAsync(FollowAsync), InsistAsync(MeasureAsync));
+    }
+
+    /// <summary>The name of the subscription.</summary>
+    public string Subscription => _context.Record.Name;
+
+    /// <summary>Cancelled when the subscriber has lost it, or has let go of it.</summary>
+    public CancellationToken Lost { get; }
+
+    /// <summary>The events that are neither done nor parked, although they were attempted.</summary>
+    public FailedAttempts Attempts { get; }
+
+    /// <summary>True while its events are held back. Belongs to <see cref="Handover"/>.</summary>
+    public bool IsPaused { get; set; }
+
+    /// <summary>Everything before it is done.</summary>
+    public ReadPlace Place
+    {
+        get
+        {
+            lock (_lock)
+                return _place;
+        }
+    }
+
+    public void Pass(ReadPlace place)
+    {
+        lock (_lock)
+            _place = place;
+    }
+
+    /// <summary>Offers parked events again, each once.</summary>
+    /// <param name="wanted">All that the subscription has marked.</param>
+    public void Replay(IReadOnlyCollection<ParkedRecord> wanted)
+    {
+        foreach (var over in _replays.Keys.Except(wanted).ToArray())
+            _replays.Remove(over);
+        foreach (var parked in wanted.Where(parked => !_replays.ContainsKey(parked)))
+            _replays.Add(parked, InsistAsync(() => ReplayAsync(parked)));
+    }
+
+    /// <summary>Counts an event that the loop had when it ended as a failed attempt, and parks it after the last.</summary>
+    public async ValueTask AbandonAsync(DeliveredEvent delivery, bool isReplay) =>
+        await FailAsync(delivery, isReplay).ConfigureAwait(false);
+
+    /// <summary>Takes its events back, and waits for what was begun.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _context.Scheduler.CancelAsync(_lost).ConfigureAwait(false);
+        _context.Handover.Withdraw(this);
+        await Task.WhenAll([_following, _measuring, .. _replays.Values]).ConfigureAwait(false);
+        SubscriptionTelemetry.Lag(Subscription, _partition, 0); // its next holder measures it
+        _lost.Dispose();
+    }
+
+    /// <summary>Begins again after failures that pass. Others end the subscription, so that its subscriber hears of them.</summary>
+    private async Task InsistAsync(Func<Task> work)
+    {
+        await _context.Scheduler.YieldAsync().ConfigureAwait(false);
+        for (var isOver = false; !isOver && !Lost.IsCancellationRequested;)
+        {
+            try
+            {
+                await work().ConfigureAwait(false);
+                isOver = true;
+            }
+            catch (DaybookException e) when (e.IsTransient)
+            {
+                await PauseAsync(s_retry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+            catch (Exception e)
+            {
+                isOver = true;
+                if (!Lost.IsCancellationRequested)
+                    _context.Handover.Fail(e);
+            }
+        }
+    }
+
+    private async Task FollowAsync()
+    {
+        await foreach (var batch in _context.Reader.ReadBatchesAsync(_start.With(_partition, Place), _filter, isEndless: true,
+            Lost).ConfigureAwait(false))
+        {
+            await HandleAsync([.. batch.Events], isReplay: false).ConfigureAwait(false);
+            Pass(batch.After);
+        }
+    }
+
+    private async Task MeasureAsync()
+    {
+        for (; ; await _context.Scheduler.DelayAsync(s_measuring, _context.Time, Lost).ConfigureAwait(false))
+        {
+            if (SubscriptionTelemetry.IsLagWanted)
+            {
+                var end = await _context.Reader.EndOfAsync(_partition, Lost).ConfigureAwait(false);
+                SubscriptionTelemetry.Lag(Subscription, _partition, Math.Max(0, end.Value - Place.Next.Value));
+            }
+        }
+    }
+
+    private async Task ReplayAsync(ParkedRecord parked)
+    {
+        var from = _start.With(_partition, new ReadPlace(new JournalOffset(parked.Offset)));
+        Func<SubscriptionState, SubscriptionState> settle = state => state.Without(parked); // one that was parked again is another record
+        try
+        {
+            var filter = _filter with { Types = null, IncludesEngineEvents = true }; // it may have been parked under other types
+            var found = await _context.Reader.ReadAsync(from, filter, isEndless: false, Lost)
+                .FirstAsync(next => next.Recorded.Stream.Value == parked.Stream && next.Recorded.Version.Value == parked.Version,
+                    Lost).ConfigureAwait(false);
+            await HandleAsync([found], isReplay: true).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is DaybookException { IsTransient: false } or InvalidOperationException)
+        {
+            var unread = parked with { Reason = $"The event cannot be read: {(e as DaybookException)?.Code ?? ErrorCode.NoSuchEntry}.",
+                IsReplaying = false };
+            settle = state => state.Parked.Contains(parked) ? state.With(unread) : state;
+        }
+        while (await _context.TryChangeAsync(settle).ConfigureAwait(false) is null)
+            await PauseAsync(s_retry).ConfigureAwait(false);
+    }
+
+    /// <summary>Offers events until each is acknowledged or parked.</summary>
+    private async Task HandleAsync(IReadOnlyList<BookEvent> events, bool isReplay)
+    {
+        var (failed, pause) = events.Count > 0 ? Attempts.Of(events[0].Recorded) : default;
+        if (pause > TimeSpan.Zero)
+            await PauseAsync(pause).ConfigureAwait(false);
+        for (var (next, attempt) = (0, failed + 1); next < events.Count;)
+        {
+            var run = new Run(this, events, next, attempt, isReplay, _context.Scheduler);
+            _context.Handover.Offer(run);
+            if (await run.Task.ConfigureAwait(false) is not { } refused)
+                return;
+            attempt = refused.Attempt;
+            if (await FailAsync(refused, isReplay).ConfigureAwait(false))
+            {
+                (next, attempt) = (run.Next + 1, 1);
+                continue;
+            }
+            await PauseAsync(FailedAttempts.PauseAfter(attempt)).ConfigureAwait(false);
+            (next, attempt) = (run.Next, attempt + 1);
+        }
+    }
+
+    /// <summary>Counts a failed attempt.</summary>
+    /// <returns>Whether the event was parked.</returns>
+    private async ValueTask<bool> FailAsync(DeliveredEvent delivery, bool isReplay)
+    {
+        Attempts.Note(delivery);
+        return (delivery.IsToBeParked || delivery.Attempt >= FailedAttempts.Most)
+            && await ParkAsync(delivery, isReplay).ConfigureAwait(false);
+    }
+
+    /// <summary>Parks an event and passes it, both in one step.</summary>
+    /// <returns>False when the subscription has no room for it, cannot be changed now,
+    /// or has given the partition to another subscriber.</returns>
+    private async ValueTask<bool> ParkAsync(DeliveredEvent delivery, bool isReplay)
+    {
+        var reason = _context.Reader.Redact(delivery.Recorded, delivery.Refusal ?? Abandoned);
+        var parked = ParkedRecord.Of(delivery.Recorded, reason, _context.Time.GetUtcNow());
+        var passed = KeyValuePair.Create(_partition, isReplay ? default : delivery.After);
+        var state = await _context.TryChangeAsync(found =>
+            found.Holds(_context.Member, _partition) && found.With(parked).Passed([passed]) is var after && after.HasRoom() ? after : found)
+            .ConfigureAwait(false);
+        if (state?.Parked.Contains(parked) != true)
+            return false;
+        Attempts.Forget(delivery.Recorded);
+        if (!isReplay)
+            Pass(delivery.After);
+        return true;
+    }
+
+    private Task PauseAsync(TimeSpan pause) => _context.Scheduler.DelayAsync(pause, _context.Time, Lost);
+}

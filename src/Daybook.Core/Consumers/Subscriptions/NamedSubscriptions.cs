@@ -1,0 +1,60 @@
+using System.Runtime.CompilerServices;
+using Daybook.Core.Rpc;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>The subscriptions of a book whose progress it keeps, and what they have parked.</summary>
+internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, ISubscriptionRecords records, Scheduler scheduler,
+    TimeProvider time)
+{
+    /// <summary>Shares a subscription with all others of its name for as long as it is enumerated.</summary>
+    public async IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
+        string name, EventFilter? filter, BookPosition? from, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var selection = reader.SelectionOf(filter);
+        var record = new SubscriptionRecord(records, name);
+        var position = await record.ReadAsync(cancellationToken).ConfigureAwait(false) is { } found
+            ? found.Position
+            : (await reader.BeginAsync(from, cancellationToken).ConfigureAwait(false)).ToString();
+        var handover = new Handover(scheduler, time);
+        var context = new SubscriptionContext(scheduler.NewId().ToString("N"), record, reader, filter ?? new EventFilter(), handover,
+            scheduler, time);
+        var first = new SubscriptionState { Filter = selection.ToString(), Position = position };
+        var subscriber = await Subscriber.JoinAsync(context, selection, first, cancellationToken).ConfigureAwait(false);
+        await using var disposing = subscriber.ConfigureAwait(false);
+        while (true)
+        {
+            yield return await handover.NextAsync(feeds.Closing, cancellationToken).ConfigureAwait(false);
+            handover.Settle(); // the loop has asked for the next one
+        }
+    }
+
+    public async ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken)
+    {
+        var record = new SubscriptionRecord(records, name);
+        var state = await record.ReadAsync(cancellationToken).ConfigureAwait(false);
+        return [.. (state?.Parked ?? []).Select(parked => new ParkedEvent(
+            name, new Position(new PartitionId(parked.Partition), new JournalOffset(parked.Offset)),
+            new StreamId(parked.Stream), new StreamVersion(parked.Version), parked.Reason, parked.At, parked.IsReplaying))];
+    }
+
+    /// <summary>Marks a parked event; the subscriber that holds its partition sees that.</summary>
+    public ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken) =>
+        ChangeAsync(parked, (state, found) => state.With(found with { IsReplaying = true }), cancellationToken);
+
+    public ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken) =>
+        ChangeAsync(parked, (state, found) => state.Without(found), cancellationToken);
+
+    private async ValueTask ChangeAsync(
+        ParkedEvent parked, Func<SubscriptionState, ParkedRecord, SubscriptionState> change, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(parked);
+        var record = new SubscriptionRecord(records, parked.Subscription);
+        await record.ChangeAsync(
+            state => state?.Parked.FirstOrDefault(
+                one => one.Stream == parked.Stream.Value && one.Version == parked.Version.Value) is { } found
+                ? change(state, found) : state, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,161 @@
+namespace Daybook.Core.Consumers;
+
+/// <summary>
+/// One of those that share a subscription. Each second it looks at the record: it notes there that it lives and what is done, takes free
+/// partitions up to its share, and lets go of what is above it. One that was silent for a session has its partitions taken away.
+/// </summary>
+internal sealed class Subscriber : IAsyncDisposable
+{
+    /// <summary>A loop that is busy with one event for longer hangs, and is as good as gone.</summary>
+    private static readonly TimeSpan s_hanging = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_look = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_beat = TimeSpan.FromSeconds(3);
+
+    private readonly SubscriptionContext _context;
+    private readonly EventSelection _selection;
+    private readonly CancellationToken _stopping;
+    private readonly Dictionary<PartitionId, HeldPartition> _held = [];
+    private readonly Dictionary<string, (long Beat, long Since)> _seen = [];
+    private readonly CancellationTokenSource _stop = new();
+    private Task _running = Task.CompletedTask;
+
+    private Subscriber(SubscriptionContext context, EventSelection selection, CancellationToken stopping) =>
+        (_context, _selection, _stopping) = (context, selection, stopping);
+
+    /// <summary>Begins to share a subscription.</summary>
+    /// <param name="context">Which.</param>
+    /// <param name="selection">Its filter.</param>
+    /// <param name="first">What the record holds if there is none.</param>
+    /// <param name="cancellationToken">Stops waiting; later it tells the loop to stop.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the others have another filter.</exception>
+    public static async ValueTask<Subscriber> JoinAsync(
+        SubscriptionContext context, EventSelection selection, SubscriptionState first, CancellationToken cancellationToken)
+    {
+        var subscriber = new Subscriber(context, selection, cancellationToken);
+        var joined = await context.Record.ChangeAsync(
+            found => subscriber.Renew(found is null ? first : subscriber.Checked(found) with { Filter = first.Filter }),
+            cancellationToken).ConfigureAwait(false);
+        subscriber.Keep(joined!);
+        subscriber._running = subscriber.RunAsync();
+        return subscriber;
+    }
+
+    /// <summary>Lets go of all partitions; what is done is noted, and so is an attempt that the loop did not finish.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _context.Scheduler.CancelAsync(_stop).ConfigureAwait(false);
+        await _running.ConfigureAwait(false);
+        foreach (var held in _held.Values)
+            await held.DisposeAsync().ConfigureAwait(false);
+        _stop.Dispose();
+        try
+        {
+            if (_context.Handover.InHand is { } run)
+                await run.AbandonAsync(isStopped: _stopping.IsCancellationRequested).ConfigureAwait(false);
+            await _context.TryChangeAsync(found => (_selection.CanContinue(found.Filter) ? WithProgress(found, found) : found)
+                .Without(member => member.Id == _context.Member)).ConfigureAwait(false);
+        }
+        catch (DaybookException)
+        {
+            // The others notice after a session that it is gone.
+        }
+    }
+
+    private async Task RunAsync()
+    {
+        while (true)
+        {
+            await _context.Scheduler.DelayAsync(s_look, _context.Time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_stop.IsCancellationRequested)
+                return;
+            try
+            {
+                if (_context.Handover.Busy < s_hanging && await _context.TryChangeAsync(Look).ConfigureAwait(false) is { } state)
+                    Keep(state);
+            }
+            catch (DaybookException e)
+            {
+                _context.Handover.Fail(e);
+                return;
+            }
+        }
+    }
+
+    private SubscriptionState Look(SubscriptionState found)
+    {
+        Keep(Checked(found));
+        return Renew(found);
+    }
+
+    /// <summary>A subscriber that lacks a type of the subscription must not take part: it would mark those events as done.</summary>
+    private SubscriptionState Checked(SubscriptionState found) => _selection.CanContinue(found.Filter) ? found
+        : throw new DaybookException(ErrorCode.InvalidArgument,
+            $"The subscription '{_context.Record.Name}' is of {found.Filter}, not of {_selection}; use the same filter, or " +
+            "another name. A filter may gain types. It may lose a type only if that is upcast to one of the others, or is ignored.");
+
+    /// <summary>Begins with the partitions that it holds now, and ends with those that it has lost.</summary>
+    private void Keep(SubscriptionState state)
+    {
+        var mine = state.Find(_context.Member)?.Partitions.Select(partition => new PartitionId(partition)).ToArray() ?? [];
+        foreach (var lost in _held.Keys.Except(mine).ToArray())
+        {
+            _held.Remove(lost, out var held);
+            _ = held!.DisposeAsync().AsTask();
+        }
+        var position = BookPosition.Parse(state.Position);
+        foreach (var taken in mine.Except(_held.Keys).ToArray())
+            _held.Add(taken, new HeldPartition(_context, taken, position, state.Attempts ?? []));
+        foreach (var (partition, held) in _held)
+            held.Replay([.. state.Parked.Where(parked => parked.IsReplaying && parked.Partition == partition.Value)]);
+        if (state.Find(_context.Member) is { } me)
+            _context.Handover.Renew(me.Beat);
+    }
+
+    /// <summary>What the record should hold next; the same when nothing has changed.</summary>
+    private SubscriptionState Renew(SubscriptionState found)
+    {
+        var living = found.Without(IsGone);
+        var before = living.Find(_context.Member);
+        var me = new SubscriptionMember(_context.Member, _context.Time.GetTimestamp(), before?.Partitions ?? []);
+        me = me with { Partitions = Share(living.With(me)) };
+        var next = WithProgress(living.With(me), found);
+        var isSame = before is not null && living == found && next.Position == found.Position && next.Attempts == found.Attempts
+            && me.Partitions.SequenceEqual(before.Partitions);
+        return isSame && _context.Time.GetElapsedTime(before!.Beat) < s_beat ? found : next;
+    }
+
+    private int[] Share(SubscriptionState state)
+    {
+        var share = state.ShareOf(_context.Member, _selection.Partitions.Count);
+        var (kept, surplus) = (new List<int>(), _held.Count - share);
+        foreach (var (partition, held) in _held)
+        {
+            if (_context.Handover.Pause(held, surplus > 0))
+                surplus--;
+            else
+                kept.Add(partition.Value);
+        }
+        var free = _selection.Partitions.Select(partition => partition.Value)
+            .Except(state.Members.SelectMany(member => member.Partitions));
+        return [.. kept, .. free.Take(share - kept.Count)];
+    }
+
+    /// <summary>Adds what is done and what has failed in the partitions that it holds according to the record that was found.</summary>
+    private SubscriptionState WithProgress(SubscriptionState state, SubscriptionState found)
+    {
+        var mine = _held.Where(held => found.Holds(_context.Member, held.Key)).ToArray();
+        return mine.Aggregate(
+            state.Passed(mine.Select(held => KeyValuePair.Create(held.Key, held.Value.Place))),
+            (next, held) => next.Attempted(held.Key, held.Value.Attempts.All));
+    }
+
+    /// <summary>Measured by its own clock, from when it first saw the last sign of life.</summary>
+    private bool IsGone(SubscriptionMember member)
+    {
+        if (member.Id == _context.Member)
+            return false;
+        if (!_seen.TryGetValue(member.Id, out var seen) || seen.Beat != member.Beat)
+            _seen[member.Id] = seen = (member.Beat, _context.Time.GetTimestamp());
+        return _context.Time.GetElapsedTime(seen.Since) > Handover.Session;
+    }
+}

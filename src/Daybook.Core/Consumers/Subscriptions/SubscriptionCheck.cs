@@ -1,0 +1,33 @@
+using System.Text.Json;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>Finds damage in the record of a subscription that still is valid JSON.</summary>
+internal static class SubscriptionCheck
+{
+    /// <exception cref="JsonException">Something is missing or out of range.</exception>
+    public static SubscriptionState Valid(SubscriptionState? state)
+    {
+        if (state is not { Filter: not null, Position: not null, Members: not null, Parked: not null })
+            throw new JsonException("A member is missing.");
+        var partitions = PartitionsOf(state.Position);
+        return state.Members.All(member => member is { Id: not null, Partitions: not null })
+            && state.Parked.All(parked => parked is { Stream: not null, Reason: not null, Partition: >= 0 }
+                && parked.Partition < partitions)
+            && (state.Attempts ?? []).All(attempt => attempt is { Event: not null })
+            ? state
+            : throw new JsonException("A subscriber, a parked event or an attempt is incomplete.");
+    }
+
+    private static int PartitionsOf(string position)
+    {
+        try
+        {
+            return BookPosition.Parse(position).Places.Length;
+        }
+        catch (DaybookException e)
+        {
+            throw new JsonException("Its position is damaged.", e);
+        }
+    }
+}

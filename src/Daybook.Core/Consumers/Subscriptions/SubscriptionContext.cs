@@ -1,0 +1,33 @@
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>What the partitions of one subscriber share.</summary>
+/// <param name="Member">The id of the subscriber.</param>
+/// <param name="Record">The subscription.</param>
+/// <param name="Reader">Reads events.</param>
+/// <param name="Filter">Which.</param>
+/// <param name="Handover">Where they go.</param>
+/// <param name="Scheduler">Runs the work.</param>
+/// <param name="Time">Measures pauses.</param>
+internal sealed record SubscriptionContext(
+    string Member, SubscriptionRecord Record, BookReader Reader, EventFilter Filter, Handover Handover, Scheduler Scheduler,
+    TimeProvider Time)
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>Changes the subscription, but does not wait for ever.</summary>
+    /// <returns>Null when it failed in a way that passes: then it is as it was, or as it should be.</returns>
+    public async ValueTask<SubscriptionState?> TryChangeAsync(Func<SubscriptionState, SubscriptionState> change)
+    {
+        using var late = new CancellationTokenSource(s_patience, Time);
+        try
+        {
+            return await Record.ChangeAsync(found => found is null ? null : change(found), late.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is DaybookException { IsTransient: true } or InDoubtException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using Daybook.Core.Rpc;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>The record of a named subscription.</summary>
+internal sealed class SubscriptionRecord
+{
+    private readonly ISubscriptionRecords _records;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be a name.</exception>
+    public SubscriptionRecord(ISubscriptionRecords records, string name)
+    {
+        if (string.IsNullOrEmpty(name) || name.Length > 100 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"'{name}' cannot name a subscription: 1 to 100 letters, digits, '-' and '_' are allowed.");
+        (_records, Name) = (records, name);
+    }
+
+    public string Name { get; }
+
+    public async ValueTask<SubscriptionState?> ReadAsync(CancellationToken cancellationToken) =>
+        await _records.RecordAsync(Name, null, cancellationToken).ConfigureAwait(false) is { } found ? SubscriptionState.Parse(found)
+            : null;
+
+    /// <summary>Changes the record, and begins again when somebody else did meanwhile.</summary>
+    /// <param name="change">Gets null when there is no record. What it got, returned as it is, is not written.</param>
+    /// <param name="cancellationToken">Stops trying.</param>
+    /// <returns>What the record holds now.</returns>
+    public async ValueTask<SubscriptionState?> ChangeAsync(Func<SubscriptionState?, SubscriptionState?> change,
+        CancellationToken cancellationToken)
+    {
+        var record = await _records.RecordAsync(Name, null, cancellationToken).ConfigureAwait(false);
+        while (true)
+        {
+            var found = record is null ? null : SubscriptionState.Parse(record);
+            var changed = change(found);
+            if (changed is null || ReferenceEquals(changed, found))
+                return found;
+            var bytes = changed.ToBytes();
+            record = await _records.RecordAsync(Name, new RecordChange(bytes, record?.Version), cancellationToken).ConfigureAwait(false);
+            if (record is not null && record.Value.Span.SequenceEqual(bytes))
+                return changed;
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Daybook.Coordination;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>What the coordinator keeps of a named subscription. Each change is a function of what was read,
+/// and is written by compare-and-set.</summary>
+internal sealed record SubscriptionState
+{
+    /// <summary>Left free for offsets that get longer, and for subscribers that join.</summary>
+    private const int Reserve = 8 * 1024;
+
+    /// <summary>The counts of so many events are kept; about 3 KB of the reserve.</summary>
+    private const int MostAttempts = 32;
+
+    /// <summary>The filter in words, of the subscriber that joined last.</summary>
+    public required string Filter { get; init; }
+
+    /// <summary>What is done, for each partition; the text of a <see cref="BookPosition"/>. No partition goes back.</summary>
+    public required string Position { get; init; }
+
+    /// <summary>The subscribers. A partition belongs to one of them at most.</summary>
+    public IReadOnlyList<SubscriptionMember> Members { get; init; } = [];
+
+    public IReadOnlyList<ParkedRecord> Parked { get; init; } = [];
+
+    /// <summary>The latest events whose last attempt failed; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<AttemptRecord>? Attempts { get; init; }
+
+    public SubscriptionMember? Find(string member) => Members.FirstOrDefault(one => one.Id == member);
+
+    public bool Holds(string member, PartitionId partition) => Find(member)?.Partitions.Contains(partition.Value) == true;
+
+    /// <summary>How many partitions a subscriber should have. The shares of all add up to the number of partitions.</summary>
+    public int ShareOf(string member, int partitions)
+    {
+        var (whole, rest) = Math.DivRem(partitions, Members.Count);
+        return whole + (Members.Count(one => string.CompareOrdinal(one.Id, member) < 0) < rest ? 1 : 0);
+    }
+
+    public SubscriptionState Without(Func<SubscriptionMember, bool> isGone) => Members.Any(isGone)
+        ? this with { Members = [.. Members.Where(one => !isGone(one))] } : this;
+
+    /// <summary>Replaces a subscriber, or adds it.</summary>
+    public SubscriptionState With(SubscriptionMember member) =>
+        this with { Members = [.. Members.Where(one => one.Id != member.Id), member] };
+
+    /// <summary>Notes how far partitions are done.</summary>
+    public SubscriptionState Passed(IEnumerable<KeyValuePair<PartitionId, ReadPlace>> places)
+    {
+        var position = BookPosition.Parse(Position);
+        foreach (var (partition, place) in places)
+        {
+            if (place.CompareTo(position.Places[partition.Value]) > 0)
+                position = position.With(partition, place);
+        }
+        return this with { Position = position.ToString() };
+    }
+
+    /// <summary>Replaces the failed attempts of a partition.</summary>
+    public SubscriptionState Attempted(PartitionId partition, IReadOnlyList<AttemptRecord> attempts)
+    {
+        if (Attempts is null && attempts.Count == 0)
+            return this;
+        AttemptRecord[] all = [.. (Attempts ?? []).Where(one => one.Partition != partition.Value).Concat(attempts)
+            .OrderBy(one => (one.At, one.Partition)).TakeLast(MostAttempts)];
+        return all.SequenceEqual(Attempts ?? []) ? this : this with { Attempts = all.Length == 0 ? null : all };
+    }
+
+    /// <summary>Parks an event, or replaces what is known of one that is parked.</summary>
+    public SubscriptionState With(ParkedRecord parked) => this with { Parked = [.. Parked.Where(one => !one.IsSame(parked)), parked] };
+
+    public SubscriptionState Without(ParkedRecord parked) => Parked.Contains(parked)
+        ? this with { Parked = [.. Parked.Where(one => one != parked)] } : this;
+
+    /// <summary>Whether another event can be parked after this one.</summary>
+    public bool HasRoom() => ToBytes().Length <= CoordinationKey.MaxValueBytes - Reserve;
+
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, SubscriptionJson.Default.SubscriptionState);
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
+    public static SubscriptionState Parse(CoordinationRecord record)
+    {
+        try
+        {
+            return SubscriptionCheck.Valid(JsonSerializer.Deserialize(record.Value.Span, SubscriptionJson.Default.SubscriptionState));
+        }
+        catch (JsonException e)
+        {
+            throw new DaybookException(ErrorCode.Corrupted,
+                $"The coordination record '{record.Key}' is not that of a subscription: {e.Message}", e);
+        }
+    }
+}
+
+/// <summary>One of the subscribers that share a name.</summary>
+/// <param name="Id">Made up by it.</param>
+/// <param name="Beat">When it last said that it lives: a timestamp of its own clock. To others only a change of it has a meaning.</param>
+/// <param name="Partitions">Those it holds.</param>
+internal sealed record SubscriptionMember(string Id, long Beat, IReadOnlyList<int> Partitions);
+
+/// <summary>An event that was set aside.</summary>
+internal sealed record ParkedRecord(int Partition, long Offset, string Stream, long Version, string Reason, DateTimeOffset At,
+    bool IsReplaying = false)
+{
+    private const int MaxReason = 200;
+
+    public static ParkedRecord Of(RecordedEvent recorded, string reason, DateTimeOffset at) => new(
+        recorded.Position.Partition.Value, recorded.Position.Offset.Value, recorded.Stream.Value, recorded.Version.Value,
+        reason.Length > MaxReason ? reason[..(char.IsHighSurrogate(reason[MaxReason - 1]) ? MaxReason - 1 : MaxReason)] : reason, at);
+
+    public bool IsSame(ParkedRecord other) => Stream == other.Stream && Version == other.Version;
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(SubscriptionState))]
+internal sealed partial class SubscriptionJson : JsonSerializerContext;

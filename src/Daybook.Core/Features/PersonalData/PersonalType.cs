@@ -1,0 +1,33 @@
+using System.Text.Json;
+
+namespace Daybook.Core.Features;
+
+/// <summary>An event type with personal data.</summary>
+/// <param name="Type">The type.</param>
+/// <param name="Name">Its stored name.</param>
+/// <param name="Members">The members that are personal.</param>
+/// <param name="Subjects">What reads the subjects of its events; null stands for the aggregate that the event belongs to.</param>
+internal sealed record PersonalType(Type Type, string Name, PersonalMember[] Members, Func<object, string?>?[] Subjects)
+{
+    /// <summary>The member at which a reader of JSON stands; null for one that is not personal.</summary>
+    public PersonalMember? MemberAt(ref Utf8JsonReader reader)
+    {
+        foreach (var member in Members)
+        {
+            if (reader.ValueTextEquals(member.Name))
+                return member;
+        }
+        return null;
+    }
+}
+
+/// <summary>A member that is marked as personal, and is stored in the names of streams.</summary>
+/// <param name="Member">Its type and name.</param>
+/// <param name="Categories">The categories that these streams may have.</param>
+internal sealed record ExposedMember(string Member, string[] Categories);
+
+/// <summary>A member that is personal.</summary>
+/// <param name="Name">Its name in JSON.</param>
+/// <param name="Erased">The member as JSON has it once its subject is forgotten: <c>"name":null</c>.</param>
+/// <param name="Subject">The place of its subject in <see cref="PersonalType.Subjects"/>.</param>
+internal sealed record PersonalMember(string Name, byte[] Erased, int Subject);

@@ -1,0 +1,173 @@
+using System.Buffers;
+using System.Collections.Frozen;
+using System.Text;
+using System.Text.Json;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Protects personal data in what a book stores besides events: the commands of timers, results, details of rejections, and what
+/// was prepared for a command. They are encrypted in the same form as events.</summary>
+/// <param name="types">The commands, results and prepared values that have marked members.</param>
+/// <param name="prepared">The type of what is prepared for a command, by the type of the command.</param>
+/// <param name="serializer">The serializer of the book.</param>
+/// <param name="keys">The keys of the subjects.</param>
+internal sealed class PersonalValues(
+    IReadOnlyCollection<PersonalType> types, IReadOnlyDictionary<Type, Type> prepared, IEventSerializer serializer, SubjectKeyRing keys)
+{
+    /// <summary>Authenticated in place of the name of an event type. It is not a type's name, because types may be renamed.</summary>
+    public const string Name = "daybook.value";
+
+    private static readonly PersonalType s_whole = new(typeof(Whole), Name, [new("$value", [], 0)], [null]);
+
+    private readonly FrozenDictionary<Type, PersonalType> _types = types.ToFrozenDictionary(type => type.Type);
+    private readonly PersonalEvents _bodies = new([], keys);
+
+    /// <summary>Stands for a whole value whose subject was forgotten before it could be stored.</summary>
+    public static byte[] ErasedWhole { get; } = """{"$personal":{},"$whole":true}"""u8.ToArray();
+
+    private static ReadOnlySpan<byte> WholeStart => """{"$whole":true,"$value":"""u8;
+
+    /// <summary>The commands with the members that a timer may encrypt: the marked ones, and all text that names no aggregate.</summary>
+    public IReadOnlyDictionary<Type, PersonalType> Commands { get; init; } = FrozenDictionary<Type, PersonalType>.Empty;
+
+    /// <summary>The names of the results and prepared values that are personal as a whole, because their marks are in the items of a
+    /// collection or in derived types.</summary>
+    public IReadOnlySet<string> Wholes { get; init; } = FrozenSet<string>.Empty;
+
+    public bool Has(Type type) => _types.ContainsKey(type);
+
+    public Type? CommandNamed(string name) => Commands.Keys.FirstOrDefault(type => type.ToString() == name);
+
+    /// <summary>Encrypts the marked members of a value. If a subject was forgotten, they are stored as erased.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="json">The value as the serializer wrote it.</param>
+    /// <param name="subject">Whom it is about if it has no <see cref="DataSubjectAttribute"/>.</param>
+    /// <exception cref="KeysNeededException">A key is not loaded.</exception>
+    public byte[] Seal(object value, ReadOnlyMemory<byte> json, StreamId subject) => Seal(_types[value.GetType()], value, json, subject);
+
+    /// <summary>The same for the command of a timer. A member without a mark is encrypted too if it is one of the personal texts.</summary>
+    /// <exception cref="KeysNeededException">A key is not loaded.</exception>
+    public byte[] SealTimer(object command, byte[] json, StreamId subject, IReadOnlySet<string> personal)
+    {
+        if (!Commands.TryGetValue(command.GetType(), out var type) || (personal.Count == 0 && !Has(type.Type)))
+            return json;
+        var (marked, body) = (_types.GetValueOrDefault(type.Type)?.Members ?? [], JsonElement.Parse(json));
+        var members = Array.FindAll(type.Members, member => marked.Contains(member)
+            || (body.TryGetProperty(member.Name, out var value) && value.ValueKind == JsonValueKind.String
+                && personal.Contains(value.GetString()!)));
+        return members.Length == 0 ? json : Seal(type with { Members = members }, command, json, subject);
+    }
+
+    /// <summary>Encrypts a whole value.</summary>
+    /// <returns>Null if the subject was forgotten.</returns>
+    /// <exception cref="KeysNeededException">The key is not loaded.</exception>
+    public byte[]? SealWhole(ReadOnlySpan<byte> json, StreamId subject)
+    {
+        try
+        {
+            return _bodies.Seal(s_whole, new Whole(), (byte[])[.. WholeStart, .. json, (byte)'}'], subject).ToArray();
+        }
+        catch (ForgottenSubjectException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A stored value as the serializer wrote it, without what was erased.</summary>
+    /// <param name="stored">What was stored, encrypted or not.</param>
+    /// <param name="isType">Recognizes the type of the value.</param>
+    /// <param name="cancellationToken">Stops waiting for keys.</param>
+    /// <returns>Null if the whole value was erased.</returns>
+    public async ValueTask<byte[]?> OpenAsync(ReadOnlyMemory<byte> stored, Func<Type, bool> isType, CancellationToken cancellationToken)
+    {
+        if (!SealedBody.Is(stored.Span))
+            return stored.ToArray();
+        await keys.LoadMissingAsync(SealedBody.Read(stored.Span, out _).Select(found => found.Subject), cancellationToken)
+            .ConfigureAwait(false);
+        var isWhole = IsSealedWhole(stored.Span);
+        var type = isWhole ? null : Commands.Values.Concat(_types.Values).FirstOrDefault(each => isType(each.Type));
+        var opened = _bodies.Open(Name, type, stored.Span);
+        return !isWhole ? opened.ToArray() : opened.StartsWith(WholeStart) ? opened[WholeStart.Length..^1].ToArray() : null;
+    }
+
+    /// <summary>A recorded outcome as its sender got it, without what was erased.</summary>
+    public async ValueTask<Outcome> OpenAsync(Outcome outcome, CancellationToken cancellationToken)
+    {
+        if (outcome is Outcome.Accepted { Result: EventData result } accepted && SealedBody.Is(result.Data.Span))
+        {
+            var json = await OpenAsync(result.Data, type => type.ToString() == result.Type, cancellationToken).ConfigureAwait(false);
+            return accepted with { Result = json is null ? null : result with { Data = json } };
+        }
+        if (outcome is not Outcome.Rejected { Detail: { } detail } rejected || !IsSealedWhole(Encoding.UTF8.GetBytes(detail)))
+            return outcome;
+        var text = await OpenAsync(Encoding.UTF8.GetBytes(detail), _ => false, cancellationToken).ConfigureAwait(false);
+        return new Outcome.Rejected(rejected.CommandId, rejected.Reason, text is null ? null : JsonElement.Parse(text).GetString());
+    }
+
+    /// <summary>The options of a command as they are recorded: what was prepared loses its marked members, and the personal text that it
+    /// quotes from the command.</summary>
+    public CommandOptions ToRecord(object command, CommandOptions options)
+    {
+        if (prepared.GetValueOrDefault(command.GetType()) is not { } type
+            || options.Headers?.GetValueOrDefault(PreparedAttribute.Header) is not { } header)
+            return options;
+        var json = Encoding.UTF8.GetBytes(Wholes.Contains(type.ToString()) ? "null" : header);
+        if (_types.TryGetValue(type, out var marked))
+            json = Erase(marked, json, []);
+        return options.With(PreparedAttribute.Header, Encoding.UTF8.GetString(JsonTexts.Redact(json, TextsOf(command))));
+    }
+
+    /// <summary>The text in the marked members of a command.</summary>
+    public List<string> TextsOf(object? command)
+    {
+        var (texts, json) = (new List<string>(), new ArrayBufferWriter<byte>());
+        if (command is null || !_types.TryGetValue(command.GetType(), out var type))
+            return texts;
+        try
+        {
+            serializer.Serialize(command, json);
+            Erase(type, json.WrittenSpan, texts);
+        }
+        catch (DaybookException)
+        {
+            // A command that stays in its process need not be serializable.
+        }
+        return texts;
+    }
+
+    private byte[] Seal(PersonalType type, object value, ReadOnlyMemory<byte> json, StreamId subject)
+    {
+        try
+        {
+            return _bodies.Seal(type, value, json, subject).ToArray();
+        }
+        catch (ForgottenSubjectException)
+        {
+            return Erase(type, json.Span, []);
+        }
+    }
+
+    private static bool IsSealedWhole(ReadOnlySpan<byte> stored) => SealedBody.Is(stored) && stored.EndsWith("""},"$whole":true}"""u8);
+
+    /// <summary>An object with its marked members erased. Their text is added to <paramref name="texts"/>.</summary>
+    private static byte[] Erase(PersonalType type, ReadOnlySpan<byte> json, List<string> texts)
+    {
+        var (erased, copied) = (new ArrayBufferWriter<byte>(), 0);
+        var reader = new Utf8JsonReader(json);
+        reader.Read();
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var (start, member) = ((int)reader.TokenStartIndex, type.MemberAt(ref reader));
+            reader.Skip();
+            if (member is null)
+                continue;
+            erased.Write(json[copied..start]);
+            erased.Write(member.Erased);
+            copied = (int)reader.BytesConsumed;
+            texts.AddRange(JsonTexts.In([(byte)'{', .. json[start..copied], (byte)'}']));
+        }
+        return [.. erased.WrittenSpan, .. json[copied..]];
+    }
+
+    private sealed class Whole;
+}

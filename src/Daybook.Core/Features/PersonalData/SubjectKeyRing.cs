@@ -1,0 +1,156 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+using Daybook.Subjects;
+
+namespace Daybook.Core.Features;
+
+/// <summary>The keys of data subjects that this process has loaded. Reads and writes of events never wait for the store:
+/// what they miss is loaded beside them.</summary>
+/// <param name="store">Where the keys are kept.</param>
+internal sealed class SubjectKeyRing(ISubjectKeyStore store)
+{
+    /// <summary>Begins the names of the keys that belong to the book and not to a person.</summary>
+    public const string OwnPrefix = "daybook.keys/";
+
+    private const string HashKey = OwnPrefix + "unique-values";
+    private const int KeyBytes = 32;
+    private const int MostYoung = 50_000;
+
+    private readonly Lock _lock = new();
+    private ConcurrentDictionary<string, SubjectKey> _young = new(StringComparer.Ordinal);
+    private ConcurrentDictionary<string, SubjectKey> _old = new(StringComparer.Ordinal);
+    private long _changes;
+    private IKeyGuard? _guard;
+
+    public ISubjectKeyStore Store => store;
+
+    public static bool IsOwn(string subject) => subject.StartsWith(OwnPrefix, StringComparison.Ordinal);
+
+    public static SubjectKey NewKey(string subject) => new(subject, RandomNumberGenerator.GetBytes(KeyBytes));
+
+    /// <summary>Serves a book that is being opened. The store may have been replaced since the last one was closed.</summary>
+    public void Attach(IKeyGuard guard)
+    {
+        Volatile.Write(ref _guard, guard);
+        Clear();
+    }
+
+    /// <summary>The book is closed.</summary>
+    public void Detach(IKeyGuard guard) => Interlocked.CompareExchange(ref _guard, null, guard);
+
+    /// <inheritdoc cref="IKeyGuard.IsLost"/>
+    public bool IsLost(string subject) => _guard?.IsLost(subject) == true;
+
+    /// <summary>A name for a text that tells nothing about it to those who lack the key store.</summary>
+    /// <exception cref="KeysNeededException">The key for that is not loaded.</exception>
+    public string HashOf(string text) => Find(HashKey) switch
+    {
+        { Key.IsEmpty: false } key => Convert.ToHexStringLower(HMACSHA256.HashData(key.Key.Span, Encoding.UTF8.GetBytes(text)), 0, 16),
+        var key when key?.ForgottenAt is not null || IsLost(HashKey) => throw SubjectErrors.Lost(HashKey),
+        _ => throw new KeysNeededException(this, [HashKey], isWriting: true),
+    };
+
+    /// <summary>The key of a subject, which may be forgotten, or not there when it was loaded; null when it is not loaded.</summary>
+    public SubjectKey? Find(string subject)
+    {
+        if (_young.TryGetValue(subject, out var key))
+            return key;
+        var changes = Volatile.Read(ref _changes);
+        if (_old.TryGetValue(subject, out key))
+            TryKeep([key], changes);
+        return key;
+    }
+
+    /// <summary>Loads keys, those of events that were written.</summary>
+    public async ValueTask LoadAsync(IReadOnlyCollection<string> subjects, CancellationToken cancellationToken)
+    {
+        var guard = _guard;
+        if (guard is not null)
+            await guard.BeforeLoadingAsync(cancellationToken).ConfigureAwait(false);
+        while (true)
+        {
+            var changes = Volatile.Read(ref _changes);
+            var found = await store.FindAsync(subjects, cancellationToken).ConfigureAwait(false);
+            var absent = subjects.Except(found.Select(key => key.Subject)).Select(subject => new SubjectKey(subject, default));
+            if (TryKeep([.. found.Concat(absent).Select(key => guard?.ErasureOf(key.Subject) ?? key)], changes))
+                return;
+        }
+    }
+
+    /// <summary>Loads the keys that are not in memory.</summary>
+    public ValueTask LoadMissingAsync(IEnumerable<string> subjects, CancellationToken cancellationToken) =>
+        subjects.Where(subject => Find(subject) is not { IsThere: true }).ToArray() is { Length: > 0 } missing
+            ? LoadAsync(missing, cancellationToken)
+            : default;
+
+    /// <summary>Loads keys, and makes those that do not exist yet. A lost key is not replaced.</summary>
+    public async ValueTask LoadOrCreateAsync(IReadOnlyCollection<string> subjects, CancellationToken cancellationToken)
+    {
+        await LoadAsync(subjects, cancellationToken).ConfigureAwait(false);
+        var (guard, missing) = (_guard, subjects.Where(subject => Find(subject) is not { IsThere: true }).ToArray());
+        if (missing.Length > 0 && guard is not null)
+            await guard.BeforeCreatingAsync(cancellationToken).ConfigureAwait(false);
+        missing = Array.FindAll(missing, subject => !IsLost(subject));
+        if (missing.Length == 0)
+            return;
+        var changes = Volatile.Read(ref _changes);
+        var kept = await store.AddAsync(Array.ConvertAll(missing, NewKey), cancellationToken).ConfigureAwait(false);
+        if (missing.Except(kept.Select(key => key.Subject)).FirstOrDefault() is { } lost)
+            throw new DaybookException(ErrorCode.StoreFailed,
+                $"The key store '{store.GetType()}' has not kept the key of the data subject '{lost}'.");
+        await (guard?.NoteAsync(kept) ?? Task.CompletedTask).ConfigureAwait(false);
+        if (!TryKeep([.. kept.Select(key => guard?.ErasureOf(key.Subject) ?? key)], changes))
+            await LoadAsync(missing, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Erases a key from the store.</summary>
+    public async ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken)
+    {
+        if (IsOwn(subject))
+            throw new DaybookException(ErrorCode.InvalidArgument, $"'{subject}' is not a data subject; the book needs this key itself.");
+        var forgotten = await store.EraseAsync(subject, at, cancellationToken).ConfigureAwait(false);
+        await (_guard?.NoteAsync([forgotten]) ?? Task.CompletedTask).ConfigureAwait(false);
+        return forgotten;
+    }
+
+    /// <summary>Notes subjects whose keys were erased from the store. Nothing that was read there before comes back after this.</summary>
+    public void Forget(IEnumerable<SubjectKey> forgotten)
+    {
+        lock (_lock)
+        {
+            _changes++;
+            foreach (var subject in forgotten)
+            {
+                _guard?.Forgotten(subject.Subject);
+                if (_young.ContainsKey(subject.Subject) || _old.ContainsKey(subject.Subject))
+                    _young[subject.Subject] = subject;
+            }
+        }
+    }
+
+    /// <summary>Forgets all keys, since nobody knows which of them were erased from the store.</summary>
+    public void Clear()
+    {
+        lock (_lock)
+        {
+            _changes++;
+            (_young, _old) = (new(StringComparer.Ordinal), new(StringComparer.Ordinal));
+        }
+    }
+
+    /// <summary>Keeps keys, unless some were forgotten since they were read.</summary>
+    private bool TryKeep(IReadOnlyList<SubjectKey> keys, long changes)
+    {
+        lock (_lock)
+        {
+            if (changes != _changes)
+                return false;
+            if (_young.Count + keys.Count > MostYoung)
+                (_old, _young) = (_young, new(StringComparer.Ordinal));
+            foreach (var key in keys)
+                _young[key.Subject] = key;
+            return true;
+        }
+    }
+}

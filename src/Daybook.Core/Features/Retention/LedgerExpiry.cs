@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// Has the events of one closed ledger expire, in an order in which a crash at any point loses nothing but them: find them, keep every
+/// state in a snapshot, let the projections pass, write a ledger without them, then the journal's manifest, then delete the old ledger.
+/// </summary>
+internal sealed class LedgerExpiry(
+    PartitionOwner owner, PartitionServices services, RetentionRules rules,
+    Func<PartitionId, JournalOffset, CancellationToken, ValueTask> settle,
+    Func<CancellationToken, ValueTask> pace)
+{
+    private const int StreamsAtOnce = 256;
+    private const int EntriesAtOnce = 64;
+    private readonly ConcurrentDictionary<string, long> _expired = new(StringComparer.Ordinal);
+
+    /// <summary>How many streams lost events.</summary>
+    public int Streams => _expired.Count;
+
+    /// <summary>Why events stay that should go; null when none do.</summary>
+    public DaybookException? Kept { get; private set; }
+
+    /// <param name="link">The ledger.</param>
+    /// <param name="end">The offset after its last record.</param>
+    /// <param name="cancellationToken">Stops between two steps.</param>
+    /// <returns>When to look at the ledger again.</returns>
+    public async ValueTask<DateTimeOffset> RunAsync(JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
+    {
+        var survey = await SurveyAsync(link, end, cancellationToken).ConfigureAwait(false);
+        var now = services.Time.GetUtcNow();
+        foreach (var some in survey.Streams.Where(stream => stream.Policy.Events is not null || survey.Newest + stream.Policy.Age <= now)
+            .Chunk(StreamsAtOnce))
+        {
+            await Task.WhenAll(some.Select(stream => ExpireAsync(stream, cancellationToken))).ConfigureAwait(false);
+            await pace(cancellationToken).ConfigureAwait(false);
+        }
+        if (!_expired.IsEmpty)
+        {
+            await settle(owner.Id, end, cancellationToken).ConfigureAwait(false);
+            await new LedgerRewrite(owner.Journal, _expired, pace).RunAsync(link, end, cancellationToken).ConfigureAwait(false);
+        }
+        return survey.Streams.Select(stream => stream.Policy).Distinct().Select(policy => NextLook(policy, survey.Newest, now))
+            .Append(DateTimeOffset.MaxValue).Min();
+    }
+
+    private async ValueTask<LedgerSurvey> SurveyAsync(JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
+    {
+        var (survey, entries) = (new LedgerSurvey(rules), 0);
+        await foreach (var entry in owner.Journal.ReadAsync(link.First, end, cancellationToken).ConfigureAwait(false))
+        {
+            survey.Add(entry);
+            if (++entries % EntriesAtOnce == 0)
+                await pace(cancellationToken).ConfigureAwait(false);
+        }
+        return survey;
+    }
+
+    /// <summary>Notes how far a stream has expired, once its state needs none of those events. If that cannot be, they stay.</summary>
+    private async Task ExpireAsync(SurveyedStream stream, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var id = new StreamId(stream.Name);
+            var look = new ReadRequest(id, null);
+            owner.Post(look);
+            var view = await look.AnswerAsync(cancellationToken).ConfigureAwait(false);
+            var last = Math.Min(stream.Last, view.Version - (stream.Policy.Events ?? 0));
+            if (last < 1 || services.Models.Now.AggregateOf(id) is not { } model)
+                return;
+            await KeptState.KeepAsync(owner, id, model, view.SnapshotVersion >= last ? view.Snapshot : Location.None)
+                .WaitAsync(cancellationToken).ConfigureAwait(false);
+            _expired[stream.Name] = last;
+        }
+        catch (DaybookException e)
+        {
+            Kept = e;
+        }
+    }
+
+    /// <summary>A ledger is read again when its events are old enough, or were not let go. Where their number counts, it is when the ledger
+    /// is twice as old: so it is read a few times in its life.</summary>
+    private DateTimeOffset NextLook(Retention policy, DateTimeOffset newest, DateTimeOffset now)
+    {
+        if (policy.Age is { } age && newest + age > now)
+            return newest + age;
+        if (policy.Age is not null)
+            return Kept is null ? DateTimeOffset.MaxValue : now + rules.Pause;
+        return now + (now - newest > rules.Pause ? now - newest : rules.Pause);
+    }
+}

@@ -1,0 +1,96 @@
+using Daybook.Core.Log;
+using Daybook.Ledgers;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Writes the records of a closed ledger into a new one, without the events that have expired,
+/// and puts it in the place of the old one.</summary>
+/// <param name="journal">The owner's journal.</param>
+/// <param name="expired">The last version that has expired, by stream.</param>
+/// <param name="pace">Leaves time to others.</param>
+internal sealed class LedgerRewrite(Journal journal, IReadOnlyDictionary<string, long> expired, Func<CancellationToken, ValueTask> pace)
+{
+    private const int StretchBytes = 4 << 20;
+
+    private readonly Dictionary<string, long>.AlternateLookup<ReadOnlySpan<char>> _expired =
+        new Dictionary<string, long>(expired, StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
+
+    /// <param name="link">The ledger.</param>
+    /// <param name="end">The offset after its last record.</param>
+    /// <param name="cancellationToken">Stops before the new ledger counts.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/>: there is a later owner.</exception>
+    public async ValueTask RunAsync(JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
+    {
+        var writer = await journal.CreateRewrittenAsync(link, cancellationToken).ConfigureAwait(false);
+        await using var closing = writer.ConfigureAwait(false);
+        try
+        {
+            await WriteAsync(writer, link, end, cancellationToken).ConfigureAwait(false);
+            await VerifyAsync(writer.Id, link, end, cancellationToken).ConfigureAwait(false);
+        }
+        catch
+        {
+            await journal.DeleteSideLedgerAsync(writer.Id, CancellationToken.None).ConfigureAwait(false);
+            throw;
+        }
+        await journal.ReplaceAsync(link, writer.Id, CancellationToken.None).ConfigureAwait(false); // from here on it may count
+    }
+
+    private async ValueTask WriteAsync(ILedgerWriter writer, JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
+    {
+        var (appending, bytes) = (new List<Task>(), 0);
+        await foreach (var entry in journal.ReadAsync(link.First, end, cancellationToken).ConfigureAwait(false))
+        {
+            var kept = Without(entry);
+            appending.Add(writer.AppendAsync(kept));
+            if ((bytes += kept.Length) < StretchBytes)
+                continue;
+            await Task.WhenAll(appending).WaitAsync(cancellationToken).ConfigureAwait(false);
+            appending.Clear();
+            bytes = 0;
+            await pace(cancellationToken).ConfigureAwait(false);
+        }
+        await Task.WhenAll(appending).WaitAsync(cancellationToken).ConfigureAwait(false);
+        await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>An entry as it is to be stored. What expired earlier stays out.</summary>
+    private ReadOnlyMemory<byte> Without(JournalEntry entry)
+    {
+        var gaps = new List<(int Start, int Length)>();
+        Span<char> buffer = stackalloc char[StreamId.MaxLength];
+        for (var record = entry.Records; record.MoveNext();)
+        {
+            for (var groups = EventGroups.Of(record); groups.Left > 0;)
+            {
+                var group = groups.Next();
+                var name = buffer[..StreamTable.Decode(group.Stream, buffer)];
+                if (group.HasExpired
+                    || (_expired.TryGetValue(name, out var last) && group.LastVersion <= last && LedgerSurvey.CanExpire(group)))
+                    gaps.Add((record.BodyStart + group.EventsStart, group.Events.Length));
+            }
+        }
+        return gaps.Count == 0 ? entry.Data : SparseEntry.Write(entry, gaps);
+    }
+
+    /// <summary>Reads the new ledger back: it must have every record of the old one.</summary>
+    private async ValueTask VerifyAsync(LedgerId ledger, JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
+    {
+        var (reader, next, bytes) = (await journal.OpenSideLedgerAsync(ledger, cancellationToken).ConfigureAwait(false), link.First, 0);
+        await foreach (var entry in reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
+        {
+            var frame = JournalReader.Verified(ledger, entry).Frame;
+            if (frame.First != next)
+                break;
+            next = frame.Next;
+            if ((bytes += entry.Data.Length) < StretchBytes)
+                continue;
+            bytes = 0;
+            await pace(cancellationToken).ConfigureAwait(false);
+        }
+        if (next != end)
+            throw new DaybookException(
+                ErrorCode.Corrupted,
+                $"Ledger {ledger}, to which ledger {link.Stored} was copied without its expired events, ends at offset {next}, not {end}.");
+    }
+}

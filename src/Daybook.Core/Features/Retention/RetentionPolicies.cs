@@ -1,0 +1,54 @@
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+
+namespace Daybook;
+
+/// <summary>Which events of a book expire, by the category of their aggregates; see
+/// <see cref="RetentionBuilderExtensions.WithRetention"/>.</summary>
+public sealed class RetentionPolicies
+{
+    private readonly Dictionary<Type, Retention> _policies = [];
+
+    internal RetentionPolicies()
+    {
+    }
+
+    /// <summary>Chooses how long the events of one kind of aggregate are kept.</summary>
+    /// <typeparam name="TState">The state of the aggregates.</typeparam>
+    /// <param name="keep">How long.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the category has another policy already.</exception>
+    public RetentionPolicies Category<TState>(Retention keep)
+        where TState : class
+    {
+        ArgumentNullException.ThrowIfNull(keep);
+        if (_policies.TryGetValue(typeof(TState), out var other) && other != keep)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The events of '{typeof(TState)}' cannot be kept both {other} and {keep}; choose one.");
+        _policies[typeof(TState)] = keep;
+        return this;
+    }
+
+    /// <summary>Looks for expired events more often, for simulations, which last seconds.</summary>
+    internal TimeSpan Every { get; set; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The policies as the owners of partitions apply them; null when nothing expires.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a policy is for something that is no aggregate of the
+    /// book, or whose state could not be kept without its events.</exception>
+    internal RetentionRules? For(BookModel model)
+    {
+        var unknown = _policies.Keys.FirstOrDefault(type => model.Aggregates.All(aggregate => aggregate.StateType != type));
+        if (unknown is not null)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"A retention policy is for '{unknown}', which is no aggregate of this book. Add it with AddAggregate<T>, or a handler " +
+                "that takes it.");
+        var personal = _policies.FirstOrDefault(policy =>
+            policy.Value != Retention.Forever && model.Aggregate(policy.Key).HoldsPersonalData).Key;
+        if (personal is not null)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The events of '{personal}' cannot expire: they hold personal data, so its state is not stored apart from them. Remove " +
+                "the policy.");
+        var limited = _policies.Where(policy => policy.Value != Retention.Forever)
+            .ToDictionary(policy => model.Aggregate(policy.Key).Category, policy => policy.Value);
+        return limited.Count > 0 ? new RetentionRules(limited, Every) : null;
+    }
+}

@@ -1,0 +1,67 @@
+namespace Daybook.Core.Features;
+
+/// <summary>Reads the timers of a partition whose time has come, and has their commands sent.</summary>
+/// <param name="sends">The timers that were taken before.</param>
+/// <param name="sender">Sends the commands.</param>
+/// <param name="context">What the timers of the partition share.</param>
+internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerContext context)
+{
+    private readonly string _queue = TimerTable.QueueOf(context.Feed.Partition);
+
+    /// <returns>When to come again.</returns>
+    public async ValueTask<DateTimeOffset> SendAsync(CancellationToken cancellationToken)
+    {
+        // What was cancelled by now must not be sent, and what was recorded as ended must be gone. So the table is waited for last.
+        var now = context.Time.GetUtcNow();
+        sends.ForgetRecorded();
+        if (context.Feed is { Head: { Value: > 0 } head, Partition: var partition })
+            await context.Book.Projections.WaitForAsync(TimerTable.Name, new Position(partition, head.Plus(-1)), cancellationToken)
+                .ConfigureAwait(false);
+        for (var (from, again) = (_queue, DateTimeOffset.MaxValue); ; sends.ForgetRecorded())
+        {
+            var (due, last, next) = await ReadAsync(from, now, cancellationToken).ConfigureAwait(false);
+            again = Earlier(again, await SendAsync(due, now, cancellationToken).ConfigureAwait(false));
+            if (due.Count < TimerSends.Page)
+            {
+                sends.EndRound();
+                return Earlier(again, next);
+            }
+            from = last + '/';
+        }
+    }
+
+    /// <returns>The next timers that are due, the key of the last one, and the time of the first that is not due yet.</returns>
+    private async ValueTask<(List<TimerRow> Due, string Last, DateTimeOffset Next)> ReadAsync(string from, DateTimeOffset now,
+        CancellationToken cancellationToken)
+    {
+        var due = new List<TimerRow>();
+        await foreach (var (key, row) in context.Table.QueryAsync(from, limit: TimerSends.Page, cancellationToken: cancellationToken)
+            .ConfigureAwait(false))
+        {
+            if (!key.StartsWith(_queue, StringComparison.Ordinal))
+                break;
+            if (row.At > now)
+                return (due, from, row.At);
+            due.Add(row);
+            from = key;
+        }
+        return (due, from, DateTimeOffset.MaxValue);
+    }
+
+    /// <returns>When those that were not sent want another look.</returns>
+    private async ValueTask<DateTimeOffset> SendAsync(List<TimerRow> due, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if (due.Count == 0)
+            return DateTimeOffset.MaxValue;
+        var named = await context.Table.GetManyAsync([.. due.Select(row => TimerTable.KeyOf(row.Timer))], cancellationToken)
+            .ConfigureAwait(false);
+        var (started, before, again) = sends.Take(
+            due, row => named.GetValueOrDefault(TimerTable.KeyOf(row.Timer))?.Version == row.Version, now);
+        sender.Send(started, cancellationToken);
+        if (due.Count == TimerSends.Page)
+            await sends.DrainAsync(before, cancellationToken).ConfigureAwait(false);
+        return again;
+    }
+
+    private static DateTimeOffset Earlier(DateTimeOffset one, DateTimeOffset other) => one < other ? one : other;
+}

@@ -1,0 +1,52 @@
+using Daybook.Core.Model;
+using Daybook.Projections;
+using Daybook.Reactions;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// Takes over the commands of timers that failed permanently, so that they hold up no others: it tries each once more, and parks there as
+/// every reaction does.
+/// </summary>
+[Reaction("failed_timers")]
+internal sealed class FailedTimers : IReaction
+{
+    private static readonly IReaction s_rules = new FailedTimers();
+
+    public bool Concerns(ProjectedEvent projected) => projected.Body is TimersEnded { Failed: not null };
+
+    public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
+    {
+        var command = ((TimersEnded)context.Event).Failed!;
+        // Its headers only count the chain, and an operator's retry begins a new one.
+        await SendAsync(context.IsResumed ? command with { Headers = null } : command, context.Book, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Whether an error of a timer's command belongs here, and not to those that are retried.</summary>
+    public static bool IsPermanent(Exception error) => !s_rules.IsTransient(error);
+
+    /// <summary>Sends the command of a timer. It returns only if the book has recorded an outcome.</summary>
+    /// <returns>Null when the command was sent before and is written differently now, since its type has changed.</returns>
+    public static async ValueTask<Outcome?> SendAsync(StoredCommand command, IDaybook book, CancellationToken cancellationToken)
+    {
+        Outcome outcome;
+        try
+        {
+            outcome = await command.SendAsync(book, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.CommandIdReused)
+        {
+            return null;
+        }
+        if (outcome is Outcome.InDoubt doubt)
+            throw new InDoubtException(ErrorCode.Unavailable, $"It is not known whether command {command.Id} took effect: {doubt.Cause}");
+        return outcome is Outcome.Accepted ? outcome
+            : await book.OutcomeOfAsync(new CommandId(command.Id), cancellationToken: cancellationToken).ConfigureAwait(false)
+                ?? throw new DaybookException(ErrorCode.HandlerFailed,
+                    $"A behavior rejected the timer command '{command.Type}' as '{ReasonOf(outcome)}', so its handler was not called. A " +
+                    "timer's command does not carry the headers of the command that scheduled it; have the behavior let it pass.");
+    }
+
+    public static string ReasonOf(Outcome outcome) => outcome is Outcome.Rejected rejected ? rejected.Reason : "conflict";
+}

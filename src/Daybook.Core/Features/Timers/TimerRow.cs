@@ -1,0 +1,16 @@
+using System.Text.Json.Serialization;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Features;
+
+/// <summary>A pending timer in the queue of its partition, or what counts under its name.</summary>
+/// <param name="Timer">The timer: it follows from the stream of its aggregate and its name there.</param>
+/// <param name="At">When its command is due.</param>
+/// <param name="Version">The version of the stream that scheduled it: another one stands for another command under the same name.</param>
+/// <param name="Command">The command; null beside the queue.</param>
+internal sealed record TimerRow(Guid Timer, DateTimeOffset At, long Version, StoredCommand? Command)
+{
+    /// <summary>The timer as it is recorded when it ends.</summary>
+    [JsonIgnore]
+    public EndedTimer Ended => new(Timer, At, Version);
+}

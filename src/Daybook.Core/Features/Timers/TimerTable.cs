@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Projections;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// The pending timers as a read model: each under its name, and a queue for each partition, ordered by time. A timer that is cancelled or
+/// replaced leaves its place in the queue until that time comes, since an event that ends it does not know the place.
+/// </summary>
+[Projection(Name)]
+internal sealed class TimerTable : IDocumentProjection<TimerRow>
+{
+    public const string Name = "daybook_timers";
+
+    private const char Queue = 'q';
+
+    public IEnumerable<string> KeysOf(ProjectedEvent projected)
+    {
+        var recorded = projected.Recorded;
+        return projected.Body switch
+        {
+            CommandScheduled e => [KeyOf(TimerOf(recorded, e.Name)),
+                PlaceOf(recorded, TimerOf(recorded, e.Name), e.At, recorded.Version.Value)],
+            CancelledCommand e => [KeyOf(TimerOf(recorded, e.Name))],
+            TimersEnded e => e.Timers.SelectMany(
+                ended => new[] { KeyOf(ended.Timer), PlaceOf(recorded, ended.Timer, ended.At, ended.Version) }),
+            _ => [],
+        };
+    }
+
+    public TimerRow? Apply(string key, TimerRow? document, ProjectedEvent projected) => projected.Body switch
+    {
+        CommandScheduled e => new TimerRow(
+            TimerOf(projected.Recorded, e.Name), e.At, projected.Recorded.Version.Value,
+            key[0] == Queue ? CommandOf(e, projected.Recorded) : null),
+        // it was replaced meanwhile
+        TimersEnded e when key[0] != Queue && document is not null && e.Timers.BinarySearch(document.Ended) < 0 => document,
+        _ => null,
+    };
+
+    /// <summary>The key of a timer.</summary>
+    public static string KeyOf(Guid timer) => $"t/{timer:N}";
+
+    /// <summary>What the keys of a partition's queue begin with.</summary>
+    public static string QueueOf(PartitionId partition) => string.Create(CultureInfo.InvariantCulture, $"{Queue}/{partition.Value:D4}/");
+
+    private static string PlaceOf(RecordedEvent recorded, Guid timer, DateTimeOffset at, long version) =>
+        string.Create(CultureInfo.InvariantCulture, $"{QueueOf(recorded.Position.Partition)}{at.UtcTicks:D19}/{timer:N}/{version}");
+
+    /// <summary>The timer that has a name in the stream of an event.</summary>
+    public static Guid TimerOf(RecordedEvent recorded, string name) => NameBasedId.Of("daybook.timer", recorded.Stream.Value, name);
+
+    private static StoredCommand CommandOf(CommandScheduled scheduled, RecordedEvent recorded)
+    {
+        var (id, from) = (IdempotencyId.Of(Name, recorded).ToCommandId(), recorded.Metadata);
+        return new StoredCommand(id.Value, scheduled.Command, scheduled.Body, from.CommandId.ToString(), from.CorrelationId, from.Tenant,
+            CommandChain.AfterTimer(from, scheduled.At));
+    }
+}

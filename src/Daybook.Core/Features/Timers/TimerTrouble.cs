@@ -1,0 +1,51 @@
+namespace Daybook.Core.Features;
+
+/// <summary>Logs that the timers of a partition are late: when that begins, once a minute, and when it ends. Safe for many
+/// threads.</summary>
+internal sealed class TimerTrouble(TimerContext context)
+{
+    private static readonly TimeSpan s_repeat = TimeSpan.FromMinutes(1);
+
+    private readonly Lock _lock = new();
+    private long? _loggedAt;
+    private long? _since;
+
+    /// <summary>How long timers have been late without a break.</summary>
+    public TimeSpan Lasting
+    {
+        get
+        {
+            lock (_lock)
+                return _since is { } since ? context.Time.GetElapsedTime(since) : TimeSpan.Zero;
+        }
+    }
+
+    /// <summary>The text of an error; null for one that is normal while a book closes or a partition moves.</summary>
+    /// <param name="error">The error.</param>
+    /// <param name="failures">How many attempts in a row have failed.</param>
+    public static string? Of(Exception error, int failures) => (error as DaybookException)?.Code switch
+    {
+        ErrorCode.Closed or ErrorCode.NotOwner when failures < 3 => null,
+        _ => ExceptionText.Of(error),
+    };
+
+    /// <param name="trouble">Finds what is wrong now; null for nothing.</param>
+    public void Report(Func<string?> trouble)
+    {
+        lock (_lock)
+        {
+            var reason = trouble();
+            _since = reason is null ? null : _since ?? context.Time.GetTimestamp();
+            if (reason is null && _loggedAt is not null)
+            {
+                _loggedAt = null;
+                context.Logger.TimersRecovered(context.Feed.Partition);
+            }
+            else if (reason is not null && (_loggedAt is not { } logged || context.Time.GetElapsedTime(logged) >= s_repeat))
+            {
+                _loggedAt = context.Time.GetTimestamp();
+                context.Logger.TimersLate(context.Feed.Partition, reason);
+            }
+        }
+    }
+}

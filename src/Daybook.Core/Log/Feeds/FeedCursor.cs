@@ -1,0 +1,71 @@
+using Daybook.Core.Common;
+using Daybook.Projections;
+
+namespace Daybook.Core.Log;
+
+/// <summary>Reads the committed events of a partition on from the place that it keeps, and passes over those that have expired.
+/// <see cref="TagCopies"/> decides in which streams a tagged event appears. One user at a time.</summary>
+internal sealed class FeedCursor(PartitionId partition, JournalReader journal, JournalOffset from) : IAsyncDisposable
+{
+    // What one batch may hold in memory; at least one entry is returned however large it is.
+    private const long MaxBatchBytes = 32 << 20;
+
+    private readonly JournalCursor _entries = new(journal, from);
+    private readonly RecordReader _records = new(journal);
+
+    /// <summary>The offset of the next record.</summary>
+    public JournalOffset Next => _entries.Next;
+
+    /// <summary>Reads the next records.</summary>
+    /// <param name="end">No record from here on is returned.</param>
+    /// <param name="maxRecords">About the most records, and events; at least one entry's worth is returned.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <returns>Null when nothing more is known to be confirmed: see <see cref="WaitAsync"/>.</returns>
+    /// <exception cref="DaybookException">As for <see cref="JournalCursor.ReadAsync"/>; the cursor is then of no more use.</exception>
+    public async ValueTask<FeedBatch?> ReadAsync(JournalOffset end, int maxRecords, CancellationToken cancellationToken)
+    {
+        var first = Next;
+        var events = new List<RecordedEvent>();
+        for (var bytes = 0L; Next.Value - first.Value < maxRecords && events.Count < maxRecords && bytes < MaxBatchBytes;)
+        {
+            if (await _entries.ReadAsync(end, cancellationToken).ConfigureAwait(false) is not { } entry)
+                break;
+            await ReadEntryAsync(entry, first, events, cancellationToken).ConfigureAwait(false);
+            bytes += entry.Data.Length;
+        }
+        return Next > first ? TagCopies.Batch(first, Next, events) : null;
+    }
+
+    /// <inheritdoc cref="JournalCursor.WaitAsync"/>
+    public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) => _entries.WaitAsync(cancellationToken);
+
+    public ValueTask DisposeAsync() => _entries.DisposeAsync();
+
+    private async ValueTask ReadEntryAsync(JournalEntry entry, JournalOffset first, List<RecordedEvent> events,
+        CancellationToken cancellationToken)
+    {
+        var offset = entry.Frame.First;
+        foreach (var place in entry.Places())
+        {
+            if (offset >= first)
+            {
+                var at = new Location(entry.Ledger, entry.Entry, place);
+                foreach (var slice in await _records.SlicesAsync(entry, at, offset, cancellationToken).ConfigureAwait(false))
+                {
+                    if (!slice.HasExpired)
+                        Add(slice.Events(partition), events);
+                }
+            }
+            offset = offset.Plus(1);
+        }
+    }
+
+    private static void Add(RecordedEvent[] slice, List<RecordedEvent> events)
+    {
+        foreach (var recorded in slice)
+        {
+            if (TagCopies.IsFirstOfCategory(recorded))
+                events.Add(recorded);
+        }
+    }
+}

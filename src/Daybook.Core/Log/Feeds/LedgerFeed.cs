@@ -1,0 +1,130 @@
+using Daybook.Coordination;
+using Daybook.Ledgers;
+using Daybook.Projections;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// The feed of a partition for any process of the book, whichever owns the partition. It reads the ledgers up to what is confirmed, waits
+/// at their end, and reads the manifest again when a ledger has ended: so it follows the journal over rolls and owners (invariants J1,
+/// L19). It disturbs no owner.
+/// </summary>
+internal sealed class LedgerFeed : IEventFeed
+{
+    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(1);
+
+    private readonly FollowedManifest _manifest;
+    private readonly Scheduler _scheduler;
+    private readonly TimeProvider _time;
+    private readonly JournalReader _journal;
+    private readonly IdleCursors _cursors;
+    private long _head;
+
+    private LedgerFeed(PartitionId partition, FollowedManifest manifest, ILedgerStore ledgers, Scheduler scheduler, TimeProvider time)
+    {
+        (Partition, _manifest, _scheduler, _time) = (partition, manifest, scheduler, time);
+        _journal = new JournalReader(ledgers, manifest.Key, manifest.Now, manifest.Pages);
+        _cursors = new IdleCursors(partition, _journal);
+        _head = manifest.Now.Recent[^1].First.Value;
+    }
+
+    public PartitionId Partition { get; }
+
+    /// <summary>The epoch of the newest owner that is known here.</summary>
+    public Epoch Epoch => _manifest.Now.Epoch;
+
+    /// <summary>The first offset that was not truncated, as far as is known here.</summary>
+    public JournalOffset Start => _manifest.Now.Start;
+
+    /// <summary>The offset after the last record that is known here to be confirmed.</summary>
+    public JournalOffset Head => new(Interlocked.Read(ref _head));
+
+    /// <summary>Waits until the journal has a ledger.</summary>
+    public static async ValueTask<LedgerFeed> OpenAsync(
+        PartitionId partition, ILedgerStore ledgers, ICoordinator coordinator, Scheduler scheduler, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        var manifest = new FollowedManifest(coordinator, JournalIdentity.KeyOf(partition));
+        for (var pause = s_shortestPause; !await manifest.RefreshAsync(cancellationToken).ConfigureAwait(false); pause = Longer(pause))
+            await scheduler.DelayAsync(pause, time, cancellationToken).ConfigureAwait(false);
+        return new LedgerFeed(partition, manifest, ledgers, scheduler, time);
+    }
+
+    public ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken = default) =>
+        FollowAsync(() => TryReadAsync(from, maxRecords, cancellationToken), cancellationToken);
+
+    /// <summary>What is kept and confirmed now, as far as the store knows here.</summary>
+    public async ValueTask<FeedRange> RangeAsync(CancellationToken cancellationToken)
+    {
+        await _manifest.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        return await FollowAsync(() => TryMeasureAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Tries with the newest manifest until there is something.</summary>
+    private async ValueTask<T> FollowAsync<T>(Func<ValueTask<T?>> read, CancellationToken cancellationToken)
+        where T : class
+    {
+        JournalManifest? outdated = null;
+        for (var pause = s_shortestPause; ; pause = Longer(pause))
+        {
+            var known = _journal.Manifest = _manifest.Now;
+            try
+            {
+                if (await read().ConfigureAwait(false) is { } found)
+                    return found;
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger && known != outdated)
+            {
+                outdated = known; // the ledger was truncated, or was empty and left the chain: the manifest shows it
+            }
+            if (!await _manifest.RefreshAsync(cancellationToken).ConfigureAwait(false))
+                await _scheduler.DelayAsync(pause, _time, cancellationToken).ConfigureAwait(false); // until an owner has taken over
+        }
+    }
+
+    /// <returns>Null when the last ledger of the chain as it is known has ended.</returns>
+    private async ValueTask<FeedBatch?> TryReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken)
+    {
+        var cursor = _cursors.Take(from);
+        try
+        {
+            FeedBatch? batch;
+            do
+                batch = await cursor.ReadAsync(new JournalOffset(long.MaxValue), maxRecords, cancellationToken).ConfigureAwait(false);
+            while (batch is null && await cursor.WaitAsync(cancellationToken).ConfigureAwait(false));
+            Learn(cursor.Next);
+            await _cursors.KeepAsync(cursor).ConfigureAwait(false);
+            return batch;
+        }
+        catch
+        {
+            await cursor.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private async ValueTask<FeedRange?> TryMeasureAsync(CancellationToken cancellationToken)
+    {
+        var (manifest, end) = (_journal.Manifest, _journal.Manifest.Recent[^1].First);
+        var reader = await _journal.OpenAsync(manifest.Recent[^1].Id, cancellationToken).ConfigureAwait(false);
+        if (reader.LastAddConfirmed is { Value: >= 0 } last)
+            end = JournalReader.Verified(reader.Id, await reader.ReadAsync(last, cancellationToken).ConfigureAwait(false)).Frame.Next;
+        Learn(end);
+        return new FeedRange(manifest.Start, end);
+    }
+
+    private void Learn(JournalOffset confirmed)
+    {
+        for (var known = Head; known < confirmed; known = Head)
+            Interlocked.CompareExchange(ref _head, confirmed.Value, known.Value);
+    }
+
+    private static TimeSpan Longer(TimeSpan pause) => pause * 2 < s_longestPause ? pause * 2 : s_longestPause;
+}
+
+/// <summary>The records of a partition that can be read.</summary>
+/// <param name="Start">The first that is kept.</param>
+/// <param name="End">The offset after the last.</param>
+internal sealed record FeedRange(JournalOffset Start, JournalOffset End);

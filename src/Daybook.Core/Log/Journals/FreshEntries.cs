@@ -1,0 +1,55 @@
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// What an owner has appended last, for readers at the end of its journal: they need not read it back from the ledger. While nobody waits
+/// there, nothing is copied. When readers are slow and there is too much, they are sent to the ledger. Safe for many threads.
+/// </summary>
+internal sealed class FreshEntries
+{
+    private const int MostBytes = 4 << 20;
+
+    private readonly Lock _lock = new();
+    private readonly Queue<JournalEntry> _entries = [];
+    private volatile bool _isWanted;
+    private int _bytes;
+
+    /// <summary>Takes an entry in when somebody wants it. Called in the order of the entries;
+    /// the bytes are copied before it returns.</summary>
+    public void Offer(EntryBuilder entry, Epoch epoch)
+    {
+        if (!_isWanted)
+            return;
+        var copy = new JournalEntry(entry.Ledger, entry.Entry, new EntryFrame(epoch, entry.First, entry.Count), entry.Bytes.ToArray());
+        lock (_lock)
+        {
+            _entries.Enqueue(copy);
+            _bytes += copy.Data.Length;
+            if (_bytes <= MostBytes)
+                return;
+            _isWanted = false;
+            _entries.Clear();
+            _bytes = 0;
+        }
+    }
+
+    /// <summary>A reader has reached the end.</summary>
+    public void Want() => _isWanted = true;
+
+    /// <summary>The entry that begins at an offset; null when it is not here. Those before it are forgotten.</summary>
+    public JournalEntry? Take(JournalOffset first)
+    {
+        if (!_isWanted)
+            return null;
+        lock (_lock)
+        {
+            while (_entries.TryPeek(out var entry) && entry.Frame.First <= first)
+            {
+                if (entry.Frame.First == first)
+                    return entry;
+                _entries.Dequeue();
+                _bytes -= entry.Data.Length;
+            }
+            return null;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using Daybook.Ledgers;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// A place in a journal that moves forward, entry by entry and from ledger to ledger. It sees dense offsets, epochs that never go back, and
+/// nothing beyond what is confirmed (invariants J1, L19). It keeps its place and what is being read ahead; one user at a time.
+/// </summary>
+internal sealed class JournalCursor(JournalReader journal, JournalOffset next) : IAsyncDisposable
+{
+    private LedgerIndex? _index; // of the ledger that holds the next entry
+    private LedgerId _ledger;
+    private EntryId _entry;
+    private EntryFrame? _last;
+    private JournalEntry? _ahead;
+    private ILedgerReader? _reader;
+    private IAsyncEnumerator<LedgerEntry>? _run;
+    private CancellationToken _runToken;
+
+    /// <summary>The offset of the next record.</summary>
+    public JournalOffset Next { get; private set; } = next;
+
+    /// <summary>The next entry with a record before an offset.</summary>
+    /// <returns>Null when the next record is not before the offset, or is not known to be confirmed.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/> below the start of the journal;
+    /// <see cref="ErrorCode.Corrupted"/> where offsets are not dense or epochs go back. The cursor is of no more use then.</exception>
+    public async ValueTask<JournalEntry?> ReadAsync(JournalOffset end, CancellationToken cancellationToken)
+    {
+        if (Next >= end || (_ahead is null && !await MoveAsync(cancellationToken).ConfigureAwait(false))
+            || _ahead!.Value.Frame.First >= end)
+            return null;
+        var entry = _ahead.Value;
+        (_ahead, Next) = (null, entry.Frame.Next);
+        return entry;
+    }
+
+    /// <summary>Waits until there may be more to read; call it when there was nothing.</summary>
+    /// <returns>False when the ledger has ended, so that only a longer chain can have more.</returns>
+    public async ValueTask<bool> WaitAsync(CancellationToken cancellationToken) =>
+        _reader is not null && await _reader.WaitAsync(_entry, cancellationToken).ConfigureAwait(false);
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_run is { } run)
+            await run.DisposeAsync().ConfigureAwait(false);
+        _run = null;
+    }
+
+    private async ValueTask<bool> MoveAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            if (journal.Fresh.Take(Next) is { } fresh)
+            {
+                await DisposeAsync().ConfigureAwait(false);
+                return Take(fresh);
+            }
+            try
+            {
+                while (_run is not null && _runToken == cancellationToken && await _run.MoveNextAsync().ConfigureAwait(false))
+                {
+                    if (Take(JournalReader.Verified(_ledger, _run.Current)))
+                        return true;
+                }
+                await DisposeAsync().ConfigureAwait(false);
+                if (!await BeginRunAsync(cancellationToken).ConfigureAwait(false))
+                    return false;
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger && _reader is not null)
+            {
+                if (!await journal.HasMovedAsync(_ledger, _reader.Id, cancellationToken).ConfigureAwait(false))
+                    throw;
+                await DisposeAsync().ConfigureAwait(false);
+                _reader = null; // and go on in the ledger that has the same entries
+            }
+        }
+    }
+
+    /// <summary>Begins to read what is confirmed of the ledger that holds the next record.</summary>
+    private async ValueTask<bool> BeginRunAsync(CancellationToken cancellationToken)
+    {
+        var (chain, link) = await journal.SearchAsync(Next, LinkOfAsync, cancellationToken).ConfigureAwait(false);
+        _reader = await journal.OpenAsync(link.Id, cancellationToken).ConfigureAwait(false);
+        if (_index is null || _ledger != link.Id)
+            Enter(link.Id, Next == link.First ? new EntryId(0)
+                : await journal.FindAsync(link.Id, _reader, Next, cancellationToken).ConfigureAwait(false));
+        var isClosed = _reader.IsClosed; // before the last entry, which does not move once it is closed
+        var last = _reader.LastAddConfirmed;
+        if (_entry > last)
+            return isClosed && link != chain.Manifest.Recent[^1]
+                ? throw Hole(link, await chain.WholeAsync(cancellationToken).ConfigureAwait(false)) : false;
+        (_run, _runToken) = (_reader.ReadAsync(_entry, last, cancellationToken).GetAsyncEnumerator(cancellationToken), cancellationToken);
+        return true;
+    }
+
+    private static async ValueTask<(JournalChain Chain, JournalLedger Link)> LinkOfAsync(
+        JournalChain chain, JournalOffset offset, CancellationToken cancellationToken) => offset < chain.Manifest.Start
+        ? throw new DaybookException(ErrorCode.Truncated, $"Offset {offset} was truncated; the journal starts at {chain.Manifest.Start}.")
+        : (chain, await chain.LedgerOfAsync(offset, cancellationToken).ConfigureAwait(false));
+
+    private void Enter(LedgerId ledger, EntryId entry) => (_index, _ledger, _entry) = (journal.IndexOf(ledger), ledger, entry);
+
+    /// <summary>Takes an entry in, unless all its records lie before the next one.</summary>
+    private bool Take(JournalEntry entry)
+    {
+        var frame = entry.Frame;
+        if (_last is { } last && (frame.First != last.Next || frame.Epoch < last.Epoch))
+            throw new DaybookException(ErrorCode.Corrupted,
+                $"Entry {entry.Entry} of ledger {entry.Ledger} starts at offset {frame.First} in epoch {frame.Epoch}, after " +
+                $"offset {last.Next} in epoch {last.Epoch}.");
+        if (frame.First > Next)
+            throw new DaybookException(ErrorCode.Corrupted,
+                $"Entry {entry.Entry} of ledger {entry.Ledger} starts at offset {frame.First}, where {Next} is expected.");
+        if (_index is null || _ledger != entry.Ledger)
+            Enter(entry.Ledger, default);
+        (_last, _entry) = (frame, new EntryId(entry.Entry + 1L));
+        _index!.Note(new EntryId(entry.Entry), frame.First);
+        _ahead = frame.Next > Next ? entry : null;
+        return _ahead is not null;
+    }
+
+    private DaybookException Hole(JournalLedger link, JournalManifest manifest) => new(ErrorCode.Corrupted,
+        $"Ledger {link.Id} ends before offset {Next}, but the next ledger starts at " +
+        $"{manifest.Ledgers.First(ledger => ledger.First > Next).First}.");
+}

@@ -1,0 +1,154 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// What the coordinator keeps of a journal: its writer's epoch, its ledgers in order, where it begins, and its newest recovery point.
+/// Changed only by compare-and-set; an owner that loses one stops (invariants J2, L20). The older links of a long chain are in pages:
+/// <see cref="JournalChain"/> searches them, and <see cref="ManifestRecord"/> reads and writes the whole.
+/// </summary>
+internal sealed record JournalManifest
+{
+    private const int RewrittenFormat = 2;
+
+    private const int SealedFormat = 3;
+
+    /// <summary>The newest that can be read: chains with pages.</summary>
+    private const int NewestFormat = 4;
+
+    /// <summary>The earliest format that has all that the manifest uses.</summary>
+    public int Format { get; init; } = 1;
+
+    public Epoch Epoch { get; init; }
+
+    /// <summary>The pages with the links before <see cref="Recent"/>; null when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ChainPart>? Earlier { get; init; }
+
+    /// <summary>The newest links, among them the last.</summary>
+    [JsonPropertyName("ledgers")]
+    public IReadOnlyList<JournalLedger> Recent { get; init; } = [];
+
+    /// <summary>All links. It throws for a manifest with pages, so that no caller takes a part of the chain for the whole.</summary>
+    internal IReadOnlyList<JournalLedger> Ledgers
+    {
+        get => Earlier is null ? Recent : throw new InvalidOperationException("The older links are in pages; read the whole manifest.");
+        init => (Earlier, Recent) = (null, value);
+    }
+
+    /// <summary>The first offset that is still kept.</summary>
+    public JournalOffset Start { get; init; }
+
+    /// <summary>The offset after the snapshots that stand for truncated events: without them there are streams without their states.
+    /// 0 when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public JournalOffset States { get; init; }
+
+    [JsonPropertyName("checkpoint")]
+    public RecoveryPoint? RecoveryPoint { get; init; }
+
+    /// <summary>Ledgers that were truncated and whose deletion may not be done; null when there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LedgerId>? Truncated { get; init; }
+
+    /// <summary>Whether its records are about to go on in another book. An owner that finds it so settles that first
+    /// (<see cref="BookSuccession"/>).</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSealed { get; init; }
+
+    /// <summary>Every ledger that must exist, or may, in any role.</summary>
+    internal IEnumerable<LedgerId> Named =>
+        [.. Ledgers.Select(ledger => ledger.Stored), .. Truncated ?? [],
+            .. RecoveryPoint is { } point ? [point.Ledger] : (ReadOnlySpan<LedgerId>)[]];
+
+    /// <summary>The ledger that holds an offset; the first or last for one before the start or after the end.</summary>
+    public JournalLedger LedgerOf(JournalOffset offset) => Ledgers.Holding(offset);
+
+    /// <summary>A ledger of the chain; null for one that was truncated or never was in it.</summary>
+    public JournalLedger? Find(LedgerId ledger) => Ledgers.IndexOf(ledger) is var at and >= 0 ? Ledgers[at] : null;
+
+    /// <summary>Whether no event was deleted since an earlier state of the manifest.</summary>
+    public bool HasAllOf(JournalManifest earlier) =>
+        Start == earlier.Start && Ledgers.All(ledger => earlier.Find(ledger.Id) is not { } before || before.Stored == ledger.Stored);
+
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(
+        Earlier is not null ? this with { Format = NewestFormat }
+        : IsSealed ? this with { Format = SealedFormat }
+        : Ledgers.Any(ledger => ledger.Rewritten is not null) ? this with { Format = RewrittenFormat }
+        : this, JournalManifestJson.Default.JournalManifest);
+
+    public static JournalManifest Parse(string key, ReadOnlySpan<byte> bytes)
+    {
+        JournalManifest? manifest;
+        try
+        {
+            manifest = JsonSerializer.Deserialize(bytes, JournalManifestJson.Default.JournalManifest);
+        }
+        catch (JsonException e)
+        {
+            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' is not a journal record: {e.Message}", e);
+        }
+        if (manifest?.Format > NewestFormat)
+            throw new DaybookException(ErrorCode.NewerFormat,
+                $"The coordination record '{key}' has format {manifest.Format}; this version reads up to {NewestFormat}.");
+        if (manifest?.Recent is null || manifest.Recent.Contains(null!) || manifest is { Earlier: not null, Recent.Count: 0 })
+            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' names no ledgers.");
+        if (!ChainPart.AreValid(manifest.Earlier ?? []))
+            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' has a damaged reference to older ledgers.");
+        return manifest;
+    }
+}
+
+/// <summary>One link of the chain.</summary>
+/// <param name="Id">The ledger.</param>
+/// <param name="First">The offset of its first record.</param>
+internal sealed record JournalLedger(LedgerId Id, JournalOffset First)
+{
+    /// <summary>The ledger that has its records since some of their events expired; null while it has them itself. Locations name
+    /// <see cref="Id"/> all the same.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LedgerId? Rewritten { get; init; }
+
+    /// <summary>The ledger to read.</summary>
+    [JsonIgnore]
+    public LedgerId Stored => Rewritten ?? Id;
+}
+
+/// <summary>A recovery point: a closed ledger that holds everything an owner must know as of an offset.</summary>
+/// <param name="Ledger">The ledger it stands in.</param>
+/// <param name="Offset">Replay continues here.</param>
+internal sealed record RecoveryPoint(LedgerId Ledger, JournalOffset Offset);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UseStringEnumConverter = true,
+    Converters = [typeof(EpochConverter), typeof(LedgerIdConverter), typeof(JournalOffsetConverter)])]
+[JsonSerializable(typeof(JournalManifest))]
+[JsonSerializable(typeof(ChainPage))]
+[JsonSerializable(typeof(LedgerOrigin))]
+internal sealed partial class JournalManifestJson : JsonSerializerContext;
+
+internal sealed class EpochConverter : JsonConverter<Epoch>
+{
+    public override Epoch Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => new(reader.GetInt64());
+
+    public override void Write(Utf8JsonWriter writer, Epoch value, JsonSerializerOptions options) => writer.WriteNumberValue(value.Value);
+}
+
+internal sealed class LedgerIdConverter : JsonConverter<LedgerId>
+{
+    public override LedgerId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => new(reader.GetInt64());
+
+    public override void Write(Utf8JsonWriter writer, LedgerId value, JsonSerializerOptions options) =>
+        writer.WriteNumberValue(value.Value);
+}
+
+internal sealed class JournalOffsetConverter : JsonConverter<JournalOffset>
+{
+    public override JournalOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        new(reader.GetInt64());
+
+    public override void Write(Utf8JsonWriter writer, JournalOffset value, JsonSerializerOptions options) =>
+        writer.WriteNumberValue(value.Value);
+}

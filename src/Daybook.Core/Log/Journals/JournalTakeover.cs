@@ -1,0 +1,141 @@
+using Daybook.Coordination;
+using Daybook.Ledgers;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Log;
+
+/// <summary>Carries out the effects of <see cref="TakeoverMachine"/>, one after the other.</summary>
+/// <param name="ledgers">Where the ledgers are.</param>
+/// <param name="coordinator">Where the manifest is.</param>
+/// <param name="journal">The journal.</param>
+/// <param name="scheduler">Runs what waits.</param>
+/// <param name="followed">Has read the journal before; null when nothing has.</param>
+/// <param name="known">The manifest as it was read before. If it has changed since, the compare-and-set fails,
+/// and the takeover begins again.</param>
+internal sealed class JournalTakeover(
+    ILedgerStore ledgers, ICoordinator coordinator, JournalIdentity journal, Scheduler scheduler, JournalReader? followed = null,
+    CoordinationRecord? known = null)
+{
+    private readonly string _key = journal.Key;
+    private readonly JournalReader _reader = followed
+        ?? new JournalReader(ledgers, journal.Key, new JournalManifest(), new ChainPages(coordinator, journal.Key));
+    private JournalManifest? _found;
+    private ILedgerWriter? _writer;
+    private ILease? _lease;
+
+    /// <summary>Writes the manifest.</summary>
+    public ManifestRecord Record { get; init; } = new(coordinator, journal.Key);
+
+    /// <summary>Takes the journal over only if the lease is still valid once the manifest has been read.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/> when it is not; <see cref="ErrorCode.StaleEpoch"/> when another
+    /// owner was faster.</exception>
+    public ValueTask<Journal> RunAsync(ILease lease, CancellationToken cancellationToken)
+    {
+        _lease = lease;
+        return RunAsync(lease.Epoch, cancellationToken);
+    }
+
+    /// <summary>Takes the journal over from any owner. The holder of a lease uses the other overload.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.StaleEpoch"/> when another owner was faster.</exception>
+    public async ValueTask<Journal> RunAsync(Epoch leaseEpoch, CancellationToken cancellationToken)
+    {
+        var machine = new TakeoverMachine(leaseEpoch);
+        var effect = TakeoverMachine.Start;
+        while (true)
+        {
+            switch (effect)
+            {
+                case TakeoverEffect.Done done:
+                    if (done.Emptied is { } emptied)
+                        await ledgers.DeleteAsync(emptied, cancellationToken).ConfigureAwait(false);
+                    foreach (var truncated in done.Manifest.Truncated ?? [])
+                        await ledgers.DeleteAsync(truncated, cancellationToken).ConfigureAwait(false);
+                    await Record.SweepAsync(_found, done.Manifest, cancellationToken).ConfigureAwait(false);
+                    return Taken(done);
+                case TakeoverEffect.StepDown down:
+                    if (down.Orphan is { } orphan)
+                        await ledgers.DeleteAsync(orphan, cancellationToken).ConfigureAwait(false);
+                    if (known is not null)
+                    {
+                        (known, _writer, machine, effect) = (null, null, new TakeoverMachine(leaseEpoch), TakeoverMachine.Start);
+                        break;
+                    }
+                    throw new DaybookException(ErrorCode.StaleEpoch, $"Another owner took over '{_key}' at the same time.");
+                default:
+                    effect = await StepAsync(machine, effect, cancellationToken).ConfigureAwait(false);
+                    break;
+            }
+        }
+    }
+
+    private Journal Taken(TakeoverEffect.Done done)
+    {
+        _reader.Manifest = done.Manifest;
+        return new Journal(ledgers, Record, journal, _reader, done.Version, _writer!, done.Next, scheduler);
+    }
+
+    private async ValueTask<TakeoverEffect> StepAsync(TakeoverMachine machine, TakeoverEffect effect, CancellationToken cancellationToken)
+    {
+        switch (effect)
+        {
+            case TakeoverEffect.ReadManifest:
+                var read = known ?? await coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false);
+                var manifest = _found = read is null ? null : JournalManifest.Parse(_key, read.Value.Span);
+                if (manifest is { IsSealed: true })
+                    await BookSuccession.SettleAsync(coordinator, cancellationToken).ConfigureAwait(false);
+                if (_lease is not null)
+                    LeaseCheck.ThrowIfInvalid(_lease);
+                return machine.ManifestRead(manifest, read?.Version ?? 0);
+            case TakeoverEffect.OpenLedger open:
+                return await OpenAsync(machine, open.Ledger.Stored, cancellationToken).ConfigureAwait(false);
+            case TakeoverEffect.RecoverLedger recover:
+                var recovered = await ledgers.RecoverAsync(recover.Ledger.Stored, cancellationToken).ConfigureAwait(false);
+                return machine.LedgerClosed(await LastOfAsync(recovered, cancellationToken).ConfigureAwait(false));
+            case TakeoverEffect.CreateLedger create:
+                var origin = journal.Link(create.Epoch, create.First, create.Previous);
+                _writer = await ledgers.CreateAsync(origin.ToBytes(), cancellationToken).ConfigureAwait(false);
+                return machine.LedgerCreated(_writer.Id);
+            case TakeoverEffect.WriteManifest write:
+                return await WriteAsync(machine, write, cancellationToken).ConfigureAwait(false);
+            default:
+                throw new InvalidOperationException($"No step for {effect}.");
+        }
+    }
+
+    private async ValueTask<TakeoverEffect> WriteAsync(
+        TakeoverMachine machine, TakeoverEffect.WriteManifest write, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (stored, version) = await Record.WriteAsync(write.Manifest, write.ExpectedVersion, cancellationToken).ConfigureAwait(false);
+            machine.Stored(stored);
+            known = null;
+            return _writer is null ? machine.EpochRaised(version) : machine.LedgerListed(version);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+        {
+            return machine.WriteLost();
+        }
+    }
+
+    private async ValueTask<TakeoverEffect> OpenAsync(TakeoverMachine machine, LedgerId ledger, CancellationToken cancellationToken)
+    {
+        var opened = await _reader.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
+        return opened.IsClosed
+            ? machine.LedgerClosed(await LastOfAsync(opened, cancellationToken).ConfigureAwait(false))
+            : machine.LedgerIsOpen();
+    }
+
+    /// <summary>The frame of the last entry of a closed ledger; null when it is empty.</summary>
+    private async ValueTask<EntryFrame?> LastOfAsync(ILedgerReader closed, CancellationToken cancellationToken)
+    {
+        if (closed.LastAddConfirmed == EntryId.None)
+            return null;
+        var (last, at) = (closed.LastAddConfirmed, (uint)closed.LastAddConfirmed.Value);
+        var frame = _reader.Replayed.Find(closed.Id, at, at) is [var replayed]
+            ? replayed.Frame
+            : EntryFrame.Open((await closed.ReadAsync(last, cancellationToken).ConfigureAwait(false)).Data.Span, closed.Id, last);
+        _reader.Keep(closed, frame.First); // the replay begins there
+        return frame;
+    }
+}

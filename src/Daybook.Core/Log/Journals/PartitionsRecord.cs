@@ -1,0 +1,54 @@
+using System.Globalization;
+using System.Text;
+using Daybook.Coordination;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// The record <c>book/partitions</c>: the number of partitions and, for a book that was moved into a cluster that had used its ledger ids,
+/// where those ledgers are. Both are in one record because every release reads it first: one that does not know relocation fails here,
+/// before it can take another book's ledgers for its own.
+/// </summary>
+internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation = null)
+{
+    public const string Key = "book/partitions";
+    private const int MostPartitions = 4096;
+
+    /// <summary>Null when there is no book.</summary>
+    public static async ValueTask<PartitionsRecord?> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
+        await coordinator.ReadAsync(Key, cancellationToken).ConfigureAwait(false) is { } record
+            ? Parse(Encoding.ASCII.GetString(record.Value.Span)) : null;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
+    public static PartitionsRecord Parse(string text) => text.Split(' ') switch
+    {
+        [var count] when Number(count) is > 0 and <= MostPartitions and { } partitions => new((int)partitions),
+        [var count, "relocated", var last, "to", var start] when Number(count) is > 0 and <= MostPartitions and { } partitions
+            && Number(last) is { } highest && Number(start) is { } first && first > highest =>
+            new((int)partitions, new LedgerRelocation(new LedgerId(highest), first)),
+        _ => throw new DaybookException(ErrorCode.Corrupted,
+            $"The coordination record '{Key}' holds '{text}', which is not a number of partitions."),
+    };
+
+    public byte[] ToBytes() => Encoding.ASCII.GetBytes(ToString());
+
+    public override string ToString() => Relocation is { } moved
+        ? string.Create(CultureInfo.InvariantCulture, $"{Count} relocated {moved.Last.Value} to {moved.Start}")
+        : Count.ToString(CultureInfo.InvariantCulture);
+
+    private static long? Number(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+}
+
+/// <summary>Where a store keeps the ledgers that a book brought along. Ledgers created later have the same id in book and store.</summary>
+/// <param name="Last">The highest ledger id that the book had used when it came.</param>
+/// <param name="Start">The store's id for the book's ledger 0; the others follow.</param>
+internal sealed record LedgerRelocation(LedgerId Last, long Start)
+{
+    public LedgerId InStore(LedgerId ledger) => ledger.Value >= 0 && ledger.Value <= Last.Value ? new(Start + ledger.Value) : ledger;
+
+    /// <summary>Null for a ledger that had its id before the book came, and so is not the book's.</summary>
+    public LedgerId? InBook(LedgerId stored) =>
+        stored.Value >= Start && stored.Value - Start <= Last.Value ? new LedgerId(stored.Value - Start)
+        : stored.Value > Last.Value ? stored : null;
+}

@@ -1,0 +1,32 @@
+using Daybook.Coordination;
+
+namespace Daybook.Core.Log;
+
+/// <summary>Writes coordination records, and settles writes of unknown outcome by content (invariants C2, L11).</summary>
+internal static class SettledWrite
+{
+    /// <param name="coordinator">Where the record is.</param>
+    /// <param name="key">Its key.</param>
+    /// <param name="value">No other writer writes the same.</param>
+    /// <param name="expectedVersion">The version it replaces; null to create it.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The version the record has now.</returns>
+    public static async ValueTask<long> WriteAsync(
+        ICoordinator coordinator, string key, byte[] value, long? expectedVersion, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var written = expectedVersion is { } version
+                ? await coordinator.UpdateAsync(key, value, version, cancellationToken).ConfigureAwait(false)
+                : await coordinator.CreateAsync(key, value, cancellationToken).ConfigureAwait(false);
+            return written.Version;
+        }
+        catch (InDoubtException)
+        {
+            var now = await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+            if (now is not null && now.Value.Span.SequenceEqual(value))
+                return now.Version;
+            throw;
+        }
+    }
+}

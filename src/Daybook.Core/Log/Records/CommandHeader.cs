@@ -1,0 +1,92 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Log;
+
+/// <summary>What every record of a command begins with: where its events come from. Read back as <see cref="RecordedCommand"/>.</summary>
+/// <param name="CommandId">The command.</param>
+/// <param name="TimeTicks">UTC ticks at which it was decided.</param>
+/// <param name="Options">Causation, correlation, tenant, trace context, and headers of the application (format 3).</param>
+/// <param name="Fingerprint">Of the command, to refuse another one under its id; 0 for none.</param>
+internal readonly record struct CommandHeader(CommandId CommandId, long TimeTicks, CommandOptions Options, ulong Fingerprint)
+{
+    /// <summary>Who else prepares the command's transaction; null where that is not recorded. Format 3.</summary>
+    public IReadOnlyList<ParticipantEpoch>? Participants { get; init; }
+
+    /// <summary>What the handler returned beside its events, an <see cref="EventData"/>; null for nothing. Format 4.</summary>
+    public object? Result { get; init; }
+
+    /// <summary>The header that recorded metadata came from.</summary>
+    public static CommandHeader Of(EventMetadata metadata, ulong fingerprint) => new(
+        metadata.CommandId, metadata.Time.UtcTicks,
+        new CommandOptions
+        {
+            CausationId = metadata.CausationId,
+            CorrelationId = metadata.CorrelationId,
+            Tenant = metadata.Tenant,
+            Headers = metadata.Headers,
+            TraceParent = metadata.TraceParent,
+        },
+        fingerprint);
+
+    public static CommandHeader Read(ref RecordDecoder decoder)
+    {
+        var command = RecordedCommand.Read(ref decoder);
+        return Of(command.Metadata(), command.Fingerprint);
+    }
+
+    public void Write(RecordEncoder encoder)
+    {
+        encoder.WriteGuid(CommandId.Value);
+        encoder.WriteInt64(TimeTicks);
+        var fields = (Options.CausationId is null ? HeaderFields.None : HeaderFields.Causation)
+            | (Options.CorrelationId is null ? HeaderFields.None : HeaderFields.Correlation)
+            | (Options.Tenant is null ? HeaderFields.None : HeaderFields.Tenant)
+            | (Options.TraceParent is null ? HeaderFields.None : HeaderFields.Trace)
+            | (Fingerprint == 0 ? HeaderFields.None : HeaderFields.Fingerprint)
+            | (Options.Headers is null ? HeaderFields.None : HeaderFields.Custom)
+            | (Participants is null ? HeaderFields.None : HeaderFields.Participants)
+            | (Result is null ? HeaderFields.None : HeaderFields.Attributes);
+        encoder.WriteByte((byte)fields);
+        if (Fingerprint != 0)
+            encoder.WriteInt64((long)Fingerprint);
+        if ((fields & ~HeaderFields.Fingerprint) == HeaderFields.None)
+            return;
+        WriteOptional(encoder, Options.CausationId);
+        WriteOptional(encoder, Options.CorrelationId);
+        WriteOptional(encoder, Options.Tenant);
+        WriteOptional(encoder, Options.TraceParent);
+        if (Options.Headers is not null)
+            CustomHeaders.Write(encoder, Options.Headers);
+        if (Participants is not null)
+            ParticipantEpoch.Write(encoder, Participants);
+        if (Result is EventData result)
+            CommandAttributes.Write(encoder, result);
+    }
+
+    private static void WriteOptional(RecordEncoder encoder, string? text)
+    {
+        if (text is not null)
+            encoder.WriteText(text);
+    }
+}
+
+/// <summary>Which optional fields a command header has; the numbers are stored.</summary>
+[Flags]
+internal enum HeaderFields : byte
+{
+    None = 0,
+    Causation = 1,
+    Correlation = 2,
+    Tenant = 4,
+    Trace = 8,
+    Fingerprint = 16,
+    Custom = 32,
+    Participants = 64,
+    Attributes = 128,
+
+    /// <summary>Every field that is a text.</summary>
+    Texts = Causation | Correlation | Tenant | Trace,
+
+    /// <summary>Every field with a length of 4 bytes.</summary>
+    Blocks = Custom | Participants | Attributes,
+}

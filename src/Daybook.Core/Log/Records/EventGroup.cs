@@ -1,0 +1,106 @@
+using System.Runtime.CompilerServices;
+using Daybook.Core.Common;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Log;
+
+/// <summary>The events of one stream in one record. Groups carry the place of the stream's previous record:
+/// a chain read backwards.</summary>
+internal readonly ref struct EventGroup
+{
+    private EventGroup(ReadOnlySpan<byte> stream, long firstVersion, int count, Location previous, int eventsStart,
+        ReadOnlySpan<byte> events)
+    {
+        Stream = stream;
+        FirstVersion = firstVersion;
+        Count = count;
+        Previous = previous;
+        EventsStart = eventsStart;
+        Events = events;
+    }
+
+    /// <summary>The stream's name in UTF-8.</summary>
+    public ReadOnlySpan<byte> Stream { get; }
+
+    public long FirstVersion { get; }
+
+    public int Count { get; }
+
+    /// <summary>Where the stream's events before <see cref="FirstVersion"/> stand; none for the first.</summary>
+    public Location Previous { get; }
+
+    /// <summary>Where the events begin in the record's body: <see cref="Count"/> times a <see cref="StoredEvent"/>.</summary>
+    public int EventsStart { get; }
+
+    /// <summary>The encoded events.</summary>
+    public ReadOnlySpan<byte> Events { get; }
+
+    /// <summary>Whether the events have expired. Zeros stand in their place (<see cref="SparseEntry"/>),
+    /// with which no event begins.</summary>
+    public bool HasExpired => Events.Length >= StoredEvent.LeastBytes && !Events[..StoredEvent.LeastBytes].ContainsAnyExcept((byte)0);
+
+    public long LastVersion => FirstVersion + Count - 1;
+
+    /// <summary>Writes the head of a group; the caller writes the events, then calls <see cref="End"/>.</summary>
+    /// <returns>The place for <see cref="End"/>.</returns>
+    public static int Begin(RecordEncoder encoder, string stream, long firstVersion, int count, Location previous)
+    {
+        encoder.WriteText(stream);
+        encoder.WriteVarint(firstVersion);
+        encoder.WriteVarint(count);
+        encoder.WriteLocation(previous);
+        return encoder.BeginLength();
+    }
+
+    public static void End(RecordEncoder encoder, int place) => encoder.EndLength(place);
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static EventGroup Read(scoped ref RecordDecoder decoder)
+    {
+        var stream = decoder.ReadBytes();
+        var firstVersion = decoder.ReadVarint();
+        var count = decoder.ReadCountOf(StoredEvent.LeastBytes);
+        var previous = decoder.ReadLocation();
+        var events = decoder.ReadBlock();
+        if (firstVersion < 1 || firstVersion > long.MaxValue - count || count < 1)
+            throw Damaged(firstVersion, count);
+        return new EventGroup(stream, firstVersion, count, previous, decoder.Position - events.Length, events);
+    }
+
+    private static DaybookException Damaged(long firstVersion, int count) =>
+        new(ErrorCode.Corrupted, $"A journal record holds {count} events of a stream from version {firstVersion}.");
+}
+
+/// <summary>The groups that a record ends with.</summary>
+internal ref struct EventGroups
+{
+    private const int LeastGroupBytes = 8;
+    private RecordDecoder _decoder;
+
+    private EventGroups(int count, RecordDecoder decoder)
+    {
+        Left = count;
+        _decoder = decoder;
+    }
+
+    /// <summary>How many have not been read yet.</summary>
+    public int Left { get; private set; }
+
+    /// <summary>Those of any record of a journal, also of one that was only prepared.</summary>
+    public static EventGroups Of(RecordCursor record) => record.Kind switch
+    {
+        RecordKind.Events => EventsRecord.Read(record.Body).Groups,
+        RecordKind.Decision => DecisionRecord.Read(record.Body).Own.Groups,
+        RecordKind.Prepared => PreparedRecord.Read(record.Body).Groups,
+        _ => default,
+    };
+
+    public static EventGroups Read(scoped ref RecordDecoder decoder) => new(decoder.ReadCountOf(LeastGroupBytes), decoder);
+
+    /// <summary>Reads the next; only while there are any <see cref="Left"/>.</summary>
+    public EventGroup Next()
+    {
+        Left--;
+        return EventGroup.Read(ref _decoder);
+    }
+}

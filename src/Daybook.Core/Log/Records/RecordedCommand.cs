@@ -1,0 +1,101 @@
+using System.Buffers.Binary;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Log;
+
+/// <summary>A <see cref="CommandHeader"/> as it stands in a record; each part is read when it is asked for.</summary>
+internal readonly ref struct RecordedCommand
+{
+    private const int TimeAt = 16;
+    private const int FieldsAt = TimeAt + sizeof(long);
+    private const int FingerprintAt = FieldsAt + 1;
+    private readonly ReadOnlySpan<byte> _bytes;
+
+    private RecordedCommand(ReadOnlySpan<byte> bytes) => _bytes = bytes;
+
+    /// <summary>The whole header, for a record that takes it over.</summary>
+    public ReadOnlySpan<byte> Bytes => _bytes;
+
+    public CommandId Id
+    {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        get => new(new Guid(_bytes[..TimeAt]));
+    }
+
+    /// <summary>When it was decided.</summary>
+    public DateTimeOffset Time => new RecordDecoder(_bytes[TimeAt..]).ReadTime();
+
+    /// <summary>Distinguishes the command from another under its id; 0 when the record has none.</summary>
+    public ulong Fingerprint => Has(HeaderFields.Fingerprint) ? BinaryPrimitives.ReadUInt64LittleEndian(_bytes[FingerprintAt..]) : 0;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static RecordedCommand Read(scoped ref RecordDecoder decoder)
+    {
+        var start = decoder.Position;
+        decoder.Skip(FieldsAt);
+        var fields = (HeaderFields)decoder.ReadByte();
+        if ((fields & HeaderFields.Fingerprint) != 0)
+            decoder.Skip(sizeof(ulong));
+        if ((fields & ~HeaderFields.Fingerprint) != 0)
+            SkipFields(ref decoder, fields);
+        return new RecordedCommand(decoder.Since(start));
+    }
+
+    public EventMetadata Metadata()
+    {
+        var decoder = new RecordDecoder(_bytes);
+        decoder.Skip(TimeAt);
+        var time = decoder.ReadTime();
+        decoder.Skip(Has(HeaderFields.Fingerprint) ? 1 + sizeof(ulong) : 1);
+        return new EventMetadata
+        {
+            CommandId = Id,
+            Time = time,
+            CausationId = Has(HeaderFields.Causation) ? decoder.ReadText() : null,
+            CorrelationId = Has(HeaderFields.Correlation) ? decoder.ReadText() : null,
+            Tenant = Has(HeaderFields.Tenant) ? decoder.ReadText() : null,
+            TraceParent = Has(HeaderFields.Trace) ? decoder.ReadText() : null,
+            Headers = Has(HeaderFields.Custom) ? CustomHeaders.Read(decoder.ReadBlock()) : null,
+        };
+    }
+
+    /// <summary>Who else prepares the command's transaction; none where that is not recorded.</summary>
+    public List<ParticipantEpoch> Participants() =>
+        Has(HeaderFields.Participants) ? ParticipantEpoch.Read(Block(HeaderFields.Participants)) : [];
+
+    /// <summary>What the handler returned beside its events; null for nothing.</summary>
+    public EventData? Result() => Has(HeaderFields.Attributes) ? CommandAttributes.Result(Block(HeaderFields.Attributes)) : null;
+
+    private static void SkipFields(ref RecordDecoder decoder, HeaderFields fields)
+    {
+        SkipTexts(ref decoder, fields);
+        SkipBlocks(ref decoder, fields);
+    }
+
+    private static void SkipTexts(ref RecordDecoder decoder, HeaderFields fields)
+    {
+        for (var texts = BitOperations.PopCount((uint)(fields & HeaderFields.Texts)); texts > 0; texts--)
+            decoder.ReadBytes();
+    }
+
+    private static void SkipBlocks(ref RecordDecoder decoder, HeaderFields fields)
+    {
+        for (var blocks = BitOperations.PopCount((uint)(fields & HeaderFields.Blocks)); blocks > 0; blocks--)
+            decoder.ReadBlock();
+    }
+
+    /// <summary>A block that the header has. They stand in the order of their flags.</summary>
+    private ReadOnlySpan<byte> Block(HeaderFields block)
+    {
+        var decoder = new RecordDecoder(_bytes);
+        var fields = (HeaderFields)_bytes[FieldsAt];
+        decoder.Skip(Has(HeaderFields.Fingerprint) ? FingerprintAt + sizeof(ulong) : FingerprintAt);
+        SkipTexts(ref decoder, fields);
+        SkipBlocks(ref decoder, fields & (block - 1));
+        return decoder.ReadBlock();
+    }
+
+    private bool Has(HeaderFields field) => ((HeaderFields)_bytes[FieldsAt] & field) != 0;
+}

@@ -1,0 +1,43 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Log;
+
+/// <summary>Kind <see cref="RecordKind.Snapshot"/>: a stream's state at a version, in the serializer's bytes.</summary>
+internal readonly ref struct SnapshotRecord
+{
+    private SnapshotRecord(ReadOnlySpan<byte> stream, long version, long fingerprint, ReadOnlySpan<byte> state)
+    {
+        Stream = stream;
+        Version = version;
+        Fingerprint = fingerprint;
+        State = state;
+    }
+
+    /// <summary>The stream's name in UTF-8.</summary>
+    public ReadOnlySpan<byte> Stream { get; }
+
+    public long Version { get; }
+
+    /// <summary>The shape of the state type that was written; another shape is not read.</summary>
+    public long Fingerprint { get; }
+
+    public ReadOnlySpan<byte> State { get; }
+
+    /// <summary>Writes everything before the state; the caller writes that, then calls <see cref="End"/>.</summary>
+    /// <returns>The place for <see cref="End"/>.</returns>
+    public static int Begin(RecordEncoder encoder, string stream, long version, long fingerprint)
+    {
+        encoder.WriteText(stream);
+        encoder.WriteVarint(version);
+        encoder.WriteInt64(fingerprint);
+        return encoder.BeginLength();
+    }
+
+    public static void End(RecordEncoder encoder, int place) => encoder.EndLength(place);
+
+    public static SnapshotRecord Read(ReadOnlySpan<byte> body)
+    {
+        var decoder = new RecordDecoder(body);
+        return new SnapshotRecord(decoder.ReadBytes(), decoder.ReadVarint(), decoder.ReadInt64(), decoder.ReadBlock());
+    }
+}

@@ -1,0 +1,148 @@
+using System.Runtime.InteropServices;
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// Writes down what an owner knows, an entry at a time, while the partition goes on. First come the commands up to <see cref="Offset"/>,
+/// less those that newer ones have pushed out meanwhile; then, as they are by then, the transactions, and last the streams, which show what
+/// the transactions did. Replaying from the offset makes up for the rest, because a record applied twice changes nothing (invariant J6).
+/// </summary>
+internal sealed class RecoveryPointCapture : IDisposable
+{
+    private const int CommandsPerRecord = 2000;
+
+    /// <summary>Larger arrays would live on the large object heap, whose collections stop the program for long.</summary>
+    private const int EntryBytes = 64 * 1024;
+
+    private readonly Queue<EntryBuilder> _full = [];
+    private readonly List<KeyValuePair<Guid, Location>> _commands = [];
+    private readonly PartitionState _state;
+    private readonly LedgerId _ledger;
+    private readonly long _lastCommand;
+    private readonly int _places;
+    private EntryBuilder _open;
+    private long _command;
+    private int _place;
+    private int _streams;
+    private uint _entry;
+    private bool _isOver;
+
+    /// <param name="state">The owner's state, with all records before <paramref name="offset"/> applied.</param>
+    /// <param name="offset">Where a replay has to begin.</param>
+    /// <param name="ledger">The ledger it goes to.</param>
+    public RecoveryPointCapture(PartitionState state, JournalOffset offset, LedgerId ledger)
+    {
+        (_state, Offset, _ledger) = (state, offset, ledger);
+        (_lastCommand, _places) = (state.Commands.Added, state.Streams.Places);
+        _command = _lastCommand - state.Commands.Count;
+        _open = NewEntry();
+    }
+
+    public JournalOffset Offset { get; }
+
+    /// <summary>Gives out the next entry, sealed, for the caller to write and dispose; null when everything has been taken.</summary>
+    /// <param name="streams">The most streams in this slice.</param>
+    /// <param name="epoch">The owner's epoch.</param>
+    public EntryBuilder? Next(int streams, Epoch epoch)
+    {
+        if (_full.Count == 0 && !_isOver)
+        {
+            if (_command < _lastCommand)
+                WriteCommands();
+            if (_command == _lastCommand)
+                WriteRest(streams);
+            TurnPage();
+        }
+        if (!_full.TryDequeue(out var entry))
+            return null;
+        entry.Encoder.Require(_state.RecoveryFormat);
+        entry.Seal(epoch);
+        return entry;
+    }
+
+    public void Dispose()
+    {
+        _open.Dispose();
+        foreach (var entry in _full)
+            entry.Dispose();
+    }
+
+    private EntryBuilder NewEntry() => new(_ledger, _entry++, Offset, new RecordEncoder(EntryBytes));
+
+    /// <summary>Ends the open entry and begins another.</summary>
+    private void TurnPage()
+    {
+        _full.Enqueue(_open);
+        _open = NewEntry();
+    }
+
+    private void TurnPageIfFull()
+    {
+        if (_open.Encoder.Length > EntryBytes)
+            TurnPage();
+    }
+
+    private void WriteCommands()
+    {
+        var before = Math.Min(_command + CommandsPerRecord, _lastCommand);
+        _commands.Clear();
+        _commands.AddRange(_state.Commands.InOrder(_command, before));
+        _open.Begin(RecordKind.RecoveryCommands);
+        RecoveryCommandsRecord.Write(_open.Encoder, CollectionsMarshal.AsSpan(_commands));
+        _open.Complete();
+        _command = before;
+    }
+
+    private void WriteRest(int streams)
+    {
+        if (_place == 0)
+            WriteTransactions();
+        if (_place < _places)
+            WriteStreams(streams);
+        else
+            WriteEnd();
+    }
+
+    private void WriteTransactions()
+    {
+        foreach (var prepared in _state.Prepared.Values)
+        {
+            _open.Begin(RecordKind.RecoveryPrepared);
+            new RecoveryPreparedRecord(prepared.Id, prepared.At,
+                [.. prepared.Writes.Select(write => new PreparedWrite(write.Stream, write.LastVersion))]).Write(_open.Encoder);
+            _open.Complete();
+            TurnPageIfFull();
+        }
+        foreach (var (id, participants) in _state.Decided)
+        {
+            _open.Begin(RecordKind.RecoveryDecided);
+            new RecoveryDecidedRecord(id, participants).Write(_open.Encoder);
+            _open.Complete();
+            TurnPageIfFull();
+        }
+    }
+
+    private void WriteStreams(int most)
+    {
+        var slice = _state.Streams.Slice(_place, Math.Min(most, _places - _place));
+        _place += slice.Length;
+        _open.Begin(RecordKind.RecoveryStreams);
+        foreach (var head in slice)
+        {
+            if (head is not { Version: > 0 })
+                continue;
+            RecoveryStreamsRecord.Write(_open.Encoder, head.Name, new(head.Version, head.Last, head.SnapshotVersion, head.Snapshot));
+            _streams++;
+        }
+        _open.Complete();
+    }
+
+    private void WriteEnd()
+    {
+        _isOver = true;
+        _open.Begin(RecordKind.RecoveryEnd);
+        new RecoveryEndRecord(_streams).Write(_open.Encoder);
+        _open.Complete();
+    }
+}

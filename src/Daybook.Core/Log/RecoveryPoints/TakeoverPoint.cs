@@ -1,0 +1,39 @@
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// Bounds the number of ledgers that a takeover replays. A program that writes a few records and ends leaves a ledger each time, but may
+/// never reach <c>RecoveryPointEvery</c> or live long enough for a recovery point in the background. So the takeover itself writes one.
+/// </summary>
+internal static class TakeoverPoint
+{
+    /// <summary>No more than a manifest always holds itself.</summary>
+    public const int Ledgers = 128;
+
+    private const int StreamsPerSlice = 1000;
+
+    /// <summary>Takes a recovery point if many ledgers follow the last one. The partition must not serve yet.</summary>
+    public static async ValueTask TakeIfDueAsync(Journal journal, PartitionState state, CancellationToken cancellationToken)
+    {
+        var manifest = journal.Manifest;
+        if (manifest.Recent.Count <= Ledgers || manifest.Recent[^Ledgers].First <= (manifest.RecoveryPoint?.Offset ?? manifest.Start))
+            return;
+        var writer = await journal.CreateSideLedgerAsync(cancellationToken).ConfigureAwait(false);
+        await using var closing = writer.ConfigureAwait(false);
+        try
+        {
+            using var capture = new RecoveryPointCapture(state, journal.RecoveredNext, writer.Id);
+            while (capture.Next(StreamsPerSlice, journal.Epoch) is { } entry)
+            {
+                await writer.AppendAsync(entry.Bytes).ConfigureAwait(false);
+                entry.Dispose();
+            }
+            await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is DaybookException or OperationCanceledException)
+        {
+            await journal.DeleteSideLedgerAsync(writer.Id, CancellationToken.None).ConfigureAwait(false);
+            throw;
+        }
+        await journal.SetRecoveryPointAsync(new RecoveryPoint(writer.Id, journal.RecoveredNext), cancellationToken).ConfigureAwait(false);
+    }
+}

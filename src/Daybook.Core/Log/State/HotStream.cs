@@ -1,0 +1,41 @@
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Log;
+
+/// <summary>A stream in use: its folded state, and what its last change waits for.</summary>
+internal sealed class HotStream
+{
+    /// <summary>The fold of all events, those in flight included; null when it is not cached or the stream has none.</summary>
+    public object? State { get; set; }
+
+    /// <summary>What folded <see cref="State"/>; null when nobody did.</summary>
+    public AggregateModel? Model { get; set; }
+
+    /// <summary>True when <see cref="State"/> is the fold of all events; false when it must be loaded.</summary>
+    public bool IsLoaded { get; set; }
+
+    /// <summary>True when <see cref="State"/> may have data of somebody who was forgotten. It goes with the lock that is held.</summary>
+    public bool IsOutdated { get; set; }
+
+    /// <summary>Has the state loaded anew when it is needed.</summary>
+    public void Unload() => (Model, State, IsLoaded, IsOutdated) = (null, null, false, false);
+
+    /// <summary>The number of the batch that must be durable before an answer may show this stream.</summary>
+    public long ChangedIn { get; set; }
+
+    /// <summary>The number of the batch that must be durable before a transaction may rest on this stream: that of the last change, or 0
+    /// once another partition's journal holds its commit.</summary>
+    public long SafeAfter { get; set; }
+
+    /// <summary>No snapshot is tried before this version; 0 until the first attempt.</summary>
+    public long SnapshotDueAt { get; set; }
+
+    /// <summary>Set on use, cleared by the hand of the cache's clock.</summary>
+    public bool Referenced { get; set; }
+
+    /// <summary>The entry of the lock table, which alone sets it; null while nobody holds the stream or waits for it.</summary>
+    public object? Lock { get; set; }
+
+    /// <summary>Whether somebody holds the stream's lock or waits for it.</summary>
+    public bool IsLocked => Lock is not null;
+}

@@ -1,0 +1,109 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// The streams of a partition by name, found by text or by UTF-8 without making a string. Each keeps its place while it exists, so that
+/// they can be gone through a slice at a time while others come and go.
+/// </summary>
+internal sealed class StreamTable
+{
+    private const int InitialPlaces = 16;
+    private readonly Stack<int> _unused = [];
+    private StreamHead?[] _heads = new StreamHead?[InitialPlaces];
+    private PlaceIndex _index = new(InitialPlaces);
+
+    /// <summary>The places that are or were taken; a stream that comes later may take one of them.</summary>
+    public int Places { get; private set; }
+
+    public int Count => Places - _unused.Count;
+
+    public IEnumerable<StreamHead> All => _heads.Take(Places).OfType<StreamHead>();
+
+    /// <summary>Some of the places; null where no stream is.</summary>
+    public ReadOnlySpan<StreamHead?> Slice(int from, int most) => _heads.AsSpan(from, Math.Min(most, Places - from));
+
+    public StreamHead? Find(ReadOnlySpan<char> name) => PlaceOf(name, Hash(name)) is var place and >= 0 ? _heads[place] : null;
+
+    public StreamHead GetOrAdd(string name)
+    {
+        var hash = Hash(name);
+        return PlaceOf(name, hash) is var place and >= 0 ? _heads[place]! : Add(new StreamHead(name), hash);
+    }
+
+    [SkipLocalsInit]
+    public StreamHead GetOrAdd(ReadOnlySpan<byte> utf8)
+    {
+        Span<char> buffer = stackalloc char[StreamId.MaxLength];
+        var name = buffer[..Decode(utf8, buffer)];
+        return GetOrAdd(name, Hash(name));
+    }
+
+    /// <param name="name">The name.</param>
+    /// <param name="hash">Its <see cref="Hash"/>.</param>
+    public StreamHead GetOrAdd(ReadOnlySpan<char> name, uint hash) =>
+        PlaceOf(name, hash) is var place and >= 0 ? _heads[place]! : Add(new StreamHead(name.ToString()), hash);
+
+    /// <summary>A stream whose name has this hash, which is nearly always the only one; null when there is none.</summary>
+    public StreamHead? Likely(uint hash) => _index.First(hash).Place is var place and >= 0 ? _heads[place] : null;
+
+    /// <inheritdoc cref="PlaceIndex.Prefetch"/>
+    public void Prefetch(uint hash) => _index.Prefetch(hash);
+
+    /// <summary>Reads a name from a journal record.</summary>
+    /// <returns>The number of characters.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int Decode(ReadOnlySpan<byte> utf8, Span<char> name) =>
+        utf8.Length <= StreamId.MaxLength * 3 && Encoding.UTF8.TryGetChars(utf8, name[..StreamId.MaxLength], out var length)
+            ? length
+            : throw TooLong(utf8.Length);
+
+    /// <summary>Forgets a stream that got no event after all.</summary>
+    public void RemoveIfEmpty(StreamHead head)
+    {
+        if (head.Version != 0 || head.Hot is { IsLocked: true })
+            return;
+        var hash = Hash(head.Name);
+        if (PlaceOf(head.Name, hash) is not (var place and >= 0))
+            return;
+        _index.Remove(hash, place);
+        _heads[place] = null;
+        _unused.Push(place);
+    }
+
+    /// <summary>Depends on a seed of the process: names come from clients, which must not be able to choose what collides.</summary>
+    public static uint Hash(ReadOnlySpan<char> name) => (uint)string.GetHashCode(name);
+
+    private static DaybookException TooLong(int bytes) =>
+        new(ErrorCode.Corrupted, $"A stream name of {bytes} bytes stands in a journal record.");
+
+    private int PlaceOf(ReadOnlySpan<char> name, uint hash)
+    {
+        for (var probe = _index.First(hash); probe.Place >= 0; probe = _index.Next(probe))
+        {
+            if (name.SequenceEqual(_heads[probe.Place]!.Name))
+                return probe.Place;
+        }
+        return -1;
+    }
+
+    private StreamHead Add(StreamHead head, uint hash)
+    {
+        if (!_unused.TryPop(out var place))
+        {
+            if (Places == _heads.Length)
+                Grow();
+            place = Places++;
+        }
+        _heads[place] = head;
+        _index.Add(hash, place);
+        return head;
+    }
+
+    private void Grow()
+    {
+        Array.Resize(ref _heads, _heads.Length * 2);
+        _index = _index.Doubled();
+    }
+}

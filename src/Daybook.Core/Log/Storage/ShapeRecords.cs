@@ -1,0 +1,105 @@
+using System.Globalization;
+using System.Text.Json;
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook;
+
+/// <summary>
+/// The coordination records <c>shapes/0</c>, <c>shapes/1</c> and so on, which hold the shapes of the application's types. A record never
+/// changes. Creating the next one succeeds for one process only, so two releases cannot miss each other. Layout in docs/shapes.md.
+/// </summary>
+/// <param name="Shapes">All shapes, oldest first.</param>
+/// <param name="Count">The number of records.</param>
+internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Count)
+{
+    public const string Prefix = "shapes";
+
+    private const int NewestFormat = 1;
+
+    // JSON writes a character as up to six bytes, and a record has at most 64 KiB.
+    private const int RecordChars = 9000;
+    private const int PartChars = 4000;
+    private const int CharsAroundText = 40;
+
+    /// <inheritdoc cref="KnownShapes.Categories"/>
+    public Dictionary<string, int> Categories { get; private init; } = [];
+
+    /// <exception cref="DaybookException">A record is damaged, or of a later format.</exception>
+    public static async ValueTask<ShapeRecords> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken)
+    {
+        var (parts, categories, count) = (new List<RecordedShape>(), new Dictionary<string, int>(), 0);
+        for (; await coordinator.ReadAsync(KeyOf(count), cancellationToken).ConfigureAwait(false) is { } record; count++)
+        {
+            var shapes = Parse(record);
+            parts.AddRange(shapes);
+            foreach (var state in shapes.Where(shape => shape.Kind == StoredKind.State))
+                categories.TryAdd(state.Name, count);
+        }
+        return new([.. Join(parts)], count) { Categories = categories };
+    }
+
+    /// <returns>False if another process has added a record since these were read.</returns>
+    public async ValueTask<bool> TryAddAsync(
+        ICoordinator coordinator, IEnumerable<RecordedShape> added, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (var (index, shapes) in Pack(added.SelectMany(Split)).Index())
+            {
+                var bytes = JsonSerializer.SerializeToUtf8Bytes(new(NewestFormat, shapes), ShapeRecordJson.Default.ShapeRecord);
+                await SettledWrite.WriteAsync(coordinator, KeyOf(Count + index), bytes, null, cancellationToken).ConfigureAwait(false);
+            }
+            return true;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+        {
+            return false;
+        }
+    }
+
+    private static string KeyOf(int number) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}/{number}");
+
+    private static IEnumerable<RecordedShape> Split(RecordedShape shape) => shape.Text.Chunk(PartChars).Select(
+        (text, part) => shape with { Text = new string(text), Part = part, Continues = (part + 1) * PartChars < shape.Text.Length });
+
+    /// <summary>Leaves out a shape whose writer ended before its last part. The next opening writes it again.</summary>
+    private static IEnumerable<RecordedShape> Join(List<RecordedShape> parts)
+    {
+        var begun = new Dictionary<(string Id, int Part), string>();
+        foreach (var part in parts)
+        {
+            var text = begun.GetValueOrDefault((part.Id, part.Part)) + part.Text;
+            if (part.Continues)
+                begun[(part.Id, part.Part + 1)] = text;
+            else
+                yield return TypeShape.IdOf(text) == part.Id ? part with { Text = text, Part = 0 }
+                    : throw VersionedRecord.Damaged(Prefix, $"The shape of '{part.Name}' does not match its id.");
+        }
+    }
+
+    private static IEnumerable<List<RecordedShape>> Pack(IEnumerable<RecordedShape> parts)
+    {
+        var (record, chars) = (new List<RecordedShape>(), 0);
+        foreach (var part in parts)
+        {
+            var size = part.Name.Length + part.Text.Length + CharsAroundText;
+            if (record.Count > 0 && chars + size > RecordChars)
+            {
+                yield return record;
+                (record, chars) = ([], 0);
+            }
+            record.Add(part);
+            chars += size;
+        }
+        if (record.Count > 0)
+            yield return record;
+    }
+
+    private static IReadOnlyList<RecordedShape> Parse(CoordinationRecord record) =>
+        VersionedRecord.Parse(record.Key, record.Value.Span, NewestFormat, ShapeRecordJson.Default.ShapeRecord) is
+            { Format: NewestFormat, Shapes: { } shapes } && shapes.All(shape => shape is { Name: not null, Id: not null, Text: not null })
+            ? shapes
+            : throw VersionedRecord.Damaged(record.Key, "It holds no shapes.");
+}

@@ -1,0 +1,180 @@
+using System.Runtime.CompilerServices;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Log;
+
+/// <summary>Reads and folds single streams out of a partition's journal.</summary>
+internal sealed class EventStreamReader(PartitionId partition, JournalReader journal)
+{
+    /// <summary>The events of a stream from a version down to the first.</summary>
+    public async IAsyncEnumerable<RecordedEvent> BackwardsAsync(
+        string stream, StreamView view, long from, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var slice in new StreamChain(journal, stream).BackwardsAsync(Last(view), from,
+            cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var recorded in slice.Events(partition).Reverse())
+            {
+                if (recorded.Version.Value <= from)
+                    yield return recorded;
+            }
+        }
+    }
+
+    /// <summary>The events of a stream from a version up to the last.</summary>
+    public async IAsyncEnumerable<RecordedEvent> ForwardsAsync(
+        string stream, StreamView view, long from, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var slice in new StreamChain(journal, stream).ForwardsAsync(Last(view), from,
+            cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var recorded in slice.Events(partition))
+            {
+                if (recorded.Version.Value >= from)
+                    yield return recorded;
+            }
+        }
+    }
+
+    /// <summary>
+    /// The state after <paramref name="version"/> events, in the form in which states are kept; from the snapshot if it helps. A snapshot
+    /// of another shape of the state, one of 0.1.0-preview, and one that cannot be read are passed over while the events are there.
+    /// </summary>
+    /// <exception cref="DaybookException">An event cannot be read or folded; the message names it.</exception>
+    public async ValueTask<object?> FoldAsync(
+        string stream, StreamView view, AggregateModel model, long version, CancellationToken cancellationToken, FoldWatch? watch = null)
+    {
+        var snapshot = await SnapshotAsync(view, version, cancellationToken).ConfigureAwait(false);
+        if (snapshot is { } trusted && trusted.Fingerprint == model.Fingerprint && !model.HoldsPersonalData
+            && model.Form.IsStored && Read(stream, model, trusted, watch) is { } state)
+            return await FoldAsync(stream, view, model, state, view.SnapshotVersion, version, watch,
+                cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await FoldAsync(stream, view, model, null, 0, version, watch, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.Truncated && snapshot is not null)
+        {
+            if (ReadFaithful(stream, model, snapshot.Value, watch) is not { } only)
+                throw Unreadable(stream, view, model, snapshot.Value.Fingerprint, e);
+            return await FoldAsync(stream, view, model, only, view.SnapshotVersion, version, watch,
+                cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A state to be used, of one that is kept.</summary>
+    /// <exception cref="DaybookException">It cannot be read; the message names the stream.</exception>
+    public static object? Open(string stream, StateForm form, object kept, FoldWatch watch)
+    {
+        watch.Enter(stream);
+        try
+        {
+            return form.Open(kept);
+        }
+        catch (Exception e)
+        {
+            throw new DaybookException(e is DaybookException d ? d.Code : ErrorCode.HandlerFailed,
+                $"The stored state of stream '{stream}' cannot be read: {ExceptionText.Of(e)}", e);
+        }
+        finally
+        {
+            watch.Leave();
+        }
+    }
+
+    private async ValueTask<object?> FoldAsync(
+        string stream, StreamView view, AggregateModel model, object? state, long folded, long version, FoldWatch? watch,
+        CancellationToken cancellationToken)
+    {
+        await foreach (var recorded in ForwardsAsync(stream, view, folded + 1, cancellationToken).ConfigureAwait(false))
+        {
+            if (recorded.Version.Value > version)
+                break;
+            await model.Codec.Personal.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
+            state = Fold(model, state, recorded, watch);
+        }
+        return state;
+    }
+
+    /// <summary>The newest snapshot; null when there is none that helps.</summary>
+    private async ValueTask<StoredSnapshot?> SnapshotAsync(StreamView view, long version, CancellationToken cancellationToken)
+    {
+        if (view.Snapshot.IsNone || view.SnapshotVersion > version)
+            return null;
+        try
+        {
+            return await new RecordReader(journal).ReadSnapshotAsync(view.Snapshot, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.Corrupted)
+        {
+            return null;
+        }
+    }
+
+    private static object? Read(string stream, AggregateModel model, StoredSnapshot snapshot, FoldWatch? watch)
+    {
+        watch?.Enter(stream);
+        try
+        {
+            return model.Form.ReadKept(snapshot.State);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return null;
+        }
+        finally
+        {
+            watch?.Leave();
+        }
+    }
+
+    /// <summary>A snapshot that is not trusted, if the present shape of the state loses nothing of it.</summary>
+    private static object? ReadFaithful(string stream, AggregateModel model, StoredSnapshot snapshot, FoldWatch? watch)
+    {
+        watch?.Enter(stream);
+        try
+        {
+            if (!model.Form.IsStored
+                || !model.Form.CanReplaceEvents(snapshot.State, snapshot.Fingerprint, snapshot.Fingerprint == model.PreviewFingerprint))
+                return null;
+        }
+        finally
+        {
+            watch?.Leave();
+        }
+        return Read(stream, model, snapshot, watch);
+    }
+
+    private static DaybookException Unreadable(
+        string stream, StreamView view, AggregateModel model, long fingerprint, DaybookException truncated) =>
+        new(ErrorCode.Truncated,
+        $"The state of stream '{stream}' cannot be made: its first events were truncated, and its snapshot at " +
+        $"version {view.SnapshotVersion} " + (model.Form.WhyUnstored is { } why
+            ? $"does not bring back all of '{model.StateType}'. {why}"
+            : $"was written of another shape of '{model.StateType}' than the program has now. Give the type back the members it had, or " +
+                $"read the book with the program that wrote it.{model.Form.Explain(fingerprint)}"),
+        truncated);
+
+    /// <summary>The state after one more event, both in the form in which states are kept.</summary>
+    /// <exception cref="DaybookException">The event cannot be read or folded; the message names it.</exception>
+    public static object? Fold(AggregateModel model, object? state, RecordedEvent recorded, FoldWatch? watch)
+    {
+        watch?.Enter(recorded);
+        try
+        {
+            model.TryFold(ref state, recorded);
+            return state;
+        }
+        catch (Exception e)
+        {
+            throw new DaybookException(e is DaybookException d ? d.Code : ErrorCode.HandlerFailed,
+                $"Event {recorded.Version} ('{recorded.Type}') of stream '{recorded.Stream}' cannot be folded: {ExceptionText.Of(e)}", e);
+        }
+        finally
+        {
+            watch?.Leave();
+        }
+    }
+
+    private static StreamMark Last(StreamView view) => new(view.Last, view.Version);
+}

@@ -1,0 +1,157 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// Follows locations into the journal. Keeps the entries it read last, since the records of one stream often share them, and reads several
+/// together when it goes back in small steps. One reader serves one operation.
+/// </summary>
+internal sealed class RecordReader(JournalReader journal)
+{
+    private const int Kept = 8;
+    private const int RunBytes = 64 * 1024;
+    private const int MostInRun = 64;
+    private readonly Queue<JournalEntry> _recent = new(Kept);
+    private List<JournalEntry> _run = [];
+    private (LedgerId Ledger, uint Entry, List<int> Places) _places = (default, 0, []);
+
+    public RecordReader(Journal journal)
+        : this(journal.Reader)
+    {
+    }
+
+    /// <summary>The events of a stream that a record holds or resolves.</summary>
+    public async ValueTask<StreamSlice> ReadSliceAsync(Location at, string stream, CancellationToken cancellationToken)
+    {
+        var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
+        var slices = await SlicesAsync(entry, at, OffsetOf(entry, at), cancellationToken).ConfigureAwait(false);
+        return slices.FirstOrDefault(slice => slice.Stream.Value == stream)
+            ?? throw new DaybookException(ErrorCode.Corrupted,
+                $"The record at {at} holds no event of stream '{stream}', though it should.");
+    }
+
+    /// <summary>All events that a record makes visible, by stream; none for records that hold no events.</summary>
+    public async ValueTask<StreamSlice[]> SlicesAsync(
+        JournalEntry entry, Location at, JournalOffset offset, CancellationToken cancellationToken)
+    {
+        if (Resolution(entry.RecordAt(at.Byte)) is not { } resolved)
+            return VisibleSlices(entry, at.Byte, offset);
+        if (!resolved.Committed)
+            return [];
+        var prepared = await EntryAsync(resolved.PreparedAt, cancellationToken).ConfigureAwait(false);
+        return PreparedSlices(prepared, resolved.PreparedAt.Byte, offset);
+    }
+
+    /// <summary>A snapshot's bytes, and the shape of the state that was written.</summary>
+    public async ValueTask<StoredSnapshot> ReadSnapshotAsync(Location at, CancellationToken cancellationToken)
+    {
+        var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
+        return Snapshot(entry.RecordAt(at.Byte));
+    }
+
+    /// <summary>The outcome in a command's record.</summary>
+    public async ValueTask<Outcome> ReadOutcomeAsync(PartitionId partition, Location at, CancellationToken cancellationToken) =>
+        (await ReadCommandAsync(partition, at, cancellationToken).ConfigureAwait(false)).Outcome;
+
+    /// <summary>The outcome of a command, and the header of its record.</summary>
+    public async ValueTask<(Outcome Outcome, CommandHeader Header)> ReadCommandAsync(PartitionId partition, Location at,
+        CancellationToken cancellationToken)
+    {
+        var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
+        return (OutcomeReader.Read(entry.RecordAt(at.Byte), new Position(partition, OffsetOf(entry, at)), out _),
+            OutcomeReader.HeaderOf(entry.RecordAt(at.Byte)));
+    }
+
+    private async ValueTask<JournalEntry> EntryAsync(Location at, CancellationToken cancellationToken)
+    {
+        if (_run is [var oldest, ..] && oldest.Ledger == at.Ledger && at.Entry >= oldest.Entry && at.Entry - oldest.Entry < _run.Count)
+            return _run[(int)(at.Entry - oldest.Entry)];
+        foreach (var recent in _recent)
+        {
+            if (recent.Ledger == at.Ledger && recent.Entry == at.Entry)
+                return recent;
+        }
+        var read = await journal.ReadAsync(at.Ledger, FirstOfRun(at), at.Entry, cancellationToken).ConfigureAwait(false);
+        if (_run is [.., var last])
+        {
+            if (_recent.Count == Kept)
+                _recent.Dequeue();
+            _recent.Enqueue(last);
+        }
+        _run = read;
+        return read[^1];
+    }
+
+    /// <summary>A chain that goes back in small steps goes on like that, most likely.</summary>
+    private uint FirstOfRun(Location at)
+    {
+        if (_run is not [var oldest, ..] || oldest.Ledger != at.Ledger || at.Entry >= oldest.Entry)
+            return at.Entry;
+        var length = (uint)Math.Clamp(RunBytes / oldest.Data.Length, 1, MostInRun);
+        return oldest.Entry - at.Entry <= length / 4 ? at.Entry - Math.Min(at.Entry, length - 1) : at.Entry;
+    }
+
+    /// <summary>The places of the records are kept for one entry: there may be thousands in it,
+    /// and a stream may have many of them.</summary>
+    private JournalOffset OffsetOf(JournalEntry entry, Location at)
+    {
+        if (_places.Places.Count == 0 || _places.Ledger != at.Ledger || _places.Entry != at.Entry) // BookKeeper's first ledger is 0
+            _places = (at.Ledger, at.Entry, entry.Places());
+        var ordinal = _places.Places.BinarySearch(at.Byte);
+        return ordinal >= 0
+            ? entry.Frame.First.Plus(ordinal)
+            : throw new DaybookException(ErrorCode.Corrupted, $"No journal record stands at {at}.");
+    }
+
+    private static ResolvedRecord? Resolution(RecordCursor record) =>
+        record.Kind == RecordKind.Resolved ? ResolvedRecord.Read(record.Body) : null;
+
+    private static StreamSlice[] VisibleSlices(JournalEntry entry, int place, JournalOffset offset)
+    {
+        var record = entry.RecordAt(place);
+        return record.Kind switch
+        {
+            RecordKind.Events => Slices(entry, record, EventsRecord.Read(record.Body), offset),
+            RecordKind.Decision => Slices(entry, record, DecisionRecord.Read(record.Body).Own, offset),
+            _ => [],
+        };
+    }
+
+    private static StreamSlice[] PreparedSlices(JournalEntry entry, int place, JournalOffset offset)
+    {
+        var record = entry.RecordAt(place);
+        if (record.Kind != RecordKind.Prepared)
+            throw new DaybookException(ErrorCode.Corrupted,
+                $"A transaction points to byte {place} of entry {entry.Entry}, where nothing was prepared.");
+        var prepared = PreparedRecord.Read(record.Body);
+        return Slices(entry, record, prepared.Groups, prepared.Command.Metadata(), offset);
+    }
+
+    private static StreamSlice[] Slices(JournalEntry entry, RecordCursor record, in EventsRecord events, JournalOffset offset) =>
+        Slices(entry, record, events.Groups, events.Command.Metadata(), offset);
+
+    private static StreamSlice[] Slices(JournalEntry entry, RecordCursor record, EventGroups groups, EventMetadata metadata,
+        JournalOffset offset)
+    {
+        var slices = new StreamSlice[groups.Left];
+        for (var i = 0; i < slices.Length; i++)
+        {
+            var group = groups.Next();
+            var events = group.HasExpired ? default : entry.Data.Slice(record.BodyStart + group.EventsStart, group.Events.Length);
+            slices[i] = new StreamSlice(RecordDecoder.StreamOf(group.Stream), group.FirstVersion, group.Count, group.Previous, offset,
+                metadata, events);
+        }
+        return slices;
+    }
+
+    private static StoredSnapshot Snapshot(RecordCursor record)
+    {
+        var snapshot = SnapshotRecord.Read(record.Body);
+        return new StoredSnapshot(snapshot.Fingerprint, snapshot.State.ToArray());
+    }
+}
+
+/// <summary>A snapshot as it is stored.</summary>
+/// <param name="Fingerprint">The shape of the state that was written.</param>
+/// <param name="State">The state's stored form.</param>
+internal readonly record struct StoredSnapshot(long Fingerprint, ReadOnlyMemory<byte> State);

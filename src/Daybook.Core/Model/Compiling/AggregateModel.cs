@@ -1,0 +1,142 @@
+using System.Reflection;
+using System.Text;
+
+namespace Daybook.Core.Model;
+
+/// <summary>
+/// How a state type folds events, found by convention: <c>static TState Create(TEvent)</c> for a first event and
+/// <c>TState Apply(TEvent)</c> for the later ones. <c>TEvent</c> is an event type or the base of several.
+/// </summary>
+internal sealed class AggregateModel
+{
+    private readonly FoldMethods<Func<object, object>> _creates;
+    private readonly FoldMethods<Func<object, object, object>> _applies;
+    private readonly StreamNames _names;
+
+    /// <param name="stateType">The state.</param>
+    /// <param name="category">The category of its streams.</param>
+    /// <param name="creates">Make the first state.</param>
+    /// <param name="applies">Change a state.</param>
+    public AggregateModel(Type stateType, string category, FoldMethods<Func<object, object>> creates,
+        FoldMethods<Func<object, object, object>> applies)
+    {
+        (StateType, Category, _creates, _applies) = (stateType, category, creates, applies);
+        _names = new StreamNames(Category);
+        if (_creates.Parameters.Count == 0)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"'{stateType}' has no 'public static {stateType.Name} Create(TEvent)', so no first event could make one.");
+    }
+
+    public Type StateType { get; }
+
+    public string Category { get; }
+
+    /// <summary>The types of the keys by which commands and tags name it; several in one entry where they form a key together.</summary>
+    public List<Type[]> KeyTypes { get; } = [];
+
+    /// <summary>How states are kept between events; chosen when the model is built.</summary>
+    public StateForm Form { get; private set; } = StateForm.AsObjects;
+
+    /// <summary>Reads and writes the events: the codec of the model that the aggregate belongs to.</summary>
+    public EventCodec Codec { get; private set; } = null!;
+
+    /// <summary>Finds the aggregates that events belong to by their tags; null in a book whose events have none.</summary>
+    public EventTags? Tags { get; private set; }
+
+    /// <summary>What no two of the aggregates share; null for nothing.</summary>
+    public UniqueProperties? Unique { get; private set; }
+
+    /// <summary>Whether it folds events with personal data. Its states are then never stored, and forgotten when somebody is.</summary>
+    public bool HoldsPersonalData { get; set; }
+
+    /// <summary>Whether the book runs timers, whose events may be in its streams.</summary>
+    public bool HasTimers { get; set; }
+
+    /// <summary>The default naming of the book that uses it; exact until that book is open.</summary>
+    public KeyNaming Naming { get; private set; }
+
+    /// <summary>Distinguishes snapshots of this shape of the state from those of others.</summary>
+    public long Fingerprint => field != 0 ? field : field = StateFingerprint.Of(StateType);
+
+    /// <summary>The fingerprint that 0.1.0-preview wrote into snapshots of this shape.</summary>
+    public long PreviewFingerprint => field != 0 ? field : field = StateFingerprint.OfPreview(StateType);
+
+    /// <summary>The types that the state's methods take: event types, and bases of event types.</summary>
+    public IEnumerable<Type> Parameters => _creates.Parameters.Concat(_applies.Parameters).Distinct();
+
+    /// <summary>Makes it part of a model.</summary>
+    public void Complete(StateForm form, EventCodec codec, EventTags? tags, UniqueProperties? unique) =>
+        (Form, Codec, Tags, Unique, Naming) = (form, codec, tags, unique, KeyNaming.Exact);
+
+    /// <summary>Makes it follow the rules of a book that 0.1.0-preview created.</summary>
+    public void FollowPreview() => (Naming, Form) = (KeyNaming.Preview, Form.KeepingComparers());
+
+    /// <summary>Whether an aggregate of another model makes the same states of the same events.</summary>
+    public bool FoldsLike(AggregateModel other) =>
+        StateType == other.StateType && Codec.ReadsLike(other.Codec, type => Parameters.Any(parameter => parameter.IsAssignableFrom(type)));
+
+    /// <summary>Whether the state has a method for an event type.</summary>
+    public bool Knows(Type eventType) => _creates.ParameterFor(eventType) is not null || _applies.ParameterFor(eventType) is not null;
+
+    /// <summary>Whether events of a type go to a method with that parameter.</summary>
+    public bool Calls(Type parameter, Type eventType) =>
+        _creates.ParameterFor(eventType) == parameter || _applies.ParameterFor(eventType) == parameter;
+
+    /// <summary>The category of a state type.</summary>
+    public static string CategoryOf(Type stateType) => stateType.GetCustomAttribute<AggregateAttribute>()?.Category
+        ?? KebabCase(stateType.Name);
+
+    public StreamId StreamOf(string key) => _names.Of(key);
+
+    /// <summary>The state after an event, both in the form in which states are kept. Pure as far as the user's methods are.</summary>
+    /// <param name="kept">The state before, then the state after; null when there is none.</param>
+    /// <param name="event">The event as it is read from the journal.</param>
+    /// <returns>False when no method takes the event, which leaves the state as it is.</returns>
+    public bool TryFold(ref object? kept, object @event)
+    {
+        var state = Form.Open(kept);
+        if (!TryFoldOpen(ref state, @event))
+            return false;
+        kept = Form.Keep(state);
+        return true;
+    }
+
+    /// <summary>The state after a stored event. One that the book ignores leaves it as it is.</summary>
+    /// <param name="kept">The state before, then the state after; null when there is none.</param>
+    /// <param name="recorded">The event.</param>
+    /// <returns>False when no method takes the event.</returns>
+    /// <exception cref="DaybookException">The event cannot be read.</exception>
+    public bool TryFold(ref object? kept, RecordedEvent recorded) =>
+        Codec.IsIgnored(recorded.Type) || TryFold(ref kept, Codec.Read(recorded.Type, recorded.Data.Span));
+
+    /// <summary>The state after an event, as the user's methods return it.</summary>
+    public bool TryFoldOpen(ref object? state, object @event)
+    {
+        if (state is null)
+        {
+            if (_creates.For(@event.GetType()) is not { } create)
+                return false;
+            state = create(@event);
+        }
+        else
+        {
+            if (_applies.For(@event.GetType()) is not { } apply)
+                return false;
+            state = apply(state, @event);
+        }
+        return true;
+    }
+
+    /// <summary>A name as categories are written.</summary>
+    public static string KebabCase(string name)
+    {
+        var text = new StringBuilder(name.Length + 4);
+        foreach (var c in name)
+        {
+            if (char.IsUpper(c) && text.Length > 0)
+                text.Append('-');
+            text.Append(char.ToLowerInvariant(c));
+        }
+        return text.ToString();
+    }
+}

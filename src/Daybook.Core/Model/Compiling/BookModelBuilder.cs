@@ -1,0 +1,287 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Text.Json.Serialization.Metadata;
+using Daybook.Core.Features;
+using Daybook.Core.Serialization;
+
+namespace Daybook.Core.Model;
+
+/// <summary>Collects handlers, aggregates, event types and upcasts, and refuses what contradicts itself. <see cref="ModelInspector"/> finds
+/// them by reflection, or the source generator has written their registration.</summary>
+internal sealed class BookModelBuilder
+{
+    /// <summary>Known where a state has unique values.</summary>
+    private static readonly Type[] s_ofValues = [typeof(ValueTaken), typeof(ValueFreed)];
+
+    private readonly Dictionary<Type, CommandBinding> _commands = [];
+    private readonly Dictionary<Type, object> _handlers = [];
+    private readonly Dictionary<Type, AggregateModel> _aggregates = [];
+    private readonly Dictionary<string, Type> _events = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _ignored = new(StringComparer.Ordinal) { OperatorAction.Type };
+    private readonly HashSet<Type> _unchanging = [];
+    private readonly Dictionary<Type, Func<object, object>> _upcasts = [];
+    private readonly Dictionary<Type, Type> _upcastTypes = [];
+    private readonly List<IJsonTypeInfoResolver> _json = [];
+    private readonly List<InjectedClass> _behaviors = [];
+    private readonly Preparations _preparations = new();
+
+    public IEventSerializer? Serializer { get; set; }
+
+    /// <summary>Watches over the handlers that are added from now on, by the type of their command; null for no guard.</summary>
+    public Func<Type, IHandlerGuard>? Guard { get; set; }
+
+    /// <summary>Supplies the behaviours and preparations that are added from now on with what they need; null for the container of the
+    /// host.</summary>
+    public IServiceProvider? Services { get; set; }
+
+    /// <summary>What is known of the types that are stored.</summary>
+    public ExaminedTypes Types { get; } = BookTypes.Examined();
+
+    /// <summary>The types of the commands that have a handler.</summary>
+    public IEnumerable<Type> Commands => _commands.Keys;
+
+    /// <summary>The names of the event types.</summary>
+    public IEnumerable<string> Events => _events.Keys;
+
+    /// <summary>The source-generated contexts.</summary>
+    public IReadOnlyList<IJsonTypeInfoResolver> Json => _json;
+
+    public void AddJson(IJsonTypeInfoResolver resolver) => _json.Add(resolver);
+
+    /// <summary>Folds every event a second time from its stored form and compares. Default: in a debug build of the engine.</summary>
+#if DEBUG
+    public bool ChecksFolds { get; set; } = true;
+#else
+    public bool ChecksFolds { get; set; }
+#endif
+
+    /// <summary>Decides every command a second time and compares.</summary>
+    public bool ChecksPurity { get; set; }
+
+    /// <summary>Whether the book writes snapshots as streams grow. If not, its states need not survive being stored.</summary>
+    public bool WritesSnapshots { get; set; } = true;
+
+    /// <summary>What looks wrong, but does not keep the book from opening.</summary>
+    public ModelWarnings Warnings { get; } = new();
+
+    /// <summary>Whether handlers may schedule commands.</summary>
+    public bool HasTimers { get; set; }
+
+    /// <summary>The changes of shapes that are accepted, and later the shapes that the book has recorded.</summary>
+    public KnownShapes Shapes { get; } = new();
+
+    /// <inheritdoc cref="ModelShapes.IsTrial"/>
+    public bool IsTrial { get; set; }
+
+    /// <summary>The keys under which personal data are encrypted; null in a book that keeps none.</summary>
+    public SubjectKeyRing? Keys { get; set; }
+
+    /// <summary>Adds a behaviour after those that were added before.</summary>
+    public void AddBehavior([DynamicallyAccessedMembers(InjectedClass.Needed)] Type behavior, bool isScoped = false)
+    {
+        if (_behaviors.Exists(other => other.Type == behavior))
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The behaviour '{behavior}' was added twice.");
+        _behaviors.Add(new InjectedClass(behavior, Services, isScoped));
+    }
+
+    /// <summary>Adds a class that prepares commands.</summary>
+    public void AddPreparation([DynamicallyAccessedMembers(Preparations.Needed)] Type preparation, bool isScoped = false) =>
+        _preparations.Add(new InjectedClass(preparation, Services, isScoped), Preparations.InterfacesOf(preparation));
+
+    /// <summary>Whether a handler was added before, so that adding it again changes nothing.</summary>
+    /// <param name="command">The type of its commands.</param>
+    /// <param name="handler">What it was written as: its code, or its declaration as a text.</param>
+    public bool HasHandler(Type command, object handler) => _handlers.TryGetValue(command, out var known)
+        && (known.Equals(handler) || ((known is string || handler is string) && known.ToString() == handler.ToString()));
+
+    /// <summary>Adds a handler.</summary>
+    /// <param name="binding">How its commands are decided.</param>
+    /// <param name="handler">What it was written as.</param>
+    /// <exception cref="DaybookException">Another handler takes the same commands.</exception>
+    public void AddHandler(CommandBinding binding, object handler)
+    {
+        if (_handlers.TryGetValue(binding.CommandType, out var other))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Two handlers take commands of type '{binding.CommandType}': {other} and {handler}. Remove one of them.");
+        _handlers.Add(binding.CommandType, handler);
+        _commands.Add(binding.CommandType, Guard is null ? binding : binding.GuardedBy(Guard(binding.CommandType)));
+    }
+
+    /// <summary>The aggregate of a state type; null for one that was not added.</summary>
+    public AggregateModel? AggregateOf(Type state) => _aggregates.GetValueOrDefault(state);
+
+    /// <summary>Adds an aggregate, whose events are added apart.</summary>
+    /// <exception cref="DaybookException">Its category names no streams, or is that of another.</exception>
+    public void AddAggregate(AggregateModel model)
+    {
+        if (model.Category.Contains('/', StringComparison.Ordinal))
+            Warnings.Add($"The category '{model.Category}' of '{model.StateType}' holds a '/'. Retention and reads by category see only " +
+                "the part before it, and an aggregate with that part as its category could name the same streams.");
+        _ = model.StreamOf("key");
+        if (_aggregates.Values.FirstOrDefault(x => x.Category == model.Category) is { } twin)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The aggregates '{twin.StateType}' and '{model.StateType}' have the same category '{model.Category}'; name one with " +
+                "[Aggregate].");
+        _aggregates.Add(model.StateType, model);
+    }
+
+    public void AddEvent(Type type)
+    {
+        if (type.GetCustomAttribute<EventTypeAttribute>() is not { } named)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The event type '{type}' has no stable name; mark it with [EventType(\"…\")].");
+        if (!TypeReflection.IsSupported && !Types.Has(type))
+            throw TypeReflection.Missing(type);
+        AddEvent(type, named.Name, named.ChangesState);
+    }
+
+    /// <summary>Adds an event type whose mark is known.</summary>
+    /// <exception cref="DaybookException">The name is too long, or that of another type.</exception>
+    public void AddEvent(Type type, string name, bool changesState)
+    {
+        if (name.Length is 0 or > 200)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The event type name of '{type}' must have 1 to 200 characters.");
+        WellFormed.Check(name, $"The event type name of '{type}'");
+        if (_events.TryGetValue(name, out var other) && other != type)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The event types '{other}' and '{type}' share the name '{name}'.");
+        _events[name] = type;
+        if (!changesState)
+            _unchanging.Add(type);
+    }
+
+    /// <summary>Adds an event type that no state needs to take.</summary>
+    public void AddUnchangingEvent(Type type)
+    {
+        AddEvent(type);
+        _unchanging.Add(type);
+    }
+
+    /// <summary>Has states and projections skip the stored events of a name.</summary>
+    public void Ignore(string eventType) => _ignored.Add(eventType);
+
+    /// <summary>The registration of an upcast. Models that are made by the same one read events alike.</summary>
+    public static Action<BookModelBuilder> Upcast<TOld, TNew>(Func<TOld, TNew> upcast)
+        where TOld : class
+        where TNew : class
+    {
+        ArgumentNullException.ThrowIfNull(upcast);
+        Func<object, object> untyped = old => upcast((TOld)old);
+        return model => model.AddUpcast(typeof(TOld), typeof(TNew), untyped);
+    }
+
+    private void AddUpcast(Type from, Type to, Func<object, object> upcast)
+    {
+        AddEvent(from);
+        if (!_upcasts.TryAdd(from, upcast))
+            throw new DaybookException(ErrorCode.InvalidArgument, $"Two upcasts start at '{from}'.");
+        _upcastTypes.Add(from, to);
+    }
+
+    /// <exception cref="DaybookException">What was registered does not fit together; the message names type, member or method.</exception>
+    public BookModel Build()
+    {
+        if (_ignored.FirstOrDefault(_events.ContainsKey) is { } both)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The events named '{both}' are ignored, but '{_events[both]}' is registered for them. Remove the type, or the call of " +
+                "Ignore.");
+        Serializer ??= new JsonEventSerializer([.. _json, BookJson.Default]);
+        if (TypeReflection.IsSupported)
+            AddTaggedStates();
+        foreach (var type in BookTypes.Always)
+            AddEvent(type);
+        var values = _aggregates.Keys.Select(Types.UniqueOf).OfType<UniqueProperties>().SelectMany(properties => properties.Values)
+            .ToArray();
+        foreach (var type in values.Length == 0 ? [] : s_ofValues)
+            AddEvent(type);
+        new ModelCheck(_aggregates.Values, _upcastTypes, _events.Values, Warnings).Run(_unchanging);
+        var forms = new StoredForms(Serializer, Types.IsIdentity, WritesSnapshots, Warnings.Add);
+        var results = _commands.Values.Select(command => command.Result).OfType<ResultForm>().ToArray();
+        if (TypeReflection.IsSupported)
+            forms.Check(Types.Without(_events.Values), Types.Without(_aggregates.Keys),
+                Types.Without(results.Select(result => result.Type)));
+        var codec = CodecOf(forms);
+        var tags = TagsOf(codec);
+        foreach (var aggregate in _aggregates.Values)
+            aggregate.Complete(forms.OfState(aggregate.StateType), codec, tags, Types.UniqueOf(aggregate.StateType));
+        foreach (var aggregate in values)
+            aggregate.Complete(forms.OfState(aggregate.StateType), codec, null, null);
+        foreach (var result in results)
+            result.Complete(forms.OfState(result.Type));
+        _preparations.Bind(_commands);
+        foreach (var command in _commands.Values)
+            command.ChecksPurity = ChecksPurity;
+        Warnings.AddLeftOut(_commands.ContainsKey);
+        var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes).Compile(_events, _aggregates.Values, _commands.Values)
+            with { HasTimers = HasTimers, IsTrial = IsTrial };
+        return new(_commands, _aggregates, values, codec, shapes, ChecksFolds) { Behaviors = [.. _behaviors], Warnings = Warnings };
+    }
+
+    private EventCodec CodecOf(StoredForms forms)
+    {
+        var types = _events.Select(e => new EventType(e.Key, e.Value, forms.IsIdentity(e.Value), !_unchanging.Contains(e.Value)));
+        var personal = TypeReflection.IsSupported
+            ? new PersonalCompiler(Serializer!).Compile(_events.Where(e => !Types.Has(e.Value)), Types.Without(_aggregates.Keys))
+            : [];
+        foreach (var aggregate in _aggregates.Values)
+            (aggregate.HoldsPersonalData, aggregate.HasTimers) = (personal.Any(type => aggregate.Knows(ReadAs(type.Type))), HasTimers);
+        return new EventCodec(Serializer!, [.. types], _upcasts, _ignored)
+        {
+            Versions = EventVersions.Of(_upcastTypes),
+            Personal = TypeReflection.IsSupported
+                ? PersonalValueCompiler.Join(personal, _commands.Values, Serializer!, Keys)
+                : new([], Keys),
+            Schedule = HasTimers ? new Scheduling(_commands).Store : Scheduling.Refuse,
+        };
+    }
+
+    private Type ReadAs(Type type)
+    {
+        while (_upcastTypes.TryGetValue(type, out var next) && next != type)
+            type = next;
+        return type;
+    }
+
+    /// <summary>Adds the states that events are tagged with and that no handler takes.</summary>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    private void AddTaggedStates()
+    {
+        var seen = new HashSet<Type>();
+        while (_aggregates.Count > 0 && _events.Values.Where(seen.Add).ToArray() is not [] and var types)
+        {
+            foreach (var (type, tag) in types.SelectMany(type => Types.TagsOf(type).Select(tag => (type, tag))))
+            {
+                if (!_aggregates.Values.Any(aggregate => aggregate.Category == tag.Category)
+                    && TagInspector.StateOf(type, tag.Category) is { } state)
+                    this.AddAggregate(state);
+            }
+        }
+    }
+
+    private EventTags? TagsOf(EventCodec codec)
+    {
+        var readers = new TagCompiler(_aggregates.Values, _upcastTypes, _unchanging).Compile(_events.Values, Types);
+        foreach (var command in _commands.Values)
+        {
+            foreach (var (aggregate, count) in command.JoinedKeys)
+            {
+                if (!readers.Values.SelectMany(tags => tags).Any(tag => tag.Aggregate == aggregate && tag.Properties == count))
+                    throw new DaybookException(ErrorCode.InvalidArgument,
+                        $"The handler of '{command.CommandType}' asks for '{aggregate.StateType}' by {count} properties, and no event is " +
+                        $"tagged so. Mark the events of that state with [Tag(\"{aggregate.Category}\", …)] and {count} of their " +
+                        "properties.");
+            }
+        }
+        return readers.Count == 0 ? null : new EventTags(readers, codec);
+    }
+
+    /// <summary>Makes a model of registrations.</summary>
+    /// <exception cref="DaybookException">One is wrong, or they do not fit together; the message names type, member or method.</exception>
+    public static BookModel Build(IEnumerable<Action<BookModelBuilder>> registrations)
+    {
+        var builder = new BookModelBuilder();
+        foreach (var registration in registrations)
+            registration(builder);
+        return builder.Build();
+    }
+}

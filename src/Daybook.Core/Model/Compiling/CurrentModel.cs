@@ -1,0 +1,83 @@
+namespace Daybook.Core.Model;
+
+/// <summary>The model that a book uses now. What a command or a read begins with, it keeps to its end.</summary>
+internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
+{
+    private readonly Lock _gate = new();
+    private volatile BookModel _now = first;
+    private volatile BookNaming? _naming;
+
+    /// <summary>What the program itself has registered. Other processes of the book have the same.</summary>
+    public BookModel First { get; } = first;
+
+    /// <summary>What was made of the application's classes.</summary>
+    public InjectedObjects Objects => objects;
+
+    public BookModel Now
+    {
+        get => _now;
+        set
+        {
+            lock (_gate)
+                _now = Following(value, _naming);
+        }
+    }
+
+    /// <summary>How the book spells keys; null until this process knows.</summary>
+    public BookNaming? Naming
+    {
+        get => _naming;
+        set
+        {
+            lock (_gate)
+            {
+                Following(First, value);
+                Following(_now, value);
+                _naming = value;
+            }
+        }
+    }
+
+    /// <summary>Whether it is replaced while the book runs. Then a command that failed on the earlier one is sent again.</summary>
+    public bool MayChange { get; set; }
+
+    /// <summary>Does something with the present model, whose behaviours and preparations stay usable meanwhile. What fails has no effect;
+    /// if the model was replaced before, that may be the reason, and it is done again with the next one.</summary>
+    public async ValueTask<TResult> UseAsync<TResult>(Func<BookModel, ValueTask<TResult>> use)
+    {
+        while (true)
+        {
+            var model = CommandBegins();
+            try
+            {
+                return await use(model).ConfigureAwait(false);
+            }
+            catch (DaybookException) when (Now != model)
+            {
+            }
+            finally
+            {
+                model.CommandEnds();
+            }
+        }
+    }
+
+    private static BookModel Following(BookModel model, BookNaming? naming)
+    {
+        foreach (var aggregate in naming?.Chosen == KeyNaming.Preview ? model.Aggregates : [])
+            aggregate.FollowPreview();
+        return model;
+    }
+
+    private BookModel CommandBegins()
+    {
+        while (true)
+        {
+            var model = Now;
+            model.CommandBegins();
+            if (model == Now)
+                return model;
+            model.CommandEnds(); // it was replaced before this command was counted
+        }
+    }
+}

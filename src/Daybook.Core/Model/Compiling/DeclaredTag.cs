@@ -1,0 +1,11 @@
+namespace Daybook.Core.Model;
+
+/// <summary>A tag as it stands on an event type (<see cref="TagAttribute"/>).</summary>
+/// <param name="Category">The category of the aggregate.</param>
+/// <param name="Properties">How many properties make the key.</param>
+/// <param name="ReaderFor">Makes what reads it, given the aggregate of that category.</param>
+internal sealed record DeclaredTag(string Category, int Properties, Func<AggregateModel, TagReader> ReaderFor)
+{
+    public static DaybookException Wrong(Type type, string what) =>
+        new(ErrorCode.InvalidArgument, $"The event type '{type}' cannot be tagged so: {what}.");
+}

@@ -1,0 +1,89 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using System.Reflection;
+
+namespace Daybook.Core.Model;
+
+/// <summary>Makes a <see cref="CommandBinding"/> of a handler, or reports what is wrong with it.</summary>
+[RequiresUnreferencedCode(TypeReflection.Needed)]
+[RequiresDynamicCode(TypeReflection.Needed)]
+internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Action<string> warn)
+{
+    private static readonly MethodInfo s_bind = typeof(HandlerCompiler).GetMethod(nameof(Bind),
+        BindingFlags.NonPublic | BindingFlags.Instance)!;
+
+    public CommandBinding Compile(HandlerCode code) =>
+        (CommandBinding)s_bind.MakeGenericMethod(code.Command).Invoke(this, BindingFlags.DoNotWrapExceptions, null, [code], null)!;
+
+    private CommandBinding<TCommand> Bind<TCommand>(HandlerCode code)
+        where TCommand : notnull
+    {
+        var (method, parameters) = (code.Source, code.Parameters);
+        var models = new List<AggregateModel>();
+        var slots = parameters.Select(p => p.ParameterType == typeof(CommandContext) ? null : Slot<TCommand>(method, p, models)).ToArray();
+        if (slots.OfType<PreparedSlot<TCommand>>().Count() > 1)
+            throw HandlerCode.Wrong(method, "it takes several [Prepared] parameters; put what they hold into one record");
+        if (models.Count == 0)
+            throw HandlerCode.Wrong(method, "it asks for no aggregate");
+
+        var command = Expression.Parameter(typeof(TCommand));
+        var arguments = Expression.Parameter(typeof(object?[]));
+        var context = Expression.Parameter(typeof(CommandContext));
+        var values = parameters.Select((p, i) => slots[i] is null
+            ? (Expression)context
+            : Expression.Convert(Expression.ArrayIndex(arguments, Expression.Constant(i)), p.ParameterType));
+        var call = code.Call(command, values);
+        var result = HandlerFinder.ResultOf(call.Type);
+        if (result is not null)
+            call = Expression.Property(call, nameof(Decision<>.Whole));
+        var handler = Expression.Lambda<Func<TCommand, object?[], CommandContext, Decision?>>(call, command, arguments, context).Compile();
+        return new CommandBinding<TCommand>(slots, models, handler, new())
+        {
+            Result = result is null ? null : new ResultForm(result),
+            JoinedKeys = [.. slots.OfType<KeyedSlot<TCommand>>().Select(slot => slot.JoinedKey).OfType<(AggregateModel, int)>()],
+        };
+    }
+
+    private ParameterSlot<TCommand> Slot<TCommand>(MethodBase method, ParameterInfo parameter, List<AggregateModel> models)
+    {
+        if (parameter.IsDefined(typeof(PreparedAttribute)))
+            return parameter.ParameterType.IsClass ? PreparedSlot<TCommand>.Of(parameter.ParameterType)
+                : throw HandlerCode.Wrong(method, $"the [Prepared] parameter '{parameter.Name}' is no class; make it a record");
+        var properties = (parameter.GetCustomAttribute<KeyedByAttribute>()?.Properties ?? [parameter.Name!])
+            .Select(name => KeyProperty<TCommand>(method, parameter, name)).ToArray();
+        var nullability = new NullabilityInfoContext().Create(parameter);
+        if (parameter.ParameterType is { IsGenericType: true } type && type.GetGenericTypeDefinition() == typeof(IReadOnlyDictionary<,>))
+        {
+            var (key, state) = (type.GetGenericArguments()[0], type.GetGenericArguments()[1]);
+            if (properties is not [var property] || !typeof(IEnumerable<>).MakeGenericType(key).IsAssignableFrom(property.PropertyType))
+                throw HandlerCode.Wrong(method,
+                    $"'{typeof(TCommand).Name}.{properties[0].Name}' must be an IEnumerable<{key.Name}>, for parameter '{parameter.Name}'");
+            models.Add(aggregates(state));
+            return SlotCompiler<TCommand>.Many(
+                property, key, state, models[^1], nullability.GenericTypeArguments[1].ReadState != NullabilityState.Nullable, warn);
+        }
+        if (parameter.ParameterType is not { IsClass: true, IsArray: false } || parameter.ParameterType == typeof(string))
+            throw HandlerCode.Wrong(method,
+                $"parameter '{parameter.Name}' is neither a state record, a dictionary of them, a CommandContext, nor marked [Prepared]");
+        models.Add(aggregates(parameter.ParameterType));
+        return SlotCompiler<TCommand>.Joined(properties, models[^1], nullability.ReadState != NullabilityState.Nullable, warn);
+    }
+
+    private static PropertyInfo KeyProperty<TCommand>(MethodBase method, ParameterInfo parameter, string name)
+    {
+        var properties = typeof(TCommand).GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(property =>
+            property.CanRead && property.GetIndexParameters().Length == 0 && property.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+            .ToArray();
+        if (properties.FirstOrDefault(property => property.Name == name) is { } exact)
+            return exact; // the most derived comes first, so this is the one that hides others
+        return properties.Select(property => property.Name).Distinct().ToArray() switch
+        {
+            [] => throw HandlerCode.Wrong(method,
+                $"'{typeof(TCommand).Name}' has no property '{name}' to hold the key of parameter '{parameter.Name}'; rename the " +
+                "parameter, or name the property with [KeyedBy]"),
+            [_] => properties[0],
+            var names => throw HandlerCode.Wrong(method,
+                $"parameter '{parameter.Name}' may mean '{string.Join("' or '", names)}'; choose with [KeyedBy]"),
+        };
+    }
+}

@@ -1,0 +1,109 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
+namespace Daybook.Core.Model;
+
+/// <summary>
+/// Finds handlers: public static methods named <c>Handle</c> that return a <see cref="Decision"/> or a <see cref="Decision{TResult}"/>.
+/// Other methods of that name may be helpers, and are left out. Where there is nothing but those, they are refused.
+/// </summary>
+[RequiresUnreferencedCode(TypeReflection.Needed)]
+[RequiresDynamicCode(TypeReflection.Needed)]
+internal static class HandlerFinder
+{
+    private const string Preparing =
+        "Have a class that implements IPrepare<TCommand, TResult> read or wait for what it needs, and take the result as a [Prepared] " +
+        "parameter";
+
+    private const BindingFlags All =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+
+    /// <summary>The handlers of all types of an assembly, private ones left out.</summary>
+    /// <exception cref="DaybookException">A handler cannot be used, or no method that looks like one can.</exception>
+    public static FoundHandlers In(Assembly assembly) => Sort(
+        [.. assembly.GetTypes().Where(EventTypes.IsVisible)
+            .SelectMany(type => type.GetMethods(All).Where(method => method.Name is "Handle" or "HandleAsync" && Decides(method)))],
+        type => type is { IsVisible: true, IsClass: true });
+
+    /// <summary>The handlers of one class, inherited ones included.</summary>
+    /// <inheritdoc cref="In(Assembly)"/>
+    public static FoundHandlers In(Type type)
+    {
+        ArgumentNullException.ThrowIfNull(type);
+        var methods = Inherited(type).SelectMany(t => t.GetMethods(All)).Where(method => !method.Name.Contains('.')).ToArray();
+        var named = methods.Where(method => method.Name == "Handle" || (method.Name == "HandleAsync" && Decides(method))).ToArray();
+        if (named.Length == 0 && methods.Where(Decides).Select(method => $"'{method.Name}'").ToArray() is not [] and var others)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{NoneIn(type)} It has {string.Join(", ", others)}; rename what is a handler to Handle.");
+        return Sort(named, declaring => declaring == type);
+    }
+
+    /// <summary>The sentence for a class without handlers.</summary>
+    public static string NoneIn(Type type) => $"'{type}' has no handler: no public static Decision Handle(command, state, …).";
+
+    /// <summary>The result that a <see cref="Decision{TResult}"/> has beside its events; null for another type.</summary>
+    public static Type? ResultOf(Type decision) =>
+        decision.IsGenericType && decision.GetGenericTypeDefinition() == typeof(Decision<>) ? decision.GetGenericArguments()[0] : null;
+
+    /// <summary>Whether a type is that of a decision, with a result or without.</summary>
+    public static bool IsDecision(Type type) => type == typeof(Decision) || ResultOf(type) is not null;
+
+    private static IEnumerable<Type> Inherited(Type type)
+    {
+        for (var t = type; t is not null && t != typeof(object); t = t.BaseType)
+            yield return t;
+    }
+
+    /// <param name="methods">The methods that look like handlers.</param>
+    /// <param name="isPrimary">Whether a type is one whose public static <c>Handle</c> methods are certainly meant as handlers.</param>
+    private static FoundHandlers Sort(MethodInfo[] methods, Func<Type, bool> isPrimary)
+    {
+        var certain = Array.FindAll(methods, method => method is { Name: "Handle", IsPublic: true, IsStatic: true }
+            && IsDecision(method.ReturnType) && isPrimary(method.DeclaringType!));
+        if (certain.Length == 0)
+            certain = Array.FindAll(methods, method => WhyUnusable(method) is null) is not [] and var usable ? usable : methods;
+        if (certain.Select(Refusal).FirstOrDefault(refusal => refusal is not null) is { } refused)
+            throw new DaybookException(ErrorCode.InvalidArgument, refused);
+        return new(certain, [.. methods.Except(certain).Select(method => (method, Refusal(method)))]);
+    }
+
+    private static string? Refusal(MethodInfo method) =>
+        WhyUnusable(method) is { } why ? $"The handler {method.DeclaringType}.{method.Name} cannot be used: {why}." : null;
+
+    private static string? WhyUnusable(MethodInfo method)
+    {
+        if (!IsDecision(method.ReturnType))
+            return Decides(method) || method.ReturnType.Name.StartsWith("Task", StringComparison.Ordinal)
+                || method.ReturnType.Name.StartsWith("ValueTask", StringComparison.Ordinal)
+                ? $"it is asynchronous; a handler decides from its command and states alone, so return Decision. {Preparing}, or rename " +
+                    "the method if it is no handler"
+                : $"it returns {method.ReturnType.Name}; return Decision, or rename it if it is no handler";
+        if (method.Name != "Handle")
+            return "it waits for nothing; call it Handle";
+        if (!method.IsStatic)
+            return $"it is an instance method; make it static. {Preparing}";
+        if (!method.IsPublic)
+            return "it is not public; make it public, or rename it if it is no handler";
+        if (method.IsGenericMethodDefinition || method.DeclaringType!.ContainsGenericParameters)
+            return "it is generic; write one handler for each command type";
+        return method.GetParameters().Select(WhyUnusable).FirstOrDefault(why => why is not null);
+    }
+
+    private static string? WhyUnusable(ParameterInfo parameter)
+    {
+        if (parameter.ParameterType.IsByRef || parameter.ParameterType.IsByRefLike || parameter.ParameterType.IsPointer)
+            return $"its parameter '{parameter.Name}' is passed by reference; pass it by value";
+        return parameter.IsDefined(typeof(ParamArrayAttribute))
+            ? $"its parameter '{parameter.Name}' is a params array; name each aggregate, or take an IReadOnlyDictionary of them"
+            : null;
+    }
+
+    /// <summary>Whether a method returns a decision, directly or after waiting.</summary>
+    private static bool Decides(MethodInfo method) => IsDecision(method.ReturnType)
+        || (method.ReturnType is { IsGenericType: true } type && type.GetGenericArguments() is [var only] && IsDecision(only));
+}
+
+/// <summary>The methods of a class or an assembly that look like handlers.</summary>
+/// <param name="Certain">Those that are meant as handlers.</param>
+/// <param name="Possible">Those that may be helpers, each with the reason why it cannot be a handler, or with null.</param>
+internal sealed record FoundHandlers(MethodInfo[] Certain, (MethodInfo Method, string? Refusal)[] Possible);

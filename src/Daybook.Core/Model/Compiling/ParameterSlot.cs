@@ -1,0 +1,23 @@
+namespace Daybook.Core.Model;
+
+/// <summary>One parameter of a handler beside its command, and the argument that is made for it.</summary>
+internal abstract class ParameterSlot<TCommand>
+{
+    /// <summary>Whether the argument rests on more than the command and the states, so that the slot is made anew for each
+    /// command.</summary>
+    public virtual bool IsOfCommand => false;
+
+    /// <summary>Whether it holds keys that the two namings may spell differently.</summary>
+    public virtual bool HasTwoSpellings => false;
+
+    /// <summary>Adds the aggregates that the command names for this parameter.</summary>
+    /// <exception cref="DaybookException">A key names no aggregate; the message names the property.</exception>
+    public abstract void Collect(TCommand command, List<Target> targets, KeyNaming naming);
+
+    /// <summary>This slot for one command, which keeps what may change before the handler runs.</summary>
+    /// <exception cref="DaybookException">Something cannot be read; the message names it.</exception>
+    public virtual ParameterSlot<TCommand> For(TCommand command, CommandOptions options) => this;
+
+    /// <summary>Makes the argument of the states of the aggregates it collected; they start at <paramref name="next"/>.</summary>
+    public abstract object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next);
+}

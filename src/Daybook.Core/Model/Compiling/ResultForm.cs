@@ -1,0 +1,57 @@
+using System.Buffers;
+
+namespace Daybook.Core.Model;
+
+/// <summary>
+/// How the results of a handler are stored. An outcome carries its result in the stored form until it reaches the sender, so that the first
+/// attempt gets what a retry gets.
+/// </summary>
+/// <param name="type">The type that the handler declares.</param>
+internal sealed class ResultForm(Type type)
+{
+    private StateForm _form = StateForm.AsObjects;
+
+    public Type Type => type;
+
+    /// <summary>The name that is stored beside a result, to find its type by.</summary>
+    public string Name { get; } = type.ToString();
+
+    /// <summary>Its shape; null with a custom serializer.</summary>
+    public TypeShape? Shape { get; set; }
+
+    /// <summary>States how its values are written and read.</summary>
+    public void Complete(StateForm form) => _form = form;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.HandlerFailed"/>: it cannot be written and read back.</exception>
+    public EventData Write(object result)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        try
+        {
+            _form.Write(_form.Keep(result)!, bytes);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw new DaybookException(ErrorCode.HandlerFailed, $"The result of type '{type}' cannot be stored: {ExceptionText.Of(e)}", e);
+        }
+        return new EventData(Name, bytes.WrittenMemory);
+    }
+
+    /// <summary>The outcome for the sender. A result that cannot be read any more stays in its stored form: the command took effect all the
+    /// same.</summary>
+    public Outcome Open(Outcome outcome)
+    {
+        if (outcome is not Outcome.Accepted { Result: EventData stored } accepted)
+            return outcome;
+        if (stored.Type != Name && Shape is not null && BodyCheck.Loss(Shape.Shape, stored.Data.Span) is not null)
+            return outcome; // an earlier release returned another type, whose shape the book did not compare with this one
+        try
+        {
+            return accepted with { Result = _form.Read(stored.Data.Span) };
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return outcome;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using Daybook.Core.Serialization;
+
+namespace Daybook.Core.Model;
+
+/// <summary>Collects the shapes of the types that a model stores or sends. What a custom serializer stores is not known.</summary>
+/// <param name="serializer">The serializer of the book.</param>
+/// <param name="known">The shapes of other releases.</param>
+/// <param name="upcasts">The type that each upcast returns, by the type that it takes.</param>
+internal sealed class ShapeCompiler(IEventSerializer serializer, KnownShapes known, IReadOnlyDictionary<Type, Type> upcasts)
+{
+    private readonly List<TypeShape> _types = [];
+
+    public ModelShapes Compile(IEnumerable<KeyValuePair<string, Type>> events, IEnumerable<AggregateModel> aggregates,
+        IReadOnlyCollection<CommandBinding> commands)
+    {
+        foreach (var (name, type) in events.Where(e => !IsOfDaybook(e.Value)))
+            Add(StoredKind.Event, name, type);
+        foreach (var aggregate in aggregates)
+        {
+            if (Add(StoredKind.State, aggregate.Category, aggregate.StateType, aggregate.Fingerprint) is { } shape)
+                aggregate.Form.Shapes = (shape, known);
+        }
+        foreach (var results in commands.Select(command => command.Result).OfType<ResultForm>().GroupBy(result => result.Type))
+        {
+            var shape = Add(StoredKind.Result, results.First().Name, results.Key);
+            foreach (var result in results)
+                result.Shape = shape;
+        }
+        var byName = commands.ToLookup(command => CommandFingerprint.NameOf(command.CommandType));
+        foreach (var command in commands)
+        {
+            var type = command.CommandType;
+            var hasNamesake = byName[CommandFingerprint.NameOf(type)].Skip(1).Any();
+            command.Form = new CommandForm(new ValueCheck(type, serializer) { Hash = command.FingerprintOfAny },
+                Add(StoredKind.Command, CommandNames.FullNameOf(type), type, hasNamesake: hasNamesake), known);
+        }
+        return new ModelShapes(_types, known);
+    }
+
+    private static bool IsOfDaybook(Type type) => type.Assembly == typeof(Decision).Assembly || type.Assembly == typeof(BookModel).Assembly;
+
+    private TypeShape? Add(StoredKind kind, string name, Type type, long? fingerprint = null, bool hasNamesake = false)
+    {
+        if (serializer is not JsonEventSerializer json)
+            return null;
+        _types.Add(new TypeShape(kind, name, type, json.Options)
+        {
+            Fingerprint = fingerprint,
+            HasNamesake = hasNamesake,
+            FillsMissing = kind == StoredKind.Event && upcasts.GetValueOrDefault(type) == type,
+        });
+        return _types[^1];
+    }
+}

@@ -1,0 +1,69 @@
+namespace Daybook.Core.Model;
+
+/// <summary>A <see cref="UniqueAttribute"/> property. Each of its values has a <em>claim</em>: a stream that names the aggregate that took
+/// the value last.</summary>
+/// <param name="property">The name of the property.</param>
+/// <param name="reason">The reason of its rejections.</param>
+/// <param name="claims">The aggregate of its claims.</param>
+/// <param name="read">Reads the value of a state as text.</param>
+internal sealed class UniqueRule(string property, string reason, AggregateModel claims, Func<object, string?> read)
+{
+    public string Property => property;
+
+    public AggregateModel Claims => claims;
+
+    private int MaxLength => StreamId.MaxLength - claims.Category.Length - 1;
+
+    /// <summary>The value of a state, valid or not; null for none.</summary>
+    /// <param name="state">The state as the application sees it.</param>
+    /// <param name="failure">What the property has thrown; null if it has returned.</param>
+    public string? ValueOf(object? state, out Exception? failure)
+    {
+        failure = null;
+        try
+        {
+            return state is null ? null : read(state);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
+        {
+            return ""; // a key format throws for empty text
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            failure = e;
+            return null;
+        }
+    }
+
+    /// <summary>Why a value cannot be claimed; null if it can. The text does not quote the value, which may be personal.</summary>
+    public string? FlawOf(string value)
+    {
+        if (value.Length == 0)
+            return $"The {property} is empty. A [Unique] value needs at least one character; use null for no value.";
+        if (value.Length > MaxLength)
+            return $"The {property} has {value.Length} characters. This [Unique] value can have at most {MaxLength}.";
+        for (var i = 0; i < value.Length; i++)
+        {
+            if (char.IsControl(value[i]) || (char.IsSurrogate(value[i]) && !char.IsSurrogatePair(value, i++)))
+                return $"The {property} contains a control character or half a surrogate pair, which a [Unique] value cannot.";
+        }
+        return null;
+    }
+
+    /// <summary>The claim of a valid value. If the aggregate holds personal data, it is named by a keyed hash of the value.</summary>
+    /// <exception cref="DaybookException">The key of the hash is not loaded.</exception>
+    public Target ClaimOf(AggregateModel aggregate, string value) =>
+        ClearClaimOf(aggregate.HoldsPersonalData ? $"#{aggregate.Codec.Personal.Keys!.HashOf($"{claims.Category}/{value}")}" : value);
+
+    /// <summary>Whether a claim is named by a hash.</summary>
+    public bool IsHashed(StreamId claim) =>
+        claim.Value[(claims.Category.Length + 1)..] is ['#', .. { Length: 32 } hash] && hash.All(char.IsAsciiHexDigitLower);
+
+    /// <summary>The claim that is named by the value itself.</summary>
+    public Target ClearClaimOf(string value) => new(StreamId.For(claims.Category, value), claims, Required: false);
+
+    /// <summary>The rejection of a value that another aggregate has. It is recorded, so it does not quote personal data.</summary>
+    public Rejection Refuse(AggregateModel aggregate, string value) => Decision.Reject(reason, aggregate.HoldsPersonalData
+        ? $"Another '{aggregate.Category}' has this {property}."
+        : $"Another '{aggregate.Category}' has the {property} '{value}'.");
+}

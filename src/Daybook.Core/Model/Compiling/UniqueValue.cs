@@ -1,0 +1,25 @@
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Modeling; // part of the fingerprint of its snapshots, so it cannot change
+
+/// <summary>Which aggregate has a unique value; an aggregate itself, whose key is the value.</summary>
+/// <param name="Owner">The stream of the aggregate that has it; null for none.</param>
+internal sealed record UniqueValue(string? Owner)
+{
+    /// <summary>The aggregate that the engine keeps for the values of one property.</summary>
+    public static AggregateModel ModelOf(string category) => new(
+        typeof(UniqueValue), category,
+        new(typeof(UniqueValue), nameof(Create),
+            new Dictionary<Type, Func<object, object>> { [typeof(ValueTaken)] = e => Create((ValueTaken)e) }),
+        new(typeof(UniqueValue), nameof(Apply), new Dictionary<Type, Func<object, object, object>>
+        {
+            [typeof(ValueTaken)] = (value, e) => ((UniqueValue)value).Apply((ValueTaken)e),
+            [typeof(ValueFreed)] = (value, e) => ((UniqueValue)value).Apply((ValueFreed)e),
+        }));
+
+    public static UniqueValue Create(ValueTaken e) => new(e.Owner);
+
+    public UniqueValue Apply(ValueTaken e) => this with { Owner = e.Owner };
+
+    public UniqueValue Apply(ValueFreed e) => this with { Owner = null };
+}

@@ -1,0 +1,63 @@
+using System.ComponentModel;
+using Daybook.Core.Model;
+using Daybook.Core.Serialization;
+
+namespace Daybook.Generated;
+
+/// <summary>Takes the parameters of a handler, in their order. For generated code.</summary>
+/// <typeparam name="TCommand">The command that it decides.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class HandlerRegistration<TCommand>
+    where TCommand : notnull
+{
+    private readonly BookModelBuilder _model;
+    private readonly JsonEventSerializer _json;
+    private readonly List<ParameterSlot<TCommand>?> _slots = [];
+    private readonly List<AggregateModel> _aggregates = [];
+    private ResultForm? _result;
+
+    internal HandlerRegistration(BookModelBuilder model, JsonEventSerializer json) => (_model, _json) = (model, json);
+
+    /// <summary>A state, or a dictionary of them.</summary>
+    /// <param name="key">Names the aggregate.</param>
+    /// <param name="isRequired">Whether a command is rejected whose aggregate is absent.</param>
+    public HandlerRegistration<TCommand> State<TState>(ModelKey<TCommand> key, bool isRequired)
+        where TState : class
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        _aggregates.Add(_model.AggregateOf(typeof(TState))!);
+        _slots.Add(key.SlotFor(_aggregates[^1], isRequired));
+        return this;
+    }
+
+    /// <summary>The <see cref="CommandContext"/>.</summary>
+    public HandlerRegistration<TCommand> Context()
+    {
+        _slots.Add(null);
+        return this;
+    }
+
+    /// <summary>What an <see cref="IPrepare{TCommand, TResult}"/> has prepared.</summary>
+    public HandlerRegistration<TCommand> Prepared<TResult>()
+        where TResult : class
+    {
+        _slots.Add(new PreparedSlot<TCommand, TResult>(_json));
+        return this;
+    }
+
+    /// <summary>The handler returns a <see cref="Decision{TResult}"/>.</summary>
+    /// <param name="isIdentity">Whether JSON gives back a value that equals the stored one, and neither can be changed.</param>
+    public HandlerRegistration<TCommand> Returns<TResult>(bool isIdentity)
+    {
+        _model.Types.Add(typeof(TResult), isIdentity);
+        _result = new ResultForm(typeof(TResult));
+        return this;
+    }
+
+    internal CommandBinding<TCommand> Bind(Func<TCommand, object?[], CommandContext, Decision?> decide) =>
+        new(_slots, _aggregates, decide, new())
+    {
+        Result = _result,
+        JoinedKeys = [.. _slots.OfType<KeyedSlot<TCommand>>().Select(slot => slot.JoinedKey).OfType<(AggregateModel, int)>()],
+    };
+}

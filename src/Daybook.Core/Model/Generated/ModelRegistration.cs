@@ -1,0 +1,109 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
+using Daybook.Core.Model;
+using Daybook.Core.Serialization;
+
+namespace Daybook.Generated;
+
+/// <summary>Takes what the source generator has found in a project, in the place of reflection. Only generated code calls it: it may
+/// change with each version.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ModelRegistration
+{
+    /// <summary>The members that stand in the fingerprint of a state, by which snapshots of another shape are passed over.</summary>
+    private const DynamicallyAccessedMemberTypes Shape =
+        DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.NonPublicConstructors
+        | DynamicallyAccessedMemberTypes.PublicProperties | DynamicallyAccessedMemberTypes.NonPublicProperties
+        | DynamicallyAccessedMemberTypes.PublicFields | DynamicallyAccessedMemberTypes.NonPublicFields;
+
+    private readonly BookModelBuilder _model;
+    private JsonEventSerializer _json = new();
+
+    internal ModelRegistration(BookModelBuilder model) => _model = model;
+
+    /// <summary>Takes how everything is written as JSON. It comes first.</summary>
+    public void AddJson(JsonSerializerContext context)
+    {
+        _json = new JsonEventSerializer(context);
+        _model.AddJson(context);
+    }
+
+    /// <summary>Adds an event type.</summary>
+    /// <param name="name">Its stable name.</param>
+    /// <param name="changesState">Whether a state must have a method for it.</param>
+    /// <param name="isIdentity">Whether JSON gives back a value that equals the stored one, and neither can be changed.</param>
+    /// <param name="tags">What it belongs to beside the aggregate that it is emitted to.</param>
+    public void AddEvent<TEvent>(string name, bool changesState, bool isIdentity, params ModelTag<TEvent>[] tags)
+        where TEvent : notnull
+    {
+        _model.Types.Add(typeof(TEvent), isIdentity);
+        _model.Types.Add(typeof(TEvent), Array.ConvertAll(tags, tag => tag.Declared));
+        _model.AddEvent(typeof(TEvent), name, changesState);
+    }
+
+    /// <summary>Adds a state type; its events are added apart. One that was added before changes nothing.</summary>
+    /// <param name="category">The category of its streams.</param>
+    /// <param name="isIdentity">Whether JSON gives back a value that equals the stored one, and neither can be changed.</param>
+    /// <param name="creates">Its <c>Create</c> methods by the type of their parameter.</param>
+    /// <param name="applies">Its <c>Apply</c> methods by the type of their parameter.</param>
+    /// <param name="unique">The properties whose values no two of the aggregates share.</param>
+    public void AddState<[DynamicallyAccessedMembers(Shape)] TState>(
+        string category, bool isIdentity, Dictionary<Type, Func<object, object>> creates,
+        Dictionary<Type, Func<object, object, object>> applies, params ModelUnique<TState>[] unique)
+        where TState : class
+    {
+        if (_model.AggregateOf(typeof(TState)) is not null)
+            return;
+        _model.Types.Add(typeof(TState), isIdentity);
+        if (unique.Length > 0)
+            _model.Types.Add(typeof(TState), new UniqueProperties<TState>(Array.ConvertAll(unique, property => property.Declared)));
+        _model.AddAggregate(new AggregateModel(typeof(TState), category, new(typeof(TState), "Create", creates),
+            new(typeof(TState), "Apply", applies)));
+    }
+
+    /// <summary>Keeps the members of a type that states are made of.</summary>
+    [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
+    public void KeepShape<[DynamicallyAccessedMembers(Shape)] T>()
+    {
+    }
+
+    /// <summary>Adds a handler; one that was added before changes nothing.</summary>
+    /// <param name="handler">Its declaration, for messages.</param>
+    /// <param name="parameters">Describes its parameters beside the command.</param>
+    /// <param name="decide">Calls it with the command and one argument for each parameter.</param>
+    public void AddHandler<TCommand>(
+        string handler, Action<HandlerRegistration<TCommand>> parameters, Func<TCommand, object?[], CommandContext, Decision?> decide)
+        where TCommand : notnull
+    {
+        ArgumentNullException.ThrowIfNull(parameters);
+        if (_model.HasHandler(typeof(TCommand), handler))
+            return;
+        var registration = new HandlerRegistration<TCommand>(_model, _json);
+        parameters(registration);
+        _model.AddHandler(registration.Bind(decide), handler);
+    }
+
+    /// <summary>What a handler with a result decided, as <see cref="AddHandler"/> takes it.</summary>
+    public static Decision? Whole<TResult>(Decision<TResult> decision)
+        where TResult : notnull => decision.Whole;
+
+    /// <summary>Adds a class that prepares commands.</summary>
+    public void AddPreparation<[DynamicallyAccessedMembers(Preparations.Needed)] TPreparation>()
+        where TPreparation : class => _model.AddPreparation(typeof(TPreparation));
+
+    /// <summary>The text of keys that is parsed back to an equal value.</summary>
+    [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
+    public void AddKey<TKey>()
+        where TKey : IFormattable, IParsable<TKey> => KeyText.Add(KeyFormats.Checked<TKey>());
+
+    /// <summary>The text of keys that cannot be parsed back.</summary>
+    [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
+    public void AddFormattableKey<TKey>()
+        where TKey : IFormattable => KeyText.Add(KeyFormats.Unchecked<TKey>());
+
+    /// <summary>The text of keys that have one public property.</summary>
+    [SuppressMessage("Performance", "CA1822:Mark members as static", Justification = "Generated code calls all of this in one way.")]
+    public void AddKey<TKey, TValue>(string property, Func<TKey, TValue?> read)
+        where TKey : notnull => KeyText.Add(KeyText.Whole(property, read));
+}

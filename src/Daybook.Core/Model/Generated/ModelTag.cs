@@ -1,0 +1,42 @@
+using System.ComponentModel;
+using Daybook.Core.Model;
+
+namespace Daybook.Generated;
+
+/// <summary>A tag of an event type (<see cref="TagAttribute"/>). For generated code.</summary>
+/// <typeparam name="TEvent">The event type.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ModelTag<TEvent>
+    where TEvent : notnull
+{
+    /// <summary>Describes a tag.</summary>
+    /// <param name="category">The category of the aggregate.</param>
+    /// <param name="key">Names it.</param>
+    /// <param name="isRequired">Whether an event without the key is refused.</param>
+    public ModelTag(string category, ModelKey<TEvent> key, bool isRequired)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        Declared = new(category, key.Properties,
+            aggregate => new TagReader<TEvent>(aggregate, key.Properties, key.SlotFor(aggregate, isRequired)));
+    }
+
+    internal DeclaredTag Declared { get; }
+}
+
+/// <summary>A unique property of a state type (<see cref="UniqueAttribute"/>). For generated code.</summary>
+/// <typeparam name="TState">The state type.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ModelUnique<TState>
+{
+    /// <summary>Describes the property.</summary>
+    /// <param name="property">Its name.</param>
+    /// <param name="mark">What it is marked with.</param>
+    /// <param name="key">Reads its value.</param>
+    public ModelUnique(string property, UniqueAttribute mark, ModelKey<TState> key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        Declared = new(property, mark, values => key.SlotFor(values, false));
+    }
+
+    internal UniqueProperty<TState> Declared { get; }
+}

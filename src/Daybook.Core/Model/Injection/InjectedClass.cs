@@ -1,0 +1,49 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Daybook.Core.Model;
+
+/// <summary>A class of the application whose object the book makes: a projection, a reaction, a behaviour, a preparation.</summary>
+/// <param name="Type">The class.</param>
+/// <param name="Own">The container that supplies what its constructor needs, in place of the host's; null for that.</param>
+/// <param name="IsScoped">Whether each use gets a new object, in a scope of its own.</param>
+internal sealed record InjectedClass(
+    [param: DynamicallyAccessedMembers(InjectedClass.Needed)] [property: DynamicallyAccessedMembers(InjectedClass.Needed)] Type Type,
+    IServiceProvider? Own = null, bool IsScoped = false)
+{
+    /// <summary>The members that a trimmed program has to keep.</summary>
+    public const DynamicallyAccessedMemberTypes Needed = DynamicallyAccessedMemberTypes.PublicConstructors;
+
+    /// <summary>What the container has registered, else a new object whose constructor gets what it needs from the container.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be made; the message names the class and the
+    /// reason.</exception>
+    public object Make(IServiceProvider? services) => MakeFrom(Own ?? services);
+
+    /// <summary>Calls a new object, whose scope ends with the call.</summary>
+    /// <inheritdoc cref="Make"/>
+    public async ValueTask<T> UseNewAsync<T>(IServiceProvider? services, Func<object, ValueTask<T>> use)
+    {
+        if ((Own ?? services) is not { } container)
+            return await use(MakeFrom(null)).ConfigureAwait(false);
+        var scope = container.CreateAsyncScope();
+        await using var ending = scope.ConfigureAwait(false);
+        return await use(MakeFrom(scope.ServiceProvider)).ConfigureAwait(false);
+    }
+
+    private object MakeFrom(IServiceProvider? services)
+    {
+        try
+        {
+            return services is null ? Activator.CreateInstance(Type)! : ActivatorUtilities.GetServiceOrCreateInstance(services, Type);
+        }
+        catch (Exception error) when (error is not DaybookException)
+        {
+            var cause = error is TargetInvocationException { InnerException: { } inner } ? inner : error;
+            throw new DaybookException(ErrorCode.InvalidArgument, services is null && error is MissingMethodException
+                ? $"{Type.Name} has no constructor without parameters, and there is no container to supply them: open the book with one, " +
+                    "or in a host."
+                : $"{Type.Name} cannot be made: {ExceptionText.Of(cause)}", error);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Daybook.Core.Model;
+
+/// <summary>The objects that a book has made of the application's classes, one of each for each container. Those of a plugin
+/// are kept as long as its container.</summary>
+/// <param name="services">The host's container; null when there is none.</param>
+/// <param name="logging">Where their failures are logged; null for the container's log.</param>
+internal sealed class InjectedObjects(IServiceProvider? services, ILoggerFactory? logging = null)
+{
+    private readonly ConditionalWeakTable<object, ConcurrentDictionary<Type, object>> _made = [];
+
+    /// <summary>Takes their failures that reach no caller.</summary>
+    public ILogger Logger => field ??=
+        (logging ?? services?.GetService(typeof(ILoggerFactory)) as ILoggerFactory)?.CreateLogger("Daybook.Book") ?? NullLogger.Instance;
+
+    /// <summary>Calls the object of a class; a new one each time if the class is scoped.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be made;
+    /// the message names the class and the reason.</exception>
+    public ValueTask<T> UseAsync<T>(InjectedClass injected, Func<object, ValueTask<T>> use) =>
+        injected.IsScoped ? injected.UseNewAsync(services, use) : use(Of(injected));
+
+    private object Of(InjectedClass injected) =>
+        _made.GetOrCreateValue((object?)injected.Own ?? this).GetOrAdd(injected.Type, _ => injected.Make(services));
+
+    /// <summary>Makes what a book will need, so that nothing fails later.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one cannot be made;
+    /// the message names the class and the reason.</exception>
+    public void MakeAll(IEnumerable<InjectedClass> classes)
+    {
+        foreach (var injected in classes)
+        {
+            if (UseAsync(injected, static _ => ValueTask.FromResult(true)).AsTask() is { IsFaulted: true } failed)
+                failed.GetAwaiter().GetResult();
+        }
+    }
+}

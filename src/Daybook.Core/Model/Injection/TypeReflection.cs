@@ -1,0 +1,29 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+
+namespace Daybook.Core.Model;
+
+/// <summary>Whether types may be examined while the program runs. A trimmed program has lost members that only reflection would find;
+/// there, the source generator has
+/// examined the types.</summary>
+internal static class TypeReflection
+{
+    /// <summary>The warning at what examines types, for programs that are trimmed or compiled ahead of time.</summary>
+    public const string Needed =
+        "It finds handlers, states and events by reflection, which a trimmed program has no members for. Register them with " +
+        "AddModel<TModel> and a class marked with [BookModel].";
+
+    /// <summary>False in programs that are published trimmed or compiled ahead of time: the SDK then switches the reflection of
+    /// System.Text.Json off, and this
+    /// follows it.</summary>
+    [FeatureGuard(typeof(RequiresUnreferencedCodeAttribute))]
+    [FeatureGuard(typeof(RequiresDynamicCodeAttribute))]
+    [UnconditionalSuppressMessage("Trimming", "IL4000",
+        Justification = "The SDK sets the switch to false in every program that lacks members or dynamic code.")]
+    public static bool IsSupported => JsonSerializer.IsReflectionEnabledByDefault;
+
+    /// <summary>The refusal of a type that the source generator has not examined, in a program without reflection.</summary>
+    public static DaybookException Missing(Type type) => new(ErrorCode.InvalidArgument,
+        $"The source generator has not examined '{type}', and this program runs without reflection. Mark a class with [BookModel] in the " +
+        "project that defines the type, and register it with AddModel<TModel>.");
+}

@@ -1,0 +1,54 @@
+using System.Buffers;
+
+namespace Daybook.Core.Model;
+
+/// <summary>
+/// How commands of one type are stored for a timer or sent to another process. Another release may read them, so the JSON can end with a
+/// stamp that names the shape in which it was written.
+/// </summary>
+/// <param name="check">Writes the commands.</param>
+/// <param name="shape">The shape of the type; null with a custom serializer.</param>
+/// <param name="known">The shapes of other releases.</param>
+internal sealed class CommandForm(ValueCheck check, TypeShape? shape, KnownShapes known)
+{
+    /// <summary>The body of a timer's command.</summary>
+    /// <exception cref="Exception">The command does not survive serialization.</exception>
+    public byte[] Store(object command) => ShapeStamp.Add(check.Write(command), shape?.Shape.Kind == ShapeKind.Object ? shape.Id : null);
+
+    /// <summary>Writes a command for another process. Only enums need the stamp there, as the body names its members.</summary>
+    /// <exception cref="Exception">The command does not survive serialization.</exception>
+    public void Send(object command, IBufferWriter<byte> destination)
+    {
+        if (shape is { HasEnums: true })
+            destination.Write(Store(command));
+        else
+            check.Write(command, destination);
+    }
+
+    /// <summary>Removes the stamp from a body, and compares the shape that it names with that of the code.</summary>
+    /// <param name="body">The body.</param>
+    /// <param name="isChecked">False if the shape is not known, so that <see cref="Check"/> has to follow.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the type has changed incompatibly.</exception>
+    public ReadOnlySpan<byte> Open(ReadOnlySpan<byte> body, out bool isChecked)
+    {
+        isChecked = shape is null;
+        if (ShapeStamp.Of(body) is not { } id)
+            return body;
+        var changes = shape is null || id == shape.Id ? []
+            : known.ChangesSince(id == ShapeStamp.First ? known.FirstIdOf(shape) : id, shape);
+        if (changes is [_, ..])
+            throw new DaybookException(ErrorCode.InvalidArgument, shape!.Explain(changes));
+        isChecked |= changes is not null && id != ShapeStamp.First;
+        return ShapeStamp.Remove(body);
+    }
+
+    /// <summary>Checks that a command has all that its body gave.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a member was renamed or cannot be set.</exception>
+    public void Check(ReadOnlySpan<byte> body, object command)
+    {
+        if (BodyCheck.IsSuspect(shape!.Shape, body) && !known.IsAccepted(shape) && LossOf(body, command) is { } loss)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The {shape} does not match its body. {loss}");
+    }
+
+    private string? LossOf(ReadOnlySpan<byte> body, object command) => BodyCheck.Loss(shape!.Shape, body, () => check.Unchecked(command));
+}

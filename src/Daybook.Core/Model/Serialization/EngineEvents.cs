@@ -1,0 +1,29 @@
+using System.Collections.Frozen;
+
+namespace Daybook.Core.Model;
+
+/// <summary>
+/// The events that the engine records for itself. They have versions and positions like all events, but a reader gets one only if it asks
+/// for it by name: by its type, or by a stream that belongs to the engine. Every user-facing reader follows this rule.
+/// </summary>
+/// <remarks>The types are listed, because an application may use the prefix <c>daybook.</c> too. <c>DataSubjectForgotten</c> is not among
+/// them: it is addressed to the application's readers.</remarks>
+internal static class EngineEvents
+{
+    public const string Scheduled = "daybook.command-scheduled.v1";
+    public const string Cancelled = "daybook.command-cancelled.v1";
+    public const string Ended = "daybook.timers-ended.v1";
+
+    private static readonly FrozenSet<string> s_types = FrozenSet.Create(StringComparer.Ordinal,
+        Scheduled, Cancelled, Ended, OperatorAction.Type, "daybook.value-taken.v1", "daybook.value-freed.v1");
+
+    /// <summary>The stored names of the events that set, cancel and end timers.</summary>
+    public static IReadOnlySet<string> OfTimers { get; } = FrozenSet.Create(StringComparer.Ordinal, Scheduled, Cancelled, Ended);
+
+    /// <summary>Whether a stored name is that of an engine event.</summary>
+    public static bool Has(string type) => type.StartsWith("daybook.", StringComparison.Ordinal) && s_types.Contains(type);
+
+    /// <summary>Whether a reader that names the event's stream, or the category of that stream, gets the event.</summary>
+    public static bool IsShownInStream(RecordedEvent recorded) => !Has(recorded.Type)
+        || recorded.Stream.Value.StartsWith("daybook.timers/", StringComparison.Ordinal) || recorded.Stream == OperatorAction.Stream;
+}

@@ -1,0 +1,261 @@
+using System.Buffers;
+using System.Collections.Frozen;
+using System.Text;
+using Daybook.Core.Common;
+using Daybook.Core.Features;
+using Daybook.Core.Serialization;
+
+namespace Daybook.Core.Model;
+
+/// <summary>Writes and reads events: the registry of stored names, the serializer,
+/// and the upcasts from old event types to new ones.</summary>
+internal sealed class EventCodec(
+    IEventSerializer serializer, IReadOnlyCollection<EventType> types, IReadOnlyDictionary<Type, Func<object, object>> upcasts,
+    IReadOnlySet<string> ignored)
+{
+    private readonly FrozenDictionary<Type, EventType> _byType = types.ToFrozenDictionary(type => type.Type);
+    private readonly FrozenDictionary<string, Type> _byName = types.ToFrozenDictionary(type => type.Name, type => type.Type,
+        StringComparer.Ordinal);
+    private readonly FrozenDictionary<Type, Func<object, object>> _upcasts = upcasts.ToFrozenDictionary();
+
+    public IEventSerializer Serializer => serializer;
+
+    /// <summary>Makes the event that is stored of a scheduled command.</summary>
+    public required Func<ScheduledCommand, CommandScheduled> Schedule { get; init; }
+
+    /// <summary>Encrypts and decrypts personal data.</summary>
+    public PersonalEvents Personal { get; init; } = new([], null);
+
+    /// <summary>Which stored names are versions of one event.</summary>
+    public EventVersions Versions { get; init; } = EventVersions.None;
+
+    public bool IsKnown(string type) => _byName.ContainsKey(type);
+
+    /// <summary>Whether events of a stored name are skipped by states and projections, as no code knows them any more.</summary>
+    public bool IsIgnored(string type) => ignored.Contains(type);
+
+    /// <summary>Whether the state that events of a stored name were emitted to must have a method for them.</summary>
+    public bool ChangesState(string type) => _byType[_byName[type]].ChangesState;
+
+    /// <summary>Whether another codec reads the events of some types as this one does.</summary>
+    public bool ReadsLike(EventCodec other, Func<Type, bool> which) =>
+        _upcasts.Count == other._upcasts.Count && _upcasts.All(upcast => other._upcasts.GetValueOrDefault(upcast.Key) == upcast.Value)
+        && Named(which).SetEquals(other.Named(which));
+
+    /// <summary>
+    /// Takes what a handler emitted. What is folded now is what a restart will fold: the event itself if its stored form is proved to equal
+    /// it, else the event read back from its stored form.
+    /// </summary>
+    /// <exception cref="DaybookException">The value cannot be stored as an event, or not be read back.</exception>
+    public EmittedEvent Take(object @event)
+    {
+        if (@event is EventData raw)
+            return Take(raw);
+        if (@event is TaggedEvent tagged)
+            return Take(tagged);
+        if (@event is ScheduledCommand scheduled)
+            @event = Schedule(scheduled);
+        var type = TypeOf(@event);
+        if (type.IsIdentity)
+            return new(@event, Upcast(@event), type.ChangesState);
+        var stored = Encode(@event);
+        return new(stored, Upcast(ReadBack(type.Type, stored.Data.Span, "could be written but not be read back")), type.ChangesState);
+    }
+
+    private EmittedEvent Take(TaggedEvent tagged)
+    {
+        var taken = Take(tagged.Event);
+        return taken with { Written = tagged with { Event = taken.Written } };
+    }
+
+    /// <summary>Bytes are taken as they are, if they can be read.</summary>
+    private EmittedEvent Take(EventData raw)
+    {
+        if (raw.ContentType is { } contentType)
+            throw new DaybookException(ErrorCode.HandlerFailed,
+                $"An event of type '{raw.Type}' has the content type '{contentType}', but the book's serializer reads the events of " +
+                "aggregates; leave the content type out, or append it to a stream of no aggregate.");
+        return TypeOf(raw) is { } type
+            ? new(raw, Upcast(Open(raw)), _byType[type].ChangesState)
+            : throw new DaybookException(ErrorCode.HandlerFailed,
+                $"No event type is registered under the name '{raw.Type}', so no aggregate can read such an event; " +
+                "register its type, or append it to a stream of no aggregate.");
+    }
+
+    /// <summary>The type of an event that was given in bytes; null for one that is not registered.</summary>
+    public Type? TypeOf(EventData raw) => _byName.GetValueOrDefault(raw.Type ?? "");
+
+    /// <summary>An event of a registered type that was given in bytes, as its type had it when it was written.</summary>
+    /// <exception cref="DaybookException">The bytes cannot be read.</exception>
+    public object Open(EventData raw) => ReadBack(_byName[raw.Type], raw.Data.Span, "was given in bytes that cannot be read");
+
+    /// <summary>The stored form of an event.</summary>
+    public EventData Encode(object @event)
+    {
+        if (@event is EventData raw)
+            return raw;
+        if (@event is ScheduledCommand scheduled)
+            @event = Schedule(scheduled);
+        var body = new ArrayBufferWriter<byte>();
+        var type = TypeOf(@event);
+        try
+        {
+            serializer.Serialize(@event, body);
+        }
+        catch (Exception e) when (e is not DaybookException)
+        {
+            throw new DaybookException(ErrorCode.HandlerFailed,
+                $"An event of type '{type.Type}' cannot be serialized: {ExceptionText.Of(e)}", e);
+        }
+        if (!type.IsIdentity && (serializer as JsonEventSerializer)?.RuntimeTypes.Loss(@event, type.Type) is { } loss)
+            throw new DaybookException(ErrorCode.HandlerFailed, $"An event of type '{type.Type}' would lose data. {loss}");
+        return new EventData(type.Name, body.WrittenMemory);
+    }
+
+    /// <summary>Encrypts the personal data of an event that was taken; one without any stays as it is.</summary>
+    /// <param name="written">The event, or its stored form.</param>
+    /// <param name="stream">The stream that it is written to.</param>
+    /// <exception cref="KeysNeededException">A key is not loaded.</exception>
+    /// <exception cref="ForgottenSubjectException">The event has data about somebody who was forgotten.</exception>
+    public object Seal(object written, StreamId stream)
+    {
+        if (Personal.IsEmpty)
+            return written;
+        if (written is TaggedEvent tagged)
+            return tagged with { Event = Seal(tagged.Event, stream) };
+        if ((written is EventData raw ? TypeOf(raw) : written.GetType()) is not { } type || !Personal.Has(type))
+            return written;
+        var value = written is EventData stored ? Open(stored) : written;
+        var encoded = Encode(value);
+        return encoded with { Data = Personal.Seal(value, encoded.Data, stream) };
+    }
+
+    /// <inheritdoc cref="Seal(object, StreamId)"/>
+    public ReadOnlySpan<EventData> Seal(ReadOnlySpan<EventData> events, StreamId stream)
+    {
+        if (Personal.IsEmpty)
+            return events;
+        var written = new EventData[events.Length];
+        for (var i = 0; i < written.Length; i++)
+            written[i] = events[i].ContentType is null ? (EventData)Seal(events[i], stream) : events[i];
+        return written;
+    }
+
+    /// <summary>The body of a recorded event as the serializer wrote it, before personal data were encrypted.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> RevealAsync(RecordedEvent recorded, CancellationToken cancellationToken)
+    {
+        if (Personal.Values is not null && _byName.GetValueOrDefault(recorded.Type) == typeof(CommandScheduled))
+            return await SealedCommands.RevealAsync(this, recorded, cancellationToken).ConfigureAwait(false);
+        if (!SealedBody.Is(recorded.Data.Span) || !IsKnown(recorded.Type))
+            return recorded.Data;
+        await Personal.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
+        return Encode(Open(new EventData(recorded.Type, recorded.Data))).Data;
+    }
+
+    /// <summary>The subjects of whom a recorded event has data that everybody can read.</summary>
+    public IReadOnlyCollection<string> PlainSubjectsOf(RecordedEvent recorded) =>
+        _byName.TryGetValue(recorded.Type, out var type) && Personal.Has(type)
+        ? Personal.PlainSubjects(Deserialize(type, recorded.Data.Span), recorded.Data.Span, recorded.Stream)
+        : [];
+
+    /// <summary>Ready-made events, as a group holds them. The buffer goes back to the <see cref="EncoderPool"/>.</summary>
+    public static RecordEncoder Encode(ReadOnlySpan<EventData> events)
+    {
+        var encoder = EncoderPool.Take();
+        foreach (var e in events)
+            Write(encoder, e);
+        return encoder;
+    }
+
+    private static void Write(RecordEncoder encoder, in EventData raw)
+    {
+        if (raw.ContentType is { } contentType)
+            EventAttributes.Write(encoder, contentType, []);
+        var start = StoredEvent.Begin(encoder, raw.Type);
+        encoder.WriteRaw(raw.Data.Span);
+        StoredEvent.End(encoder, start);
+    }
+
+    /// <summary>Reads an event of a group as it was written.</summary>
+    public static EventData Read(ref RecordDecoder decoder, out EventAttributes attributes)
+    {
+        var stored = StoredEvent.Read(ref decoder);
+        attributes = stored.Attributes;
+        return new EventData(Encoding.UTF8.GetString(stored.Type),
+            decoder.Since(stored.BodyStart).ToArray()) { ContentType = attributes.ContentType() };
+    }
+
+    /// <summary>Writes one event of a group.</summary>
+    public void Write(RecordEncoder encoder, object @event)
+    {
+        if (@event is TaggedEvent tagged)
+        {
+            EventAttributes.Write(encoder, null, tagged.Streams);
+            @event = tagged.Event;
+        }
+        if (@event is EventData raw)
+        {
+            Write(encoder, raw);
+            return;
+        }
+        var place = StoredEvent.Begin(encoder, TypeOf(@event).Name);
+        serializer.Serialize(@event, encoder);
+        StoredEvent.End(encoder, place);
+    }
+
+    /// <summary>Reads a body back and brings it up to date.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/> for a name that is not registered.</exception>
+    public object Read(string type, ReadOnlySpan<byte> data) =>
+        _byName.TryGetValue(type, out var clr)
+            ? Upcast(Deserialize(clr, data))
+            : throw new DaybookException(ErrorCode.UnknownType,
+                $"No event type is registered under the name '{type}'. {Cure}");
+
+    /// <summary>What to do about an event whose stored name is not registered.</summary>
+    public const string Cure = "Register the type (AddEvent<T>, or AddHandlersFrom<T> for its assembly) or an upcast from it " +
+        "(AddUpcast<TOld, TNew>); a class that was renamed or moved must keep the name in its [EventType]. Call Ignore(name) if no state " +
+        "and no projection needs these events any more.";
+
+    private HashSet<(string, Type)> Named(Func<Type, bool> which) =>
+        [.. _byName.Where(named => which(named.Value)).Select(named => (named.Key, named.Value))];
+
+    private object Deserialize(Type type, ReadOnlySpan<byte> data) =>
+        serializer.Deserialize(type, SealedBody.Is(data) ? Personal.Open(_byType[type].Name, type, data) : data)
+        ?? throw new DaybookException(ErrorCode.Corrupted, $"The serializer returned null for an event of type '{type}'.");
+
+    private object ReadBack(Type type, ReadOnlySpan<byte> data, string how)
+    {
+        try
+        {
+            return Deserialize(type, data);
+        }
+        catch (Exception e)
+        {
+            throw new DaybookException(ErrorCode.HandlerFailed,
+                $"An event of type '{type}' {how}, so it is not recorded: {ExceptionText.Of(e)}", e);
+        }
+    }
+
+    private EventType TypeOf(object @event) =>
+        _byType.TryGetValue(@event.GetType(), out var type)
+            ? type
+            : throw new DaybookException(ErrorCode.UnknownType,
+                $"The type '{@event.GetType()}' is not a registered event type; give it an [EventType] name and register it " +
+                "(AddEvent<T>, or AddHandlersFrom<T> for its assembly).");
+
+    /// <summary>Follows the upcasts; one from a type to itself is applied once and ends the chain.</summary>
+    public object Upcast(object @event)
+    {
+        for (var rounds = 0; _upcasts.TryGetValue(@event.GetType(), out var upcast); rounds++)
+        {
+            if (rounds > _upcasts.Count)
+                throw new DaybookException(ErrorCode.InvalidArgument, $"The upcasts from '{@event.GetType()}' go round in a circle.");
+            var next = upcast(@event)
+                ?? throw new DaybookException(ErrorCode.HandlerFailed, $"The upcast from '{@event.GetType()}' returned null.");
+            if (next.GetType() == @event.GetType())
+                return next;
+            @event = next;
+        }
+        return @event;
+    }
+}

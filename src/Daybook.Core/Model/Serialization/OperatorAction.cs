@@ -1,0 +1,26 @@
+namespace Daybook.Core.Model;
+
+/// <summary>What an operator has done to a book, as an event of the book itself. States and projections never see it:
+/// it must not park another one.</summary>
+/// <param name="User">Who did it.</param>
+/// <param name="Action">What was asked for, such as <c>retry</c>.</param>
+internal sealed record OperatorAction(string User, string Action)
+{
+    /// <summary>The type name of the events.</summary>
+    public const string Type = "daybook.operator-acted.v1";
+
+    /// <summary>The stream that has them all.</summary>
+    public static readonly StreamId Stream = new("daybook.operators/actions");
+
+    /// <summary>The projection that it was done to; null for none.</summary>
+    public string? Projection { get; init; }
+
+    /// <summary>The partition; null for all.</summary>
+    public int? Partition { get; init; }
+
+    /// <summary>The event that was skipped, or the first record that was to be kept; null for neither.</summary>
+    public string? Position { get; init; }
+
+    /// <summary>The process that was to own the partition; null where it was not moved.</summary>
+    public string? Process { get; init; }
+}

@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+
+namespace Daybook.Core.Model;
+
+/// <summary>
+/// The shapes that the book has recorded, and the changes that the application accepts. A stored command or snapshot names its shape, and
+/// is checked against it when it is read. Safe for many threads.
+/// </summary>
+internal sealed class KnownShapes
+{
+    private readonly HashSet<(string Name, string Id)> _accepted = [];
+    private readonly ConcurrentDictionary<string, RecordedShape> _byId = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _firstIds = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<long, string> _idByFingerprint = new();
+    private readonly ConcurrentDictionary<string, bool> _withNamesake = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(string Id, TypeShape Code), ShapeChange[]> _changes = new();
+
+    /// <summary>The recorded categories of states, each with the number of the first record that has it.</summary>
+    public IReadOnlyDictionary<string, int> Categories { get; set; } = new Dictionary<string, int>();
+
+    /// <summary>Call it before the book opens.</summary>
+    public void Accept(string name, string id) => _accepted.Add((name, id));
+
+    public bool IsAccepted(TypeShape type) => _accepted.Count > 0 && _accepted.Contains((type.Name, type.Id));
+
+    public void Learn(IEnumerable<RecordedShape> shapes)
+    {
+        foreach (var shape in shapes)
+        {
+            _byId[shape.Id] = shape;
+            if (shape.Fingerprint is { } fingerprint)
+                _idByFingerprint[fingerprint] = shape.Id;
+            if (shape.HasNamesake)
+                _withNamesake[shape.Name] = true;
+            if (shape.Kind != StoredKind.Command)
+                continue;
+            _firstIds.TryAdd(shape.Name, shape.Id);
+            if (!shape.HasNamesake)
+                _firstIds.TryAdd(ClassOf(shape.Name), shape.Id);
+        }
+    }
+
+    /// <summary>Whether a release had another command with the same name in another namespace.</summary>
+    public bool HadNamesake(string command) => _withNamesake.ContainsKey(command);
+
+    /// <summary>The id of the first recorded shape of a command, even if its class has moved since; empty if there is none.</summary>
+    public string FirstIdOf(TypeShape command) =>
+        _firstIds.GetValueOrDefault(command.HasNamesake || HadNamesake(command.Name) ? command.Name : ClassOf(command.Name), "");
+
+    /// <summary>The changes that would go unnoticed when one value is read; null if its shape is not recorded.</summary>
+    /// <param name="id">The shape in which the value was written.</param>
+    /// <param name="code">The type that reads it.</param>
+    public ShapeChange[]? ChangesSince(string id, TypeShape code) =>
+        IsAccepted(code) ? []
+        : _byId.TryGetValue(id, out var stored) ? _changes.GetOrAdd((id, code), static (key, stored) =>
+            [.. ShapeComparison.Of([stored.Parse()], key.Code.Shape).Where(change => change.Effect != ShapeEffect.SomeUnreadable)], stored)
+        : null;
+
+    /// <summary>The same for a snapshot.</summary>
+    public ShapeChange[]? ChangesSince(long fingerprint, TypeShape code) =>
+        ChangesSince(_idByFingerprint.GetValueOrDefault(fingerprint, ""), code);
+
+    /// <summary>A name without its namespace, unless it is that of a generic type.</summary>
+    private static string ClassOf(string name) => name.EndsWith(']') ? name : name[(name.AsSpan().LastIndexOfAny('.', '+') + 1)..];
+}

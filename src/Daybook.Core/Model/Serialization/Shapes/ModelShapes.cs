@@ -1,0 +1,13 @@
+namespace Daybook.Core.Model;
+
+/// <summary>The shapes of the application's types in one model. A model with a custom serializer has none.</summary>
+/// <param name="Types">The types that the book may store or send.</param>
+/// <param name="Known">What the book has recorded, once it is open.</param>
+internal sealed record ModelShapes(IReadOnlyList<TypeShape> Types, KnownShapes Known)
+{
+    /// <summary>Whether the book stores commands for timers.</summary>
+    public bool HasTimers { get; init; }
+
+    /// <summary>Whether the book is opened only to check a release. It then opens despite changes, and records no shapes.</summary>
+    public bool IsTrial { get; init; }
+}

@@ -1,0 +1,49 @@
+using System.Text.Json.Serialization;
+
+namespace Daybook.Core.Model;
+
+/// <summary>Why later releases are not compared with the shapes before a recorded one. The names are recorded.</summary>
+internal enum Supersession
+{
+    /// <summary>The application accepted the change. Releases with the earlier shapes still open.</summary>
+    Accepted,
+
+    /// <summary>The book had no value of the type.</summary>
+    Unused,
+}
+
+/// <summary>A shape with which a release has opened the book. Layout in docs/shapes.md.</summary>
+/// <param name="Kind">The role of the type.</param>
+/// <param name="Name">See <see cref="TypeShape.Name"/>.</param>
+/// <param name="Id">See <see cref="TypeShape.IdOf"/>.</param>
+/// <param name="Text">The shape, or one part of it.</param>
+internal sealed record RecordedShape(StoredKind Kind, string Name, string Id, string Text)
+{
+    public Supersession? Supersedes { get; init; }
+
+    /// <inheritdoc cref="TypeShape.Fingerprint"/>
+    public long? Fingerprint { get; init; }
+
+    /// <inheritdoc cref="TypeShape.HasNamesake"/>
+    public bool HasNamesake { get; init; }
+
+    /// <summary>How many parts of the text come before this one.</summary>
+    public int Part { get; init; }
+
+    /// <summary>Whether another part follows.</summary>
+    public bool Continues { get; init; }
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the text is not a shape.</exception>
+    public Shape Parse() => ShapeParser.TryParse(Text)
+        ?? throw new DaybookException(ErrorCode.Corrupted, $"The recorded shape of '{Name}' is damaged. Restore the book from a backup.");
+}
+
+/// <summary>One coordination record of shapes.</summary>
+/// <param name="Format">The format of the record.</param>
+/// <param name="Shapes">The shapes, oldest first.</param>
+internal sealed record ShapeRecord(int Format, IReadOnlyList<RecordedShape> Shapes);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
+[JsonSerializable(typeof(ShapeRecord))]
+internal sealed partial class ShapeRecordJson : JsonSerializerContext;

@@ -1,0 +1,73 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+
+namespace Daybook.Core.Model;
+
+/// <summary>The role in which a book stores a type. The names are recorded.</summary>
+internal enum StoredKind
+{
+    Event = 1,
+    Result,
+    Command,
+    State,
+}
+
+/// <summary>The shape of one of the application's types, derived on first use.</summary>
+/// <param name="kind">Its role.</param>
+/// <param name="name">Its stored name: that of an event, the category of a state, or else the full name of the type.</param>
+/// <param name="type">The type.</param>
+/// <param name="json">How it is written.</param>
+internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSerializerOptions json)
+{
+    private readonly Lazy<(Shape Shape, bool HasEnums)> _derived = new(() =>
+    {
+        var shapes = new ContractShapes(json);
+        return (shapes.Of(type), shapes.HasEnums);
+    });
+
+    public StoredKind Kind => kind;
+
+    public string Name => name;
+
+    public Shape Shape => _derived.Value.Shape;
+
+    public bool HasEnums => _derived.Value.HasEnums;
+
+    public string Text => field ??= ShapeText.Of(Shape);
+
+    public string Id => field ??= IdOf(Text);
+
+    /// <summary>The fingerprint in the snapshots of a state; null for other types.</summary>
+    public long? Fingerprint { get; init; }
+
+    /// <summary>Whether another command has the same name in another namespace.</summary>
+    public bool HasNamesake { get; init; }
+
+    /// <summary>Whether an upcast to the same type can fill in the members that old events lack.</summary>
+    public bool FillsMissing { get; init; }
+
+    /// <summary>The identifier of a shape: 12 hexadecimal digits.</summary>
+    public static string IdOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 6);
+
+    /// <summary>What the book records of it.</summary>
+    public RecordedShape ToRecord(Supersession? supersedes = null) =>
+        new(kind, name, Id, Text) { Supersedes = supersedes, Fingerprint = Fingerprint, HasNamesake = HasNamesake };
+
+    /// <summary>The error message for changes, with the call that accepts them.</summary>
+    public string Explain(IEnumerable<ShapeChange> changes) => Explain(ShapeChange.Join(changes));
+
+    /// <inheritdoc cref="Explain(IEnumerable{ShapeChange})"/>
+    public string Explain(string changes) =>
+        $"The {this} does not match its stored values. {changes} " +
+        (kind == StoredKind.Event ? "Or keep the old type, and add a new event type with an upcast. " : "") +
+        $"If the change is intended, call AcceptShape(\"{name}\", \"{Id}\") on the builder.";
+
+    public override string ToString() => kind switch
+    {
+        StoredKind.Event => $"event '{type}' (\"{name}\")",
+        StoredKind.Result => $"result '{type}'",
+        StoredKind.Command => $"command '{type}'",
+        _ => $"state '{type}'",
+    };
+}

@@ -1,0 +1,65 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using Daybook.Core.Serialization;
+
+namespace Daybook.Core.Model;
+
+/// <summary>Decides for each event and state type whether its values may be kept as objects, or only in their stored form.</summary>
+/// <param name="serializer">The serializer of the book.</param>
+/// <param name="known">What is known of a type already: whether JSON gives back equal values, for ever; null for nothing.</param>
+/// <param name="writesSnapshots">Whether the book writes snapshots as streams grow.</param>
+/// <param name="warn">Is told of states that are never stored.</param>
+internal sealed class StoredForms(IEventSerializer serializer, Func<Type, bool?> known, bool writesSnapshots, Action<string> warn)
+{
+    private readonly Dictionary<Type, string> _unstored = [];
+    private readonly JsonSerializerOptions? _json = (serializer as JsonEventSerializer)?.Options;
+
+    /// <summary>Refuses types of which JSON loses something. What another serializer does cannot be known.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the member and the cure.</exception>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    public void Check(IReadOnlyCollection<Type> events, IReadOnlyCollection<Type> states, IReadOnlyCollection<Type> results)
+    {
+        if (_json is null)
+            return;
+        foreach (var type in events)
+            Check("event", type, RoundTrip.Of(type, _json, isExact: true));
+        foreach (var type in states)
+            CheckState(type, RoundTrip.Of(type, _json, isExact: false));
+        foreach (var type in results)
+            Check("result", type, RoundTrip.Of(type, _json, isExact: false));
+    }
+
+    /// <summary>Whether values of a type are equal to what is read back, for ever.</summary>
+    public bool IsIdentity(Type type)
+    {
+        if (_json is null)
+            return false;
+        return known(type) is { } isIdentity
+            ? isIdentity && KnownOptions.KeepMembers(_json)
+            : TypeReflection.IsSupported && RoundTrip.Of(type, _json, isExact: true).IsIdentity;
+    }
+
+    public StateForm OfState(Type state) =>
+        new(state, serializer, IsIdentity(state)) { WhyUnstored = _unstored.GetValueOrDefault(state) };
+
+    /// <summary>Refuses a type that loses something.</summary>
+    public static void Check(string what, Type type, RoundTrip roundTrip, string alternative = "")
+    {
+        if (roundTrip.Losses.Count > 0)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The {what} '{type}' does not survive being stored, so it would change at a restart. " +
+                $"{string.Join(' ', roundTrip.Losses)}{alternative}");
+    }
+
+    /// <summary>A state that is always folded from its events loses nothing, whatever JSON would do to it.</summary>
+    private void CheckState(Type type, RoundTrip roundTrip)
+    {
+        if (writesSnapshots && roundTrip.LosesOnReading)
+            Check("state", type, roundTrip, " Or set the option SnapshotEvery to 0, so that the state is never stored.");
+        if (roundTrip.Losses.Count == 0)
+            return;
+        _unstored[type] = string.Join(' ', roundTrip.Losses);
+        warn($"The state '{type}' is never stored, so its streams cannot be truncated and it cannot move between silos. {_unstored[type]}");
+    }
+}

@@ -1,0 +1,49 @@
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>The records that go into one journal entry, and what may leave the partition once that entry is durable.</summary>
+/// <param name="number">Counts up from 1 within an ownership.</param>
+/// <param name="entry">The entry being built.</param>
+internal sealed class Batch(long number, EntryBuilder entry)
+{
+    /// <summary>Counts up from 1 within an ownership.</summary>
+    public long Number { get; private set; } = number;
+
+    public EntryBuilder Entry { get; } = entry;
+
+    /// <summary>Answers that become true with this entry.</summary>
+    public List<Reply> Replies { get; } = [];
+
+    /// <summary>Requests that the records of this entry will answer.</summary>
+    public List<RecordLookup> Lookups { get; } = [];
+
+    /// <summary>Messages that rest on this entry.</summary>
+    public List<TransactionMessage> Messages { get; } = [];
+
+    /// <summary>Messages that wait for durability even where the store keeps one order.</summary>
+    public List<TransactionMessage> DurableMessages { get; } = [];
+
+    /// <summary>True when there is anything to write.</summary>
+    public bool HasRecords => Entry.Count > 0;
+
+    /// <summary>True when a client or another partition waits for this entry. Nobody waits for the end of a transaction to be
+    /// written.</summary>
+    public bool IsAwaited => Replies.Count + Lookups.Count + Messages.Count > 0;
+
+    /// <summary>Forgets everything but the buffers.</summary>
+    public void Clear()
+    {
+        Replies.Clear();
+        Lookups.Clear();
+        Messages.Clear();
+        DurableMessages.Clear();
+    }
+
+    /// <summary>Begins another batch in the buffers of this one, which was cleared.</summary>
+    public void Begin(long number, LedgerId ledger, uint entry, JournalOffset first)
+    {
+        Number = number;
+        Entry.Begin(ledger, entry, first);
+    }
+}

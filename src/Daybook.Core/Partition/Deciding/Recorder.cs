@@ -1,0 +1,184 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// Writes records into the open batch. A record that cannot be written (a serializer fails, it is too large) leaves no byte behind and
+/// comes out as a <see cref="DaybookException"/>.
+/// </summary>
+internal sealed class Recorder(PartitionContext context)
+{
+    /// <summary>A command and its events in this partition, which is all of it.</summary>
+    public Location Events(WriteRequest request, LockedWrites writes, long resultVersion)
+    {
+        using var record = Begin(RecordKind.Events);
+        EventsRecord.Write(record.Encoder, request.Header(context.Now), resultVersion, writes.Count);
+        WriteGroups(record.Encoder, writes, request);
+        return record.Commit();
+    }
+
+    /// <summary>A command and its events, all in one stream.</summary>
+    public Location Events(WriteRequest request, StreamHead head, in StreamWrite write)
+    {
+        using var record = Begin(RecordKind.Events);
+        EventsRecord.Write(record.Encoder, request.Header(context.Now), write.LastVersion, groups: 1);
+        WriteGroup(record.Encoder, head, write, request);
+        return record.Commit();
+    }
+
+    /// <summary>An append to a stream of no aggregate.</summary>
+    public Location Events(RawAppend request, StreamHead head)
+    {
+        using var record = Begin(RecordKind.Events);
+        EventsRecord.Write(record.Encoder, request.Header(context.Now), head.Version + request.Count, groups: 1);
+        var place = EventGroup.Begin(record.Encoder, head.Name, head.Version + 1, request.Count, head.Last);
+        record.Encoder.Require(request.Events.Format);
+        record.Encoder.WriteRaw(request.Events.WrittenSpan);
+        EventGroup.End(record.Encoder, place);
+        return record.Commit();
+    }
+
+    public Location Rejected(WriteRequest request, string reason, string? detail)
+    {
+        using var record = Begin(RecordKind.Rejected);
+        RejectedRecord.Write(record.Encoder, request.Header(context.Now), reason, detail);
+        return record.Commit();
+    }
+
+    public Location Conflict(WriteRequest request, StreamHead head)
+    {
+        using var record = Begin(RecordKind.Conflict);
+        ConflictRecord.Write(record.Encoder, request.Header(context.Now), head.Name, head.Version);
+        return record.Commit();
+    }
+
+    public Location Prepared(PrepareMessage prepare, LockedWrites writes)
+    {
+        using var record = Begin(RecordKind.Prepared);
+        PreparedRecord.Write(record.Encoder, prepare.Transaction, prepare.Header, writes.Count);
+        WriteGroups(record.Encoder, writes, null);
+        return record.Commit();
+    }
+
+    public Location Decision(
+        TransactionId id, ReadOnlySpan<PartitionId> participants, WriteRequest request, LockedWrites writes, long resultVersion)
+    {
+        using var record = Begin(RecordKind.Decision);
+        DecisionRecord.Write(record.Encoder, id, participants, request.Header(context.Now), resultVersion, writes.Count);
+        WriteGroups(record.Encoder, writes, request);
+        return record.Commit();
+    }
+
+    public Location Resolved(ResolvedRecord resolved)
+    {
+        using var record = Begin(RecordKind.Resolved);
+        resolved.Write(record.Encoder);
+        return record.Commit();
+    }
+
+    public void End(TransactionId id)
+    {
+        using var record = Begin(RecordKind.End);
+        new EndRecord(id).Write(record.Encoder);
+        record.Commit();
+    }
+
+    /// <summary>Writes the state of a stream that was just changed if its last snapshot lies far enough back.</summary>
+    public void SnapshotIfDue(StreamHead head, AggregateModel model, object state)
+    {
+        var hot = head.Hot!;
+        if (context.Limits.SnapshotEvery == 0 || model.HoldsPersonalData
+            || head.Version - head.SnapshotVersion < context.Limits.SnapshotEvery || head.Version < hot.SnapshotDueAt)
+            return;
+        hot.SnapshotDueAt = head.Version + context.Limits.SnapshotEvery;
+        try
+        {
+            var bytes = Snapshot(head, model, state, isOptional: true);
+            hot.SnapshotDueAt = Math.Max(hot.SnapshotDueAt, SnapshotSpacing.Next(head.SnapshotVersion, bytes));
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.TooLarge)
+        {
+            hot.SnapshotDueAt = Math.Max(hot.SnapshotDueAt, SnapshotSpacing.Next(head.Version, context.Limits.MaxRecordBytes));
+        }
+        catch (DaybookException)
+        {
+            // A state that cannot be written costs speed, not truth: the last snapshot and the events since are there.
+        }
+    }
+
+    /// <summary>Writes the state of a stream, which is in use.</summary>
+    public void Snapshot(StreamHead head, AggregateModel model, object state) => Snapshot(head, model, state, isOptional: false);
+
+    /// <summary>An optional snapshot is dropped if it turns out too large for the events since the last one.</summary>
+    /// <returns>Its size in bytes.</returns>
+    private int Snapshot(StreamHead head, AggregateModel model, object state, bool isOptional)
+    {
+        if (model.HoldsPersonalData)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"'{model.StateType}' holds personal data, which must not be stored outside of events");
+        using var record = Begin(RecordKind.Snapshot);
+        context.Watch.Enter(null);
+        try
+        {
+            var place = SnapshotRecord.Begin(record.Encoder, head.Name, head.Version, model.Fingerprint);
+            model.Form.Write(state, record.Encoder);
+            SnapshotRecord.End(record.Encoder, place);
+        }
+        catch (Exception e) when (e is not DaybookException)
+        {
+            throw Unwritable($"The state of stream '{head.Name}'", e);
+        }
+        finally
+        {
+            context.Watch.Leave();
+        }
+        var bytes = context.Batches.Open.Entry.RecordBytes;
+        if (bytes > (context.Output.LargeState?.Bytes ?? context.Limits.MaxRecordBytes / 2))
+            context.Output.LargeState = new LargeState(head.Name, bytes);
+        if (isOptional && head.Version < SnapshotSpacing.Next(head.SnapshotVersion, bytes))
+            return bytes;
+        (head.Snapshot, head.SnapshotVersion) = (record.Commit(), head.Version);
+        head.Hot!.ChangedIn = context.Batches.Open.Number; // the snapshot may have gone into the entry after that of its events
+        return bytes;
+    }
+
+    private void WriteGroups(RecordEncoder encoder, LockedWrites writes, WriteRequest? request)
+    {
+        while (writes.TryNext(out var head, out var write))
+            WriteGroup(encoder, head, write, request);
+    }
+
+    /// <summary>Calls the serializer, which is user code: it may throw anything, or not return.</summary>
+    private void WriteGroup(RecordEncoder encoder, StreamHead head, in StreamWrite write, WriteRequest? request)
+    {
+        var codec = write.Model?.Codec ?? context.Model.Codec; // without a model all are bytes
+        var place = EventGroup.Begin(encoder, head.Name, write.FirstVersion, write.Events.Count, head.Last);
+        context.Watch.Enter(request);
+        try
+        {
+            foreach (var @event in write.Events)
+                codec.Write(encoder, @event);
+        }
+        catch (Exception e) when (e is not DaybookException)
+        {
+            throw Unwritable($"An event of stream '{head.Name}'", e);
+        }
+        finally
+        {
+            context.Watch.Leave();
+        }
+        EventGroup.End(encoder, place);
+    }
+
+    private static DaybookException Unwritable(string what, Exception e) =>
+        new(ErrorCode.HandlerFailed, $"{what} cannot be serialized: {ExceptionText.Of(e)}", e);
+
+    private RecordScope Begin(RecordKind kind)
+    {
+        if (context.Batches.Open.Entry.Encoder.Length > context.Limits.BatchBytes)
+            context.Seal();
+        return new RecordScope(context.Batches.Open.Entry, kind, context.Limits.MaxRecordBytes);
+    }
+}

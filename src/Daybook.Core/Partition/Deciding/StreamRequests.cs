@@ -1,0 +1,115 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>Requests that concern one stream. Each runs when the stream is free;
+/// one that must wait for the state keeps the stream meanwhile.</summary>
+internal sealed class StreamRequests(PartitionContext context, Decider decider, Recorder recorder)
+{
+    private Request? _running;
+
+    /// <summary>The request in whose middle an exception ended everything; null otherwise.</summary>
+    public Request? Broken => _running;
+
+    /// <summary>Runs a request now if its stream is free; else it waits for its turn. A command that has its record needs no turn,
+    /// which may be long in coming.</summary>
+    public void Begin(Request request, StreamHead head)
+    {
+        if (!head.IsLocked)
+            Run(request, head);
+        else if (request is not WriteRequest write || !decider.AnswerDuplicate(write))
+            context.Locks.TryTake(head, request);
+    }
+
+    /// <summary>Runs a request whose stream is free or its own.</summary>
+    public void Run(Request request, StreamHead head)
+    {
+        _running = request;
+        var isDone = request switch
+        {
+            WriteRequest write => TryWrite(write, head),
+            ReadRequest read => TryRead(read, head),
+            SnapshotRequest snapshot => TryWriteSnapshot(snapshot, head),
+            ResolutionRequest => TryAnswer(request, context.Batches.Open.Entry.Next.Plus(-1)),
+            _ => throw new InvalidOperationException($"A {request.GetType().Name} concerns no single stream."),
+        };
+        if (isDone)
+            context.Leave(head, request);
+        _running = null;
+    }
+
+    /// <summary>The state that a request waited for could not be loaded.</summary>
+    public void Fail(Request request, StreamHead head, DaybookException error)
+    {
+        context.Leave(head, request);
+        context.Output.Replies.Add(new Reply(request, request is SnapshotRequest snapshot ? snapshot.Unsafe(error) : error));
+    }
+
+    private bool TryWrite(WriteRequest write, StreamHead head)
+    {
+        object? state = null;
+        if (decider.AnswerDuplicate(write))
+            return true;
+        if (write is RetryProbe probe)
+        {
+            context.Output.Replies.Add(new Reply(probe, probe.NotRecorded, IsFromMemory: true));
+            return true;
+        }
+        if (write.NeedsState && !StateCache.TryGet(head, write.First.Model, out state))
+            return Load(write, head, write.First.Model);
+        if (decider.TryDecide(write, head, state))
+            return true;
+        if (!head.IsLocked)
+            context.Locks.TryTake(head, write);
+        context.Again.Enqueue((write, head));
+        return false;
+    }
+
+    /// <summary>The answer waits until what it shows is durable.</summary>
+    private bool TryRead(ReadRequest read, StreamHead head)
+    {
+        object? state = null;
+        if (read.Model is not null && !StateCache.TryGet(head, read.Model, out state))
+            return Load(read, head, read.Model);
+        var view = new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, state);
+        if (head.Hot is { } hot && hot.ChangedIn > context.Batches.Durable)
+            // that entry may be older than the read
+            context.Batches.At(hot.ChangedIn).Replies.Add(new Reply(read, view, IsFromMemory: true));
+        else
+            context.Output.Replies.Add(new Reply(read, view, IsFromMemory: true));
+        return true;
+    }
+
+    private bool TryWriteSnapshot(SnapshotRequest request, StreamHead head)
+    {
+        if (!StateCache.TryGet(head, request.Model, out var state))
+            return Load(request, head, request.Model);
+        try
+        {
+            if (state is null)
+                throw new DaybookException(ErrorCode.InvalidArgument, "its events make no state");
+            context.Cache.Warm(head);
+            recorder.Snapshot(head, request.Model, state);
+            return TryAnswer(request, head.Snapshot);
+        }
+        catch (DaybookException e)
+        {
+            return TryAnswer(request, request.Unsafe(e));
+        }
+    }
+
+    private bool TryAnswer(Request request, object answer)
+    {
+        context.ReplyWhenDurable(request, answer);
+        return true;
+    }
+
+    private bool Load(Request request, StreamHead head, AggregateModel model)
+    {
+        if (!head.IsLocked)
+            context.Locks.TryTake(head, request);
+        context.Load(head, model);
+        return false;
+    }
+}

@@ -1,0 +1,65 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>The first input of an ownership: takes up what its journal shows in flight.</summary>
+internal sealed class OwnershipBegan : PartitionInput;
+
+/// <summary>Nothing happened but time.</summary>
+internal sealed class Tick : PartitionInput;
+
+/// <summary>The oldest entry in flight is durable.</summary>
+internal sealed class EntryDurable : PartitionInput;
+
+/// <summary>The ledger has been written to for long enough: the journal is to go on in another one,
+/// unless this one is still empty.</summary>
+internal sealed class LedgerAged : PartitionInput;
+
+/// <summary>The next ledger stands in the manifest: entries go there from now on.</summary>
+/// <param name="ledger">The ledger.</param>
+internal sealed class LedgerChanged(LedgerId ledger) : PartitionInput
+{
+    public LedgerId Ledger { get; } = ledger;
+}
+
+/// <summary>A state was folded, or could not be.</summary>
+internal sealed class StateLoaded(StreamHead head, AggregateModel model, object? state, DaybookException? error) : PartitionInput
+{
+    public StreamHead Head { get; } = head;
+
+    public AggregateModel Model { get; } = model;
+
+    public object? State { get; } = state;
+
+    public DaybookException? Error { get; } = error;
+}
+
+/// <summary>Another partition has no owner: it did not receive the message, or will not answer it.</summary>
+/// <param name="peer">The partition.</param>
+/// <param name="ended">The epoch of the owner that has just failed; null when it is only known that there is none.</param>
+internal sealed class PeerDown(PartitionId peer, Epoch? ended) : PartitionInput
+{
+    public PartitionId Peer { get; } = peer;
+
+    public Epoch? Ended { get; } = ended;
+}
+
+/// <summary>Another partition has a new owner.</summary>
+internal sealed class PeerUp(PartitionId peer, Epoch epoch) : PartitionInput
+{
+    public PartitionId Peer { get; } = peer;
+
+    public Epoch Epoch { get; } = epoch;
+}
+
+/// <summary>The key of a data subject was erased: states that hold personal data are folded anew.</summary>
+internal sealed class SubjectForgotten : PartitionInput;
+
+/// <summary>The book goes on with another model. States that it would not make are forgotten; commands under way keep the model that they
+/// began with.</summary>
+/// <param name="model">The model.</param>
+internal sealed class ModelChanged(BookModel model) : PartitionInput
+{
+    public BookModel Model { get; } = model;
+}

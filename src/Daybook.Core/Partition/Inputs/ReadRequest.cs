@@ -1,0 +1,15 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>A linearizable look at one stream: its version, where its events stand, and its state if a model is given.</summary>
+internal sealed class ReadRequest(StreamId stream, AggregateModel? model) : Request<StreamView>
+{
+    public StreamId Stream { get; } = stream;
+
+    public AggregateModel? Model { get; } = model;
+
+    /// <summary>True for a look at the committed events only: it has no state and does not wait for the lock of the stream.</summary>
+    public bool SkipsLock { get; init; }
+}

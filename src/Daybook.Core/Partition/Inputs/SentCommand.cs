@@ -1,0 +1,46 @@
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>A command that was sent, with its handler in one model.</summary>
+internal abstract class SentCommand
+{
+    public abstract object Command { get; }
+
+    /// <summary>Has it prepared, if its handler needs that.</summary>
+    /// <returns>Its options, with what was prepared.</returns>
+    public abstract ValueTask<CommandOptions> PrepareAsync(InjectedObjects objects, CommandId id, CommandOptions options,
+        CancellationToken cancellationToken);
+
+    /// <summary>Finds out which aggregates it names.</summary>
+    /// <param name="id">Its id.</param>
+    /// <param name="options">Its options, with what was prepared.</param>
+    /// <param name="fingerprint">That of the first sender; null where there was none.</param>
+    /// <exception cref="DaybookException">It names none, or one by a bad key (<see cref="ErrorCode.InvalidArgument"/>).</exception>
+    public abstract WriteRequest Request(CommandId id, CommandOptions options, ulong? fingerprint = null);
+
+    /// <summary>A request that has its aggregates and its fingerprint, but cannot be decided.</summary>
+    /// <exception cref="DaybookException">It names none, or one by a bad key (<see cref="ErrorCode.InvalidArgument"/>).</exception>
+    public abstract WriteRequest Unprepared(CommandId id);
+
+    /// <summary>Its outcome, with the result as the handler returned it.</summary>
+    public abstract Outcome Open(Outcome outcome);
+}
+
+/// <inheritdoc/>
+internal sealed class SentCommand<TCommand>(CommandBinding<TCommand> binding, TCommand command) : SentCommand
+    where TCommand : notnull
+{
+    public override object Command => command;
+
+    public override ValueTask<CommandOptions> PrepareAsync(
+        InjectedObjects objects, CommandId id, CommandOptions options, CancellationToken cancellationToken) =>
+        binding.PrepareAsync(objects, command, id, options, cancellationToken);
+
+    public override WriteRequest Request(CommandId id, CommandOptions options, ulong? fingerprint) =>
+        new CommandRequest<TCommand>(binding.For(command, options), command, id, options, fingerprint);
+
+    public override WriteRequest Unprepared(CommandId id) => new CommandRequest<TCommand>(binding, command, id, CommandOptions.None);
+
+    public override Outcome Open(Outcome outcome) => binding.Result?.Open(outcome) ?? outcome;
+}

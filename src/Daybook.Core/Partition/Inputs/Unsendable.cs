@@ -1,0 +1,27 @@
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// Grants and prepares carry the application's states and events, and writing those runs the application's code. If that fails, only the
+/// command may fail, never the partition (invariant J7).
+/// </summary>
+internal static class Unsendable
+{
+    /// <summary>The message to send in place of one that could not be written; null if it has no values of the application.</summary>
+    public static TransactionMessage? Substitute(TransactionMessage message, Exception why) => message switch
+    {
+        _ when why is OutOfMemoryException or DaybookException { IsTransient: true } => null,
+        GrantMessage { Error: null, Targets.Length: > 0 } grant =>
+            grant.Refused(Failed("state", grant.Targets.ToArray().Select(target => target.Stream), why)),
+        // The participant can fold the new states from the events.
+        PrepareMessage prepare when Array.Exists(prepare.Writes, write => write.State is not null) => new PrepareMessage(
+            prepare.Transaction, prepare.To, prepare.Epoch, prepare.Header,
+            Array.ConvertAll(prepare.Writes, write => write with { State = null, StateIsKnown = false })),
+        PrepareMessage { Writes: [_, ..] } prepare =>
+            prepare.RefusedBy(Failed("events", prepare.Writes.Select(write => write.Stream), why)),
+        _ => null,
+    };
+
+    private static DaybookException Failed(string what, IEnumerable<StreamId> streams, Exception why) => new(ErrorCode.HandlerFailed,
+        $"The {what} of '{string.Join("', '", streams)}' cannot be sent to another process, so nothing was written. " +
+        $"{ExceptionText.Of(why)} Mark a computed property that may throw with [JsonIgnore].", why);
+}

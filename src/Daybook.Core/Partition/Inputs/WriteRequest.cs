@@ -1,0 +1,121 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>A command or an append.</summary>
+internal abstract class WriteRequest(CommandId id, CommandOptions options) : Request<Outcome>
+{
+    /// <summary>How many timer events may follow the expected version.</summary>
+    private int _timerEvents;
+
+    /// <summary>The answer to a request that <see cref="DefersConflict"/>. Nothing was recorded.</summary>
+    public static Outcome Deferred { get; } = new Outcome.Conflict(default, default, default);
+
+    public CommandId Id { get; } = id;
+
+    public CommandOptions Options { get; } = options;
+
+    /// <summary>The first aggregate named; the only one of most commands.</summary>
+    public abstract Target First { get; }
+
+    /// <summary>All aggregates that are locked for it, when there are several: those named, then those that its events belong to by their
+    /// tags. Null for one.</summary>
+    public Target[]? All { get; protected set; }
+
+    /// <summary>How many aggregates it names.</summary>
+    public int Named
+    {
+        get
+        {
+            var named = All?.Length ?? 1;
+            while (All is not null && All[named - 1].IsTag)
+                named--;
+            return named;
+        }
+    }
+
+    /// <summary>The version that the sender expects of the only aggregate.</summary>
+    public virtual ExpectedVersion Expected => Options.ExpectedVersion;
+
+    /// <summary>False when the decision does not look at states, so none needs to be loaded.</summary>
+    public virtual bool NeedsState => true;
+
+    /// <summary>What its handler returned beside the events, as an <see cref="EventData"/>; null for nothing.</summary>
+    public virtual object? Result => null;
+
+    /// <summary>The command; null for an append.</summary>
+    public virtual object? Command => null;
+
+    /// <summary>What is recorded instead of an outcome with personal data: the encrypted result as an <see cref="EventData"/>, or the
+    /// encrypted detail of the rejection as a text. Null for other outcomes.</summary>
+    public object? Sealed { get; set; }
+
+    /// <summary>The value of <see cref="Sealed"/> after an attempt that was not carried out. Its result must not be recorded.</summary>
+    public static object Undecided { get; } = new();
+
+    /// <summary>Whether it names aggregates by keys that the two namings may spell differently.</summary>
+    public bool HasTwoSpellings { get; protected init; }
+
+    /// <summary>Whether it was answered from the record of an earlier attempt.</summary>
+    public bool IsRetry { get; set; }
+
+    /// <summary>Whether it is answered with <see cref="Deferred"/> if its stream is past the expected version.</summary>
+    public bool DefersConflict { get; set; }
+
+    /// <summary>Whether the only aggregate is at a version that the sender expects.</summary>
+    public bool Allows(long version) => Expected.Allows(new StreamVersion(version - _timerEvents));
+
+    /// <summary>A copy of a deferred request, for which a number of timer events may follow the expected version.</summary>
+    public WriteRequest Again(int timerEvents)
+    {
+        var copy = (WriteRequest)Copy();
+        (copy.DefersConflict, copy._timerEvents) = (false, timerEvents);
+        return copy;
+    }
+
+    /// <summary>The aggregates that it names, under a naming.</summary>
+    public virtual Target[] TargetsUnder(KeyNaming naming) => [First];
+
+    /// <summary>Replaces the aggregates that it names by other spellings of them. A partition must not have taken it yet.</summary>
+    public virtual void Respell(Target[] targets) => throw new InvalidOperationException($"'{Name}' names its stream by no key.");
+
+    /// <summary>Has more aggregates locked for it, when it is decided again.</summary>
+    public void Extend(IEnumerable<Target> tags) =>
+        All = [.. All ?? [First], .. tags.Select(tag => tag with { Required = false, IsTag = true })];
+
+    /// <summary>Has only those locked that it names.</summary>
+    public void Shrink() => All = Named == 1 ? null : All![..Named];
+
+    /// <summary>Calls the pure handler.</summary>
+    public abstract Decision Decide(ReadOnlySpan<StreamState> states, CommandContext context);
+
+    /// <summary>Its handler did not return in time, and was left behind.</summary>
+    public virtual void HasHung()
+    {
+    }
+
+    /// <summary>Distinguishes it from another command under the same id.</summary>
+    public abstract ulong Fingerprint { get; }
+
+    /// <summary>What it is called in errors.</summary>
+    public abstract string Name { get; }
+
+    /// <summary>The error for events that cannot be recorded.</summary>
+    public virtual DaybookException Unrecordable(DaybookException why) =>
+        new(ErrorCode.HandlerFailed, $"What the handler of '{Name}' decided cannot be recorded: {why.Message}", why);
+
+    /// <summary>Writes what another process makes the same request of. A partition must not have taken it yet.</summary>
+    /// <exception cref="DaybookException">It has no stored form (<see cref="ErrorCode.InvalidArgument"/>).</exception>
+    public abstract void Write(RecordEncoder encoder, EventCodec codec);
+
+    /// <summary>The header as it is recorded, without readable personal data.</summary>
+    public CommandHeader Header(long timeTicks) => new(Id, timeTicks, Options.Headers is null ? Options : RecordedOptions(), Fingerprint)
+    {
+        Result = Sealed is null ? Result : Sealed is EventData ? Sealed : null,
+    };
+
+    private CommandOptions RecordedOptions() =>
+        Command is { } command && First.Model.Codec.Personal.Values is { } values ? values.ToRecord(command, Options) : Options;
+}

@@ -1,0 +1,48 @@
+using System.Buffers;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// Answers clients on threads of the scheduler, several at a time. Before a thread lets a client go on, it asks for another to take the
+/// rest, so a client that blocks holds up nobody but itself.
+/// </summary>
+internal sealed class AnswerRun : IThreadPoolWorkItem
+{
+    private readonly Scheduler _scheduler;
+    private readonly Reply[] _replies;
+    private readonly int _count;
+    private int _next;
+    private int _done;
+
+    private AnswerRun(Scheduler scheduler, ReadOnlySpan<Reply> replies)
+    {
+        (_scheduler, _count) = (scheduler, replies.Length);
+        _replies = ArrayPool<Reply>.Shared.Rent(replies.Length);
+        replies.CopyTo(_replies);
+    }
+
+    /// <summary>Answers all requests.</summary>
+    public static void Start(Scheduler scheduler, ReadOnlySpan<Reply> replies)
+    {
+        if (replies.Length > 0)
+            scheduler.Queue(new AnswerRun(scheduler, replies));
+    }
+
+    /// <summary>Answers one request.</summary>
+    public static void Start(Scheduler scheduler, Request request, object? answer) => Start(scheduler, [new Reply(request, answer)]);
+
+    public void Execute()
+    {
+        if (Volatile.Read(ref _next) < _count - 1)
+            _scheduler.Queue(this, preferLocal: true);
+        for (var i = Interlocked.Increment(ref _next) - 1; i < _count; i = Interlocked.Increment(ref _next) - 1)
+        {
+            var (request, answer) = (_replies[i].Request, _replies[i].Answer);
+            _replies[i] = default;
+            if (Interlocked.Increment(ref _done) == _count)
+                ArrayPool<Reply>.Shared.Return(_replies); // the last one: no thread reads here any more
+            request.Answer(answer);
+        }
+    }
+}

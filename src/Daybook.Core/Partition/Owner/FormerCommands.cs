@@ -1,0 +1,28 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// The commands that the last owner in this process remembered. While the partition cannot be taken over, they tell a new command from the
+/// retry of a recorded one, as long as no other process can have owned the partition since.
+/// </summary>
+internal sealed class FormerCommands
+{
+    private volatile CommandWindow? _window;
+    private volatile ILease? _lease;
+
+    /// <summary>Notes the lease of an attempt to take over. A gap in the epochs means that another process held it in between.</summary>
+    public void Leased(ILease lease)
+    {
+        if (_lease is { } before && lease.Epoch > before.Epoch.Next)
+            _window = null;
+        _lease = lease;
+    }
+
+    /// <param name="window">That of an ownership that has ended; null when the next one begins.</param>
+    public void Keep(CommandWindow? window) => _window = window;
+
+    /// <summary>True when it is certain that no command is recorded under an id.</summary>
+    public bool IsNew(CommandId id) => _lease is { IsValid: true } && _window is { } window && window.Find(id) is null;
+}

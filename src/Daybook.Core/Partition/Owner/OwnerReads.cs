@@ -1,0 +1,73 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>What an owner reads of its journal beside its turns: states to be folded, records that answer retries.</summary>
+/// <param name="partition">The partition.</param>
+/// <param name="journal">Its journal.</param>
+/// <param name="services">What the partitions share.</param>
+/// <param name="ended">Cancelled with the ownership.</param>
+internal sealed class OwnerReads(PartitionId partition, Journal journal, PartitionServices services, CancellationToken ended)
+{
+    /// <summary>The events of single streams.</summary>
+    public EventStreamReader Streams { get; } = new(partition, journal.Reader);
+
+    /// <summary>The state of a stream after a number of events, in the form in which states are kept.</summary>
+    /// <exception cref="DaybookException">An event cannot be read or folded, or the code for that does not return; the message names
+    /// it.</exception>
+    public Task<object?> FoldAsync(string stream, StreamView view, AggregateModel model, long version,
+        CancellationToken cancellationToken) =>
+        WatchAsync(watch => Streams.FoldAsync(stream, view, model, version, cancellationToken, watch));
+
+    /// <summary>A state to be used, of one that is kept in its stored form.</summary>
+    /// <exception cref="DaybookException">The serializer throws or does not return; the message names the stream.</exception>
+    public Task<object?> OpenAsync(string stream, StateForm form, object kept) =>
+        WatchAsync(watch => new(EventStreamReader.Open(stream, form, kept, watch)));
+
+    /// <summary>Folds a state that the machine asked for. Never throws.</summary>
+    public async Task<StateLoaded> LoadAsync(StateLoad load)
+    {
+        try
+        {
+            var state = await FoldAsync(load.Head.Name, load.View, load.Model, load.View.Version, ended).ConfigureAwait(false);
+            return new StateLoaded(load.Head, load.Model, state, null);
+        }
+        catch (Exception e)
+        {
+            return new StateLoaded(load.Head, load.Model, null, e as DaybookException
+                ?? new DaybookException(ErrorCode.StoreFailed, $"The stream '{load.Head.Name}' cannot be read: {ExceptionText.Of(e)}", e));
+        }
+    }
+
+    /// <summary>The answer to a retry, or to a question for an outcome, from the record of the command. Never throws.</summary>
+    public async Task<object> AnswerAsync(RecordLookup lookup)
+    {
+        try
+        {
+            var reading = new RecordReader(journal).ReadCommandAsync(partition, lookup.Record, ended);
+            var (outcome, header) = await reading.AsTask().WaitAsync(ended).ConfigureAwait(false);
+            if (services.Models.Now.Codec.Personal.Values is { } personal)
+                outcome = await personal.OpenAsync(outcome, ended).ConfigureAwait(false);
+            return RecordAnswers.For(lookup.Request, outcome, header, services.Models.Now);
+        }
+        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        {
+            return lookup.Request is WriteRequest retry
+                ? new Outcome.InDoubt(retry.Id, $"Partition {partition} lost its owner while the command's record was read.")
+                : PartitionErrors.NoOwner(partition, null);
+        }
+        catch (Exception e)
+        {
+            // The command is recorded. An error that is not transient would tell its sender that nothing was written.
+            var why = $"Partition {partition} has recorded the command, but cannot read its outcome; ask again with the same id. " +
+                $"If this persists, run 'daybook doctor'. The read failed with: {ExceptionText.Of(e)}";
+            return lookup.Request is WriteRequest retry
+                ? new Outcome.InDoubt(retry.Id, why)
+                : new DaybookException(ErrorCode.Unavailable, why, e);
+        }
+    }
+
+    private Task<object?> WatchAsync(Func<FoldWatch, ValueTask<object?>> fold) =>
+        FoldWatch.RunAsync(services.Scheduler, services.Time, services.Limits.HandlerTimeout, fold);
+}

@@ -1,0 +1,87 @@
+using Daybook.Core.Log;
+using Daybook.Projections;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>The feed of a partition's owner: up to what is durable and never further (invariant J1).</summary>
+/// <param name="partition">The partition.</param>
+/// <param name="journal">Its journal.</param>
+/// <param name="head">The offset after the last durable record.</param>
+/// <param name="scheduler">Runs what readers do next.</param>
+internal sealed class PartitionFeed(PartitionId partition, Journal journal, JournalOffset head, Scheduler scheduler) : IEventFeed
+{
+    private readonly IdleCursors _cursors = new(partition, journal.Reader);
+    private readonly Signal _changed = new(scheduler);
+    private long _head = head.Value;
+    private volatile DaybookException? _stopped;
+
+    public PartitionId Partition => partition;
+
+    public Epoch Epoch => journal.Epoch;
+
+    public JournalOffset TakenOverAt => journal.RecoveredNext;
+
+    public JournalOffset Head => new(Volatile.Read(ref _head));
+
+    /// <summary>
+    /// Takes an entry that is being appended, so that readers at the end need not read it back. Call it for each sealed entry, in order.
+    /// Its bytes are copied before it returns, and only when somebody reads there;
+    /// nobody sees them before <see cref="Advance"/> has passed them.
+    /// </summary>
+    public void Offer(EntryBuilder entry) => journal.Reader.Fresh.Offer(entry, journal.Epoch);
+
+    /// <summary>Records before this offset are durable.</summary>
+    public void Advance(JournalOffset head)
+    {
+        Volatile.Write(ref _head, head.Value);
+        _changed.Raise();
+    }
+
+    /// <summary>The owner is gone: every wait ends.</summary>
+    public void Stop(DaybookException why)
+    {
+        _stopped = new DaybookException(ErrorCode.NotOwner, $"Partition {partition} has lost its owner here: {why.Message}", why);
+        _changed.Raise();
+    }
+
+    /// <summary>Waits until the record at an offset is durable, or the owner is gone.</summary>
+    public ValueTask WaitForRecordAsync(JournalOffset at, CancellationToken cancellationToken)
+    {
+        if (Head <= at)
+            journal.Reader.Fresh.Want();
+        return _changed.WaitForAsync(() => Head > at || _stopped is not null, cancellationToken);
+    }
+
+    public async ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken = default)
+    {
+        await WaitForRecordAsync(from, cancellationToken).ConfigureAwait(false);
+        if (_stopped is { } stopped)
+            throw stopped;
+        var cursor = _cursors.Take(from);
+        try
+        {
+            var batch = await ReadAsync(cursor, maxRecords, cancellationToken).ConfigureAwait(false);
+            await _cursors.KeepAsync(cursor).ConfigureAwait(false);
+            return batch;
+        }
+        catch
+        {
+            await cursor.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>What is durable can be read, though the store's reader may hear of it a little later.</summary>
+    private async ValueTask<FeedBatch> ReadAsync(FeedCursor cursor, int maxRecords, CancellationToken cancellationToken)
+    {
+        for (var mayGrow = true; ; mayGrow = await cursor.WaitAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (await cursor.ReadAsync(Head, maxRecords, cancellationToken).ConfigureAwait(false) is { } batch)
+                return batch;
+            if (!mayGrow)
+                throw new DaybookException(ErrorCode.Corrupted,
+                    $"The journal of partition {partition} ends before offset {cursor.Next}, though {Head} is durable.");
+        }
+    }
+}

@@ -1,0 +1,284 @@
+using System.Diagnostics;
+using Daybook.Coordination;
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Diagnostics;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// Keeps a partition owned: acquires its lease, takes its journal over, replays, runs the owner, and does it again when that one fails
+/// (invariant J3). While nobody owns it, work is refused as transient.
+/// </summary>
+/// <param name="id">The partition.</param>
+/// <param name="services">What the partitions share.</param>
+/// <param name="send">Carries messages to other partitions.</param>
+/// <param name="up">Receives every new owner.</param>
+/// <param name="down">Receives the epoch of an owner that has failed, once there is none.</param>
+internal sealed partial class PartitionHost(
+    PartitionId id, PartitionServices services, Action<TransactionMessage> send, Action<PartitionOwner> up,
+    Action<PartitionId, Epoch> down)
+    : IAsyncDisposable
+{
+    /// <summary>How long a book that is being closed waits for handlers that run.</summary>
+    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(1);
+
+    private readonly ILogger _logger = services.Logging.CreateLogger(LogCategories.Partitions);
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Promise<bool> _firstOwner = new(services.Scheduler);
+    private readonly Promise<bool> _caughtUp = new(services.Scheduler);
+    private readonly FormerCommands _former = new();
+    private readonly ConditionLog _takeoverFails = new(services.Time);
+    private readonly ConditionLog _recoveryPointFails = new(services.Time);
+    private volatile RecoveryPoint? _pointAtFailure;
+    private volatile PartitionOwner? _owner;
+    private volatile DaybookException? _lasting;
+    private Task _running = Task.CompletedTask;
+    private int _started;
+
+    public PartitionId Id => id;
+
+    /// <summary>The present owner; null between ownerships.</summary>
+    public PartitionOwner? Owner => _owner;
+
+    /// <summary>Whether this process is to own the partition.</summary>
+    public bool IsStarted => Volatile.Read(ref _started) != 0;
+
+    /// <summary>Why there is no owner; null while there is one or none was tried yet.</summary>
+    public DaybookException? LastFailure { get; private set; }
+
+    /// <summary>Completes with the first ownership.</summary>
+    public Task FirstOwned => _firstOwner.Task;
+
+    /// <summary>Starts the ownerships; once.</summary>
+    public void Start()
+    {
+        if (Interlocked.Exchange(ref _started, 1) == 0)
+            _running = RunAsync(_stopping.Token);
+    }
+
+    public void Post(PartitionInput input)
+    {
+        if (_owner is { } owner)
+            owner.Post(input);
+        else if (input is Request request)
+            request.Answer(AnswerWithoutOwner(request));
+    }
+
+    /// <summary>Waits for the first owner of a partition that was started here, for a limited time.</summary>
+    public async ValueTask ArrivedAsync(TimeSpan limit)
+    {
+        if (IsStarted && !_firstOwner.IsSettled)
+            await IsDoneWithinAsync(limit, _firstOwner.Task).ConfigureAwait(false);
+    }
+
+    /// <summary>Waits until this process has replayed what the present owner has written, or owns the partition itself.</summary>
+    /// <returns>False when that takes longer than the limit.</returns>
+    public ValueTask<bool> CaughtUpAsync(TimeSpan limit) => IsDoneWithinAsync(limit, Task.WhenAny(_caughtUp.Task, _firstOwner.Task));
+
+    private async ValueTask<bool> IsDoneWithinAsync(TimeSpan limit, Task task)
+    {
+        using var over = new CancellationTokenSource();
+        await Task.WhenAny(task, services.Scheduler.DelayAsync(limit, services.Time, over.Token)).ConfigureAwait(false);
+        await services.Scheduler.CancelAsync(over).ConfigureAwait(false);
+        return task.IsCompleted;
+    }
+
+    public DaybookException NoOwner() => services.Closing.HasBegun ? BookClosing.Error()
+        : services.Ownership.Why is null && _lasting is { } why ? PartitionErrors.Stopped(id, why)
+        : PartitionErrors.NoOwner(id, Why);
+
+    public PartitionStatus StatusWithoutOwner() => !IsStarted
+        ? new(id, null, null, TimeSpan.Zero, null)
+        : new(id, null, null, TimeSpan.Zero, Why?.Message ?? "It is being taken over.") { OwnedBy = services.Ownership.Owner };
+
+    /// <summary>Ends the ownerships. A book that closes may call it while the partition leaves; each call waits for the end.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await services.Scheduler.CancelAsync(_stopping).ConfigureAwait(false);
+        // a task that several callers await directly continues elsewhere than on the scheduler
+        await Task.WhenAny(_running).ConfigureAwait(false);
+        await _running.ConfigureAwait(false);
+    }
+
+    /// <summary>An error that is not transient would tell the retry of a recorded command that it was never written.</summary>
+    private object AnswerWithoutOwner(Request request) => NoOwner() switch
+    {
+        { IsTransient: false, InnerException: DaybookException why } when request is WriteRequest write && !_former.IsNew(write.Id) =>
+            PartitionErrors.Stopped(id, why, write.Id),
+        var error => error,
+    };
+
+    private DaybookException? Why => services.Ownership.Why ?? LastFailure;
+
+    private async Task RunAsync(CancellationToken stopping)
+    {
+        ILease? lease = null;
+        await services.Scheduler.YieldAsync().ConfigureAwait(false); // the caller waits for nothing outside of the process
+        for (var retries = 0; !stopping.IsCancellationRequested;)
+        {
+            try
+            {
+                var acquiring = services.Ownership.AcquireAsync(stopping);
+                if (!acquiring.IsCompleted)
+                    // the process that has the book now may wait for this partition
+                    lease = await ReleaseAsync(lease).ConfigureAwait(false);
+                var book = await acquiring.ConfigureAwait(false);
+                lease = await StillHeldAsync(lease, book).ConfigureAwait(false);
+                using var taking = BookTelemetry.TakeOver(id);
+                var standby = new PartitionStandby(book.Storage, IdentityIn(book), NewRecovery, () => _caughtUp.TrySetResult(true));
+                lease ??= await standby.AwaitAsync(PartitionLeases.AcquireAsync(id, book, stopping).AsTask(), services.Scheduler,
+                    services.Time)
+                    .ConfigureAwait(false);
+                taking?.AddEvent(new("leased"));
+                _former.Leased(lease);
+                await OwnAsync(book, lease, standby, taking, stopping).ConfigureAwait(false);
+                retries = 0;
+            }
+            catch (Exception e)
+            {
+                if (stopping.IsCancellationRequested)
+                    break;
+                Failed(e as DaybookException
+                    ?? new DaybookException(ErrorCode.StoreFailed, $"Partition {id} could not be taken over: {e.Message}", e));
+                retries++;
+            }
+            var isOvertaken = PartitionErrors.IsOvertaken(LastFailure);
+            if (isOvertaken)
+                await services.Ownership.OvertakenAsync(id).ConfigureAwait(false);
+            if (isOvertaken || !services.Ownership.IsHeld) // lost, though nobody has noticed yet: with it the partition would be taken back
+                lease = await ReleaseAsync(lease).ConfigureAwait(false);
+            var pause = TimeSpan.FromMilliseconds(Math.Min(10 * Math.Pow(2, retries), 2000));
+            await services.Scheduler.DelayAsync(pause, services.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        _firstOwner.TrySetException(new OperationCanceledException());
+        await ReleaseAsync(lease).ConfigureAwait(false);
+    }
+
+    /// <summary>A lease that is lost is of no more use, and its epoch of none; nor is one of the time before the book was lost.</summary>
+    private static async ValueTask<ILease?> StillHeldAsync(ILease? lease, OwnedBook book) =>
+        lease is null or { Lost.IsCancellationRequested: true } || book.Lost.IsCancellationRequested
+            ? await ReleaseAsync(lease).ConfigureAwait(false)
+            : lease;
+
+    private static async ValueTask<ILease?> ReleaseAsync(ILease? lease)
+    {
+        if (lease is not null)
+            await lease.DisposeAsync().ConfigureAwait(false);
+        return null;
+    }
+
+    /// <summary>Until the first ownership the failure is reported to the opener of the book. It is logged when its kind changes, and
+    /// once a minute.</summary>
+    private void Failed(DaybookException why)
+    {
+        var isNews = LastFailure?.Code != why.Code;
+        LastFailure = why;
+        _lasting = PartitionErrors.IsLasting(why) ? why : null;
+        if (!_firstOwner.IsSettled)
+            services.Readiness.Note(why);
+        var isDue = _takeoverFails.Observe(out var episode);
+        if ((isNews || isDue) && (why.IsTransient || _firstOwner.IsSettled || (isDue && episode.Count > 1)))
+            LogTakeoverFailed(id, why);
+    }
+
+    /// <summary>One ownership, from takeover to failure or stop.</summary>
+    private async Task OwnAsync(OwnedBook book, ILease lease, PartitionStandby standby, Activity? taking, CancellationToken stopping)
+    {
+        var began = services.Time.GetTimestamp();
+        var takeover = new JournalTakeover(
+            book.Storage.Ledgers, book.Storage.Coordinator, IdentityIn(book), services.Scheduler, standby.Reader, standby.Manifest);
+        var journal = await takeover.RunAsync(lease, stopping).ConfigureAwait(false);
+        await using var journalEnd = journal.ConfigureAwait(false);
+        taking?.AddEvent(new("journal taken"));
+        await journal.CollectAsync(book.Storage.Unnamed, stopping).ConfigureAwait(false);
+        var state = await standby.CompleteAsync(journal, stopping).ConfigureAwait(false);
+        taking?.Stop(); // here, since the owner's work is no part of it
+        var ended = new Promise<DaybookException>(services.Scheduler);
+        var owner = new PartitionOwner(id, lease, journal, state, services, send, e => ended.TrySetResult(e), RecoveryPointFailed);
+        _takeoverFails.End(out _); // the next line in the log is its end
+        _former.Keep(null);
+        LastFailure = null;
+        _lasting = null;
+        _owner = owner;
+        owner.Start(); // only now: what it asks may be answered before this line returns, and the answer needs an owner to go to
+        LogOwned(id, journal.Epoch, journal.RecoveredNext);
+        ChainWarning.LogIfLong(_logger, id, services.Map.Count, journal.Manifest);
+        BookTelemetry.TookOver(id, services.Time.GetElapsedTime(began));
+        up(owner);
+        _firstOwner.TrySetResult(true);
+        using var closing = services.Time.CreateTimer(_ => owner.EndIfBusy(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        using var stop = stopping.Register(() =>
+        {
+            owner.Stop(services.Closing.HasBegun ? new DaybookException(ErrorCode.Closed, "The book is being closed.")
+                : PartitionErrors.Moves());
+            closing.Change(s_grace, s_grace / 10);
+        });
+        using var lost = lease.Lost.Register(() => owner.Stop(PartitionErrors.LeaseLost()));
+        using var lostBook = book.Lost.Register(() => owner.Stop(PartitionErrors.LeaseLost()));
+        using var watching = services.Time.CreateTimer(
+            _ => Watch(owner), null, services.Limits.HandlerTimeout / 4, services.Limits.HandlerTimeout / 4);
+        var failure = await ended.Task.ConfigureAwait(false);
+        using var leaving = BookTelemetry.Release(id);
+        _former.Keep(state.Commands);
+        _owner = null;
+        if (stopping.IsCancellationRequested)
+        {
+            await CloseAsync(journal).ConfigureAwait(false);
+            return;
+        }
+        LastFailure = failure;
+        down(id, journal.Epoch);
+        LogSteppedDown(id, journal.Epoch, failure);
+    }
+
+    private void Watch(PartitionOwner owner)
+    {
+        owner.EndIfStuck();
+        owner.Journal.Reader.Replayed.Clear();
+        if (_recoveryPointFails.IsActive && owner.Journal.Manifest.RecoveryPoint != _pointAtFailure && _recoveryPointFails.End(out _))
+            LogRecoveryPointTaken(id);
+    }
+
+    private void RecoveryPointFailed(DaybookException why)
+    {
+        _pointAtFailure = _owner?.Journal.Manifest.RecoveryPoint;
+        if (_recoveryPointFails.Observe(out _))
+            LogRecoveryPointFailed(id, why);
+    }
+
+    private JournalIdentity IdentityIn(OwnedBook book) =>
+        new(book.Storage.Book, services.Map.Count, id) { PreviewNames = book.Storage.Naming.HasPreviewNames };
+
+    private PartitionRecovery NewRecovery() => new(services.CommandWindow, e => LogRecoveryPointFailed(id, e));
+
+    /// <summary>A ledger that cannot be closed soon is left to the next owner, which recovers it.</summary>
+    private async ValueTask CloseAsync(Journal journal)
+    {
+        using var late = new CancellationTokenSource(s_grace, services.Time);
+        try
+        {
+            await journal.CloseAsync(late.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is DaybookException or OperationCanceledException)
+        {
+        }
+    }
+
+    [LoggerMessage(1001, LogLevel.Information, "Partition {Partition} is owned here in epoch {Epoch}; next offset {Next}")]
+    private partial void LogOwned(PartitionId partition, Epoch epoch, JournalOffset next);
+
+    [LoggerMessage(1002, LogLevel.Error, "Partition {Partition} stepped down from epoch {Epoch}")]
+    private partial void LogSteppedDown(PartitionId partition, Epoch epoch, Exception failure);
+
+    [LoggerMessage(1003, LogLevel.Warning, "A recovery point of partition {Partition} could not be taken or read")]
+    private partial void LogRecoveryPointFailed(PartitionId partition, Exception failure);
+
+    [LoggerMessage(1004, LogLevel.Error, "Partition {Partition} could not be taken over")]
+    private partial void LogTakeoverFailed(PartitionId partition, Exception failure);
+
+    [LoggerMessage(1023, LogLevel.Information, "Recovery points of partition {Partition} are taken again")]
+    private partial void LogRecoveryPointTaken(PartitionId partition);
+}

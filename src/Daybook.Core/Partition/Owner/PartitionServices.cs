@@ -1,0 +1,32 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>What all partitions of a book share.</summary>
+internal sealed record PartitionServices
+{
+    public required IBookOwnership Ownership { get; init; }
+
+    public required BookReadiness Readiness { get; init; }
+
+    public required BookClosing Closing { get; init; }
+
+    public required CurrentModel Models { get; init; }
+
+    public required PartitionMap Map { get; init; }
+
+    public required PartitionLimits Limits { get; init; }
+
+    public required int CommandWindow { get; init; }
+
+    public required TimeProvider Time { get; init; }
+
+    public required Scheduler Scheduler { get; init; }
+
+    public required ITransport Transport { get; init; }
+
+    public required ILoggerFactory Logging { get; init; }
+}

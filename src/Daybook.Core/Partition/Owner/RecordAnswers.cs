@@ -1,0 +1,28 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>Answers a request from the record that has its command id.</summary>
+internal static class RecordAnswers
+{
+    /// <returns>An outcome, or the error for a different command under the same id.</returns>
+    public static object For(Request request, Outcome outcome, in CommandHeader recorded, BookModel model)
+    {
+        switch (request)
+        {
+            case RetryProbe probe:
+                return probe.Matches(recorded) ? outcome : probe.NotRecorded;
+            case WriteRequest other when RetryProbe.TenantsDiffer(recorded.Options.Tenant, other.Options.Tenant):
+                return new DaybookException(ErrorCode.CommandIdReused,
+                    $"The id {other.Id} belongs to a command of another tenant. Derive ids from the tenant, too; nothing was written.");
+            case WriteRequest other when CommandFingerprint.Differ(recorded.Fingerprint, other.Fingerprint):
+                return PartitionErrors.Reused(other, model.NameOf(recorded.Fingerprint));
+            case WriteRequest retry:
+                retry.IsRetry = true;
+                return outcome;
+            default:
+                return outcome;
+        }
+    }
+}

@@ -1,0 +1,150 @@
+using Daybook.Core.Log;
+using Daybook.Ledgers;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// Takes recovery points of a running partition: a ledger of its own is written slice by slice between the owner's turns, closed, and only
+/// then named in the journal's record, once everything it shows is durable. A recovery point that fails costs nothing but its ledger; one
+/// that loses the compare-and-set has shown that there is a later owner (invariant J2).
+/// </summary>
+/// <param name="journal">The owner's journal.</param>
+/// <param name="every">The number of records after which a recovery point is due.</param>
+/// <param name="post">Gives the owner work.</param>
+/// <param name="warn">Receives the failure of a recovery point.</param>
+/// <param name="stop">Stops the owner.</param>
+/// <param name="scheduler">Runs what follows the last one.</param>
+internal sealed class RecoveryPointWriter(
+    Journal journal, int every, Action<PartitionInput> post, Action<DaybookException> warn, Action<DaybookException> stop,
+    Scheduler scheduler)
+{
+    private const int StreamsPerSlice = 1000;
+    private const int EntriesInFlight = 16;
+
+    /// <summary>Fewer records than this are replayed faster than a recovery point is written and read.</summary>
+    private const int Few = 100;
+
+    private JournalOffset _last = journal.Manifest.RecoveryPoint?.Offset ?? journal.Manifest.Start;
+    private volatile Promise<bool>? _lastOne;
+    private volatile bool _running;
+
+    /// <summary>Has one taken at the end of the next turn, unless few records have come since the last:
+    /// the owner is about to leave.</summary>
+    /// <returns>Completes when it has been taken, or has failed.</returns>
+    public Task TakeLastAsync() => (_lastOne ??= new Promise<bool>(scheduler)).Task;
+
+    /// <summary>Starts a recovery point when enough records have come since the last. Called at the end of a turn.</summary>
+    public void StartIfDue(JournalOffset next)
+    {
+        if (_running || _lastOne is { IsSettled: true })
+            return;
+        if (next.Value - _last.Value < (_lastOne is null ? every : Few))
+        {
+            _lastOne?.TrySetResult(false);
+            return;
+        }
+        _running = true;
+        _last = next;
+        _ = RunAsync();
+    }
+
+    private async Task RunAsync()
+    {
+        try
+        {
+            if (await WriteAsync().ConfigureAwait(false) is { } point)
+                await NameAsync(point).ConfigureAwait(false);
+        }
+        catch (DaybookException e)
+        {
+            warn(e);
+        }
+        finally
+        {
+            _running = false;
+            _lastOne?.TrySetResult(true);
+        }
+    }
+
+    /// <summary>
+    /// Puts a recovery point into the record. When that fails the ledger stays: the record may name it all the same, and garbage costs less
+    /// than a recovery point that is gone.
+    /// </summary>
+    private async Task NameAsync(RecoveryPoint point)
+    {
+        try
+        {
+            await journal.SetRecoveryPointAsync(point, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch)
+        {
+            stop(e);
+            throw;
+        }
+    }
+
+    /// <returns>Null when it failed; its ledger is deleted then.</returns>
+    private async Task<RecoveryPoint?> WriteAsync()
+    {
+        ILedgerWriter? writer = null;
+        try
+        {
+            writer = await journal.CreateSideLedgerAsync(CancellationToken.None).ConfigureAwait(false);
+            await using var closing = writer.ConfigureAwait(false);
+            var offset = await WriteAsync(writer).ConfigureAwait(false);
+            await writer.CloseAsync().ConfigureAwait(false);
+            return new RecoveryPoint(writer.Id, offset);
+        }
+        catch (DaybookException e)
+        {
+            warn(e);
+            await DiscardAsync(writer).ConfigureAwait(false);
+            return null;
+        }
+    }
+
+    /// <summary>Has the owner fill entries and writes them, until all is taken and what they show is durable.</summary>
+    private async Task<JournalOffset> WriteAsync(ILedgerWriter writer)
+    {
+        var slice = await CaptureAsync(null, writer.Id).ConfigureAwait(false);
+        using var capture = slice.Capture;
+        var writing = new Queue<Task>();
+        while (slice.Entry is { } entry)
+        {
+            writing.Enqueue(AppendAsync(writer, entry));
+            if (writing.Count == EntriesInFlight)
+                await writing.Dequeue().ConfigureAwait(false);
+            slice = await CaptureAsync(capture, writer.Id).ConfigureAwait(false);
+        }
+        await Task.WhenAll(writing).ConfigureAwait(false);
+        return capture.Offset;
+    }
+
+    private static async Task AppendAsync(ILedgerWriter writer, EntryBuilder entry)
+    {
+        await writer.AppendAsync(entry.Bytes).ConfigureAwait(false);
+        entry.Dispose();
+    }
+
+    private ValueTask<CapturedSlice> CaptureAsync(RecoveryPointCapture? capture, LedgerId ledger)
+    {
+        var request = new CaptureRequest(capture, ledger, StreamsPerSlice);
+        post(request);
+        return request.Task;
+    }
+
+    private async Task DiscardAsync(ILedgerWriter? writer)
+    {
+        if (writer is null)
+            return;
+        try
+        {
+            await journal.DeleteSideLedgerAsync(writer.Id, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (DaybookException e)
+        {
+            warn(e);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+namespace Daybook.Core.Partition;
+
+/// <summary>Lets each partition of a book have its owner in another process: only the lease of the partition decides.</summary>
+internal sealed class SpreadOwnership(Opening<BookStorage> storage, BookAgreement agreement) : IBookOwnership
+{
+    public bool IsWhole => false;
+
+    public DaybookException? Why => storage.Why;
+
+    public string? Owner => null;
+
+    public bool IsHeld => storage.Value is not null;
+
+    /// <summary>An owner must decide by what was agreed on from its first command on.</summary>
+    /// <exception cref="DaybookException">A transient one when this process cannot serve that: another one may, or the processes agree on
+    /// something else.</exception>
+    public async ValueTask<OwnedBook> AcquireAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await agreement.ReachAsync(considers: false, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (PartitionErrors.IsLasting(e))
+        {
+            throw new DaybookException(ErrorCode.NotOwner, e.Message, e);
+        }
+        return new OwnedBook(await storage.OpenedAsync(cancellationToken).ConfigureAwait(false), null);
+    }
+
+    public ValueTask OvertakenAsync(PartitionId partition) => ValueTask.CompletedTask;
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}

@@ -1,0 +1,376 @@
+using System.Runtime.InteropServices;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// The coordinator's side: lock in one global order, decide on all states, have the participants prepare, write the decision. A
+/// transaction is committed if and only if its decision record is in this journal (invariants T1, T3); no record means abort, and only an
+/// owner that has sealed and replayed the journal may answer so (T4).
+/// </summary>
+internal sealed class Coordinator(PartitionContext context, BranchLocks locks, Decider decider, Recorder recorder)
+{
+    private readonly Dictionary<TransactionId, CoordinatorTransaction> _active = [];
+    private readonly Dictionary<CommandId, CoordinatorTransaction> _commands = [];
+    private readonly List<StreamState> _states = [];
+    private readonly BranchPool<CoordinatorTransaction> _pool = new();
+    private long _lastNumber;
+    private long _checkedNumber;
+
+    /// <summary>True while something is expected from a participant.</summary>
+    public bool IsWaiting => _active.Count > 0 || context.State.Decided.Count > 0;
+
+    /// <summary>The requests of the transactions that are not decided yet.</summary>
+    public IEnumerable<WriteRequest> Undecided => _active.Values.SelectMany(transaction => transaction.Requests);
+
+    /// <summary>Sends again what was decided and not yet resolved everywhere.</summary>
+    public void Start()
+    {
+        foreach (var id in context.State.Decided.Keys)
+            SendCommits(id);
+    }
+
+    /// <summary>
+    /// Starts a transaction. A retry of one that is recorded needs no lock, and no participant that has an owner. A retry of one that is
+    /// under way waits for its end: locks that it waited for itself would only delay others, and so cause more retries.
+    /// </summary>
+    public void Begin(WriteRequest request, Target[] targets)
+    {
+        if (decider.AnswerDuplicate(request))
+            return;
+        if (_commands.TryGetValue(request.Id, out var underWay))
+        {
+            (underWay.Retries ??= []).Add(request);
+            return;
+        }
+        LockNext(Add(request, targets));
+    }
+
+    /// <summary>Makes a transaction of a command of one aggregate whose events belong to others too.</summary>
+    /// <param name="request">The command, which has the others now.</param>
+    /// <param name="held">The stream that it holds, and keeps.</param>
+    public void Widen(WriteRequest request, StreamHead held)
+    {
+        if (_commands.TryGetValue(request.Id, out var underWay))
+        {
+            (underWay.Retries ??= []).Add(request);
+            context.Leave(held, request);
+            return;
+        }
+        var transaction = Add(request, [request.First]);
+        LockTable.Pass(held, transaction);
+        transaction.Widen(transaction.Targets, [held]);
+        transaction.Granted(null);
+        Widen(transaction);
+    }
+
+    /// <summary>The coordinator's own streams are settled (<see cref="BranchLocks"/>).</summary>
+    public void Settled(CoordinatorTransaction transaction)
+    {
+        if (transaction.Error is { } error)
+            Fail(transaction, error);
+        else
+            Granted(transaction, null);
+    }
+
+    public void Granted(GrantMessage message)
+    {
+        if (!_active.TryGetValue(message.Transaction, out var transaction))
+        {
+            // A lock that came after the end of its transaction: nobody else would ever let go of it.
+            SendOutcome(message.Transaction, message.From);
+            return;
+        }
+        if (transaction.IsLocked || transaction.Locking.Partition != message.From)
+            return;
+        if (message.Error is not null)
+            Fail(transaction, message.Error);
+        else if (message.Targets.Length == 0)
+            BeginAgain(transaction);
+        else if (message.Targets.Length == transaction.Locking.Targets.Length) // else it is late, and has the streams that it had before
+            Granted(transaction, message);
+    }
+
+    public void Voted(VoteMessage message)
+    {
+        if (!_active.TryGetValue(message.Transaction, out var transaction))
+            return;
+        if (message.Refusal is not null)
+            Fail(transaction, message.Refusal);
+        else if (transaction.Voted(message.From))
+            Conclude(transaction);
+    }
+
+    /// <summary>A participant does not know how a transaction ended that it has locks for.</summary>
+    public void Queried(QueryMessage message)
+    {
+        if (!_active.ContainsKey(message.Transaction))
+            SendOutcome(message.Transaction, message.From);
+    }
+
+    /// <summary>A participant has durably resolved; after the last one the decision may be forgotten (invariant T7).</summary>
+    public void Applied(AppliedMessage message)
+    {
+        if (!context.State.Decided.TryGetValue(message.Transaction, out var participants))
+            return;
+        if (participants is not [var last] || last != message.From)
+        {
+            context.State.Decided[message.Transaction] = [.. participants.Except([message.From])];
+            return;
+        }
+        context.State.Decided.Remove(message.Transaction);
+        recorder.End(message.Transaction);
+    }
+
+    /// <summary>A participant has a new owner: what waits for the locks or the vote of an earlier one is over; what was decided is sent
+    /// again.</summary>
+    public void PeerUp(PartitionId peer, Epoch epoch)
+    {
+        foreach (var (id, _) in context.State.Decided.Where(decided => decided.Value.Contains(peer)))
+            SendOutcome(id, peer);
+        FailThoseOf(peer, epoch, "changed its owner during the transaction");
+    }
+
+    /// <summary>A participant has no owner, and nobody knows for how long: what waits for its locks or its vote is over, and so are the
+    /// locks held for it. The news may come late: what a later owner has granted goes on.</summary>
+    public void PeerDown(PartitionId peer, Epoch? ended) => FailThoseOf(peer, ended?.Next, "has no owner at the moment");
+
+    /// <summary>
+    /// Called at intervals: sends again what has had no answer since the last check, after a while less often, and ends attempts that
+    /// nobody answers. A message that arrives twice has one effect (invariant T5).
+    /// </summary>
+    public void SendUnanswered()
+    {
+        foreach (var transaction in _active.Values.ToArray())
+        {
+            if (transaction.Silence.Check())
+                SendAgain(transaction);
+            if (transaction.Silence.IsOver)
+                Fail(transaction, new DaybookException(ErrorCode.NotOwner,
+                    "A partition of the transaction does not answer; nothing was written."));
+        }
+        foreach (var id in context.State.Decided.Keys)
+        {
+            if (id.CoordinatorEpoch < context.Epoch || id.Number <= _checkedNumber)
+                SendCommits(id);
+        }
+        _checkedNumber = _lastNumber;
+    }
+
+    /// <inheritdoc cref="BranchPool{TBranch}.EndTurn"/>
+    public void EndTurn() => _pool.EndTurn();
+
+    /// <summary>Aborts: nothing was decided, so nothing is written.</summary>
+    private void Fail(CoordinatorTransaction transaction, DaybookException error)
+    {
+        LetGo(transaction, committed: false);
+        context.Output.Replies.Add(new Reply(transaction.Request, error));
+    }
+
+    private void Granted(CoordinatorTransaction transaction, GrantMessage? grant)
+    {
+        transaction.Granted(grant);
+        LockNext(transaction);
+    }
+
+    private void LockNext(CoordinatorTransaction transaction)
+    {
+        if (transaction.IsLocked)
+        {
+            Decide(transaction);
+            return;
+        }
+        ref var part = ref transaction.Locking;
+        part.IsAsked = true;
+        if (part.Partition != context.Id)
+            context.Output.Messages.Add(LockOf(transaction, part));
+        else if (transaction.IsWidened && !locks.TryWiden(transaction, part.Targets))
+            BeginAgain(transaction);
+        else if (locks.Acquire(transaction))
+            Settled(transaction);
+    }
+
+    private static LockMessage LockOf(CoordinatorTransaction transaction, in TransactionPart part) =>
+        new(transaction.Id, part.Partition, part.Targets) { IsWider = transaction.IsWidened };
+
+    private void Decide(CoordinatorTransaction transaction)
+    {
+        try
+        {
+            var request = transaction.Request;
+            if (!request.Allows(transaction.Version))
+            {
+                request.Shrink(); // only a command of one aggregate expects a version, and is decided there
+                BeginAgain(transaction);
+            }
+            else if (Ask(transaction, out var decision) is { } writes)
+            {
+                transaction.Decided(writes);
+                Prepare(transaction);
+            }
+            else if (decision.IsRejected)
+            {
+                transaction.Rejection = decision;
+                Prepare(transaction);
+            }
+            else
+            {
+                Widen(transaction);
+            }
+        }
+        catch (DaybookException e)
+        {
+            Fail(transaction, e);
+        }
+    }
+
+    private List<StreamWrite>? Ask(CoordinatorTransaction transaction, out Decision decision)
+    {
+        transaction.CopyStates(_states);
+        try
+        {
+            return decider.Ask(transaction.Request, transaction.Request.All, CollectionsMarshal.AsSpan(_states), out decision);
+        }
+        finally
+        {
+            _states.Clear();
+        }
+    }
+
+    private CoordinatorTransaction Add(WriteRequest request, Target[] targets)
+    {
+        var id = new TransactionId(context.Id, context.Epoch, ++_lastNumber);
+        var transaction = _pool.Take().For(id, request, targets, context.Map);
+        _active.Add(id, transaction);
+        _commands.Add(request.Id, transaction);
+        return transaction;
+    }
+
+    /// <summary>Takes the streams that the command was found to need beside those that it has, then decides once more. It waits for none of
+    /// them, so that no cycle of waits can form (invariant T10).</summary>
+    private void Widen(CoordinatorTransaction transaction)
+    {
+        transaction.Widen(TransactionPart.Split(transaction.Request.All!, context.Map, []));
+        LockNext(transaction);
+    }
+
+    /// <summary>Gives all streams back, and takes those that the command needs now in the one order, where it may wait.</summary>
+    private void BeginAgain(CoordinatorTransaction transaction)
+    {
+        LetGo(transaction, committed: false);
+        context.Again.Enqueue((transaction.Request, null));
+    }
+
+    /// <summary>Has every participant vote, also one that gets no event: its yes means that what was read there still stands.</summary>
+    private void Prepare(CoordinatorTransaction transaction)
+    {
+        foreach (ref var part in transaction.Parts)
+        {
+            if (part.Partition == context.Id)
+                continue;
+            part.IsAwaited = true;
+            context.Output.Messages.Add(PrepareOf(transaction, part));
+        }
+        if (!transaction.IsAwaited)
+            Conclude(transaction);
+    }
+
+    /// <summary>All votes are in. Another attempt of the same command may have finished meanwhile.</summary>
+    private void Conclude(CoordinatorTransaction transaction)
+    {
+        try
+        {
+            LetGo(transaction, committed: !decider.AnswerDuplicate(transaction.Request) && Record(transaction));
+        }
+        catch (DaybookException e)
+        {
+            Fail(transaction, e);
+        }
+    }
+
+    /// <summary>Writes the outcome.</summary>
+    /// <returns>True when participants wait for it.</returns>
+    private bool Record(CoordinatorTransaction transaction)
+    {
+        if (transaction.Rejection is { } rejection)
+        {
+            decider.Reject(transaction.Request, rejection);
+            return false;
+        }
+        var participants = transaction.Participants();
+        var own = transaction.Locked(transaction.OwnWrites);
+        if (participants is [])
+            decider.Record(transaction.Request, own, transaction.ResultVersion);
+        else
+            Commit(transaction, participants, own);
+        return participants is not [];
+    }
+
+    private PrepareMessage PrepareOf(CoordinatorTransaction transaction, in TransactionPart part) =>
+        new(transaction.Id, part.Partition, part.Epoch, transaction.Request.Header(context.Now), part.Writes);
+
+    private void Commit(CoordinatorTransaction transaction, PartitionId[] participants, LockedWrites own)
+    {
+        var version = transaction.ResultVersion;
+        var at = recorder.Decision(transaction.Id, participants, transaction.Request, own, version);
+        context.State.Decided.Add(transaction.Id, participants);
+        foreach (var participant in participants)
+            context.Batches.Open.Messages.Add(new DecisionMessage(transaction.Id, participant, commit: true));
+        decider.Accept(transaction.Request, at, version);
+        decider.Apply(own, at);
+    }
+
+    private void SendAgain(CoordinatorTransaction transaction)
+    {
+        if (!transaction.IsLocked && transaction.Locking.Partition != context.Id)
+            context.Output.Messages.Add(LockOf(transaction, transaction.Locking));
+        foreach (ref readonly var part in transaction.Parts)
+        {
+            if (part.IsAwaited)
+                context.Output.Messages.Add(PrepareOf(transaction, part));
+        }
+    }
+
+    private void SendCommits(TransactionId id)
+    {
+        foreach (var participant in context.State.Decided[id])
+            SendOutcome(id, participant);
+    }
+
+    /// <summary>
+    /// Sends the outcome of a transaction that is no longer active. Its decision may still be in flight, and until it is safe it is none
+    /// (invariant T3).
+    /// </summary>
+    private void SendOutcome(TransactionId id, PartitionId participant)
+    {
+        if (id.CoordinatorEpoch <= context.Epoch)
+            context.SendAfterAll(new DecisionMessage(id, participant, context.State.Decided.ContainsKey(id)));
+    }
+
+    /// <summary>Gives back all locks; participants with events keep theirs when it was committed, until they receive the commit. Retries
+    /// find the record, or start anew.</summary>
+    private void LetGo(CoordinatorTransaction transaction, bool committed)
+    {
+        if (_active.Remove(transaction.Id))
+            _pool.Return(transaction);
+        _commands.Remove(transaction.Request.Id);
+        locks.Release(transaction);
+        foreach (ref readonly var part in transaction.Parts)
+        {
+            if (part.IsAsked && part.Partition != context.Id && !(committed && part.Writes is not []))
+                context.Output.Messages.Add(new DecisionMessage(transaction.Id, part.Partition, commit: false));
+        }
+        foreach (var retry in transaction.Retries ?? Enumerable.Empty<WriteRequest>())
+            Begin(retry, retry.All!);
+    }
+
+    /// <param name="peer">The participant.</param>
+    /// <param name="next">The first epoch whose locks are still held; null when none are.</param>
+    /// <param name="why">What happened to it.</param>
+    private void FailThoseOf(PartitionId peer, Epoch? next, string why)
+    {
+        foreach (var transaction in _active.Values.Where(transaction => transaction.HasAsked(peer, next)).ToArray())
+            Fail(transaction, new DaybookException(ErrorCode.NotOwner, $"Partition {peer} {why}; nothing was written."));
+    }
+}

@@ -1,0 +1,51 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// Folds the states of a Prepare whose coordinator has another shape of their type. Otherwise each such transaction would make the
+/// participant load the stream again, and no snapshot of it would be written.
+/// </summary>
+internal static class PreparedStates
+{
+    /// <returns>The writes, each with its state if that can be folded from the cached one.</returns>
+    public static StreamWrite[] Complete(PartitionContext context, Branch branch, StreamWrite[] writes)
+    {
+        if (Array.TrueForAll(writes, static write => write.StateIsKnown))
+            return writes;
+        var (complete, next) = (new StreamWrite[writes.Length], 0);
+        for (var locked = branch.Locked(writes); locked.TryNext(out var head, out var write);)
+            complete[next++] = write.StateIsKnown ? write : Fold(context, head, write);
+        return complete;
+    }
+
+    private static StreamWrite Fold(PartitionContext context, StreamHead head, StreamWrite write)
+    {
+        // A state that is not storable may be changed in place, and the transaction may still abort.
+        if (write.Model is not { HoldsPersonalData: false } model || !StateCache.TryGet(head, model, out var state)
+            || !model.Form.IsStorable(state))
+            return write;
+        context.Watch.Enter(null);
+        try
+        {
+            foreach (var written in write.Events)
+            {
+                if ((written is TaggedEvent tagged ? tagged.Event : written) is not EventData stored)
+                    return write;
+                if (!model.Codec.IsIgnored(stored.Type))
+                    model.TryFold(ref state, model.Codec.Read(stored.Type, stored.Data.Span));
+            }
+
+            return write with { State = state, StateIsKnown = true };
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return write; // the next load reports it, and names the event
+        }
+        finally
+        {
+            context.Watch.Leave();
+        }
+    }
+}

@@ -1,0 +1,110 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Projections;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>
+/// All that a book asks of its partitions, wherever their owners are. A request is refused with a transient <see cref="DaybookException"/>
+/// when its partition has no owner; it may be sent again then, a command under the same id.
+/// Waits end with the book (<see cref="ErrorCode.Closed"/>).
+/// </summary>
+internal interface IPartitionClient : ISubscriptionRecords
+{
+    /// <summary>Which partition holds which stream.</summary>
+    PartitionMap Map { get; }
+
+    /// <summary>Sends a command or an append to the partition of the first stream that it names.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Overloaded"/>: too many requests are under way.</exception>
+    ValueTask<Outcome> SendAsync(WriteRequest request);
+
+    /// <summary>The outcome of a command that a partition has recorded; null when it does not remember it.</summary>
+    ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken);
+
+    /// <summary>The transaction that was decided at a position; null for a command of one partition.</summary>
+    ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken);
+
+    /// <summary>How far a participant's journal must be read to see its part of a committed transaction.
+    /// Waits until it has resolved it.</summary>
+    ValueTask<JournalOffset> ResolvedAsync(PartitionId participant, TransactionId transaction, CancellationToken cancellationToken);
+
+    /// <summary>The state of an aggregate, linearizable for its present version.</summary>
+    /// <param name="stream">Its stream.</param>
+    /// <param name="model">How it folds.</param>
+    /// <param name="at">An earlier version; null for the present one.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The version, and the state to be used; null when there is none.</returns>
+    ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
+        StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken);
+
+    /// <summary>Waits until a projection shows everything up to an event.</summary>
+    ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken);
+
+    /// <summary>Deletes the first records of a partition; see <see cref="IDaybook.TruncateAsync"/>.</summary>
+    ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken);
+
+    /// <summary>Has the process that is to own a partition serve what the processes of the book have agreed on.</summary>
+    /// <param name="partition">The partition. It may have no owner at the moment, since what was agreed on cannot serve.</param>
+    /// <param name="considers">Only finds out whether it could serve what is proposed.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot; the message has the reason.</exception>
+    ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken);
+
+    /// <summary>How the book spells keys in the names of streams. Every process that may own a partition knows.</summary>
+    ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken);
+
+    /// <summary>What a partition holds of records.</summary>
+    ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken);
+
+    /// <summary>Reads a partition's feed on (<see cref="IEventFeed.ReadAsync"/>). Where nothing new has come for a while,
+    /// the batch may have no record.</summary>
+    ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken);
+
+    /// <summary>Lists some streams of a partition.</summary>
+    /// <param name="partition">The partition.</param>
+    /// <param name="prefix">What their names begin with.</param>
+    /// <param name="from">0, then <see cref="StreamPage.Next"/>.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken);
+
+    /// <summary>How the process is that has a partition, with all others that it has.</summary>
+    ValueTask<ProcessStatus> StatusAsync(PartitionId partition, CancellationToken cancellationToken);
+
+    /// <summary>The streams of a partition that most requests wait for.</summary>
+    ValueTask<IReadOnlyList<LockWait>> LockWaitsAsync(PartitionId partition, CancellationToken cancellationToken);
+
+    /// <summary>The transactions in doubt of a partition, and what it has decided about those of others.</summary>
+    /// <param name="partition">The partition.</param>
+    /// <param name="asksAgain">Whether it also asks their coordinators for the end now. That changes nothing but the time: it asks at
+    /// intervals anyway.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    ValueTask<InDoubtReport> InDoubtAsync(PartitionId partition, bool asksAgain, CancellationToken cancellationToken);
+
+    /// <summary>Sets a parked projection going again, at the event that it is parked at or after it.</summary>
+    /// <param name="projection">Its name.</param>
+    /// <param name="partition">Where it is parked.</param>
+    /// <param name="skip">The offset of the event to leave out; null to try it again.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="DaybookException">As for <see cref="IProjections.Retry"/> and <see cref="IProjections.Skip"/>.</exception>
+    ValueTask ResumeAsync(string projection, PartitionId partition, JournalOffset? skip, CancellationToken cancellationToken);
+
+    /// <summary>The events of a stream that were durable when the read began.</summary>
+    IAsyncEnumerable<RecordedEvent> ReadEventsAsync(StreamId stream, StreamVersion? from, ReadDirection direction,
+        CancellationToken cancellationToken);
+
+    /// <summary>The first page of a stream's events from one version to another, even while a transaction has locked it.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: this owner does not have the last of them.</exception>
+    ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken);
+}
+
+/// <summary>A committed transaction, as its coordinator's journal has it.</summary>
+/// <param name="Id">The transaction.</param>
+/// <param name="Participants">The other partitions that got events.</param>
+internal sealed record DecidedTransaction(TransactionId Id, IReadOnlyList<PartitionId> Participants);
+
+/// <summary>Some streams of a partition.</summary>
+/// <param name="Epoch">The owner that has listed them. Another one has them in another order.</param>
+/// <param name="Streams">The streams.</param>
+/// <param name="Next">Where the next page begins; 0 when there is none.</param>
+internal sealed record StreamPage(Epoch Epoch, IReadOnlyList<StreamSummary> Streams, int Next);

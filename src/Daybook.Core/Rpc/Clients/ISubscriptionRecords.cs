@@ -1,0 +1,55 @@
+using Daybook.Coordination;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>Keeps what the subscribers of a name have done.</summary>
+internal interface ISubscriptionRecords
+{
+    /// <summary>Reads the record of a subscription, and before that changes it, if it was not changed since it was read.</summary>
+    /// <param name="name">The subscription.</param>
+    /// <param name="change">Null only to read.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The record as it is then; null when there is none. It shows whether it was changed.</returns>
+    ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken);
+}
+
+/// <summary>A change of a record.</summary>
+/// <param name="Value">What it shall hold.</param>
+/// <param name="Version">The version that was read; null when there was none.</param>
+internal sealed record RecordChange(ReadOnlyMemory<byte> Value, long? Version);
+
+/// <summary>The records in the coordination store of the book.</summary>
+internal sealed class SubscriptionRecords(Opening<BookStorage> storage, BookClosing closing, SubscriptionSizeWarning warning)
+    : ISubscriptionRecords
+{
+    /// <summary>Under which the coordinator keeps them.</summary>
+    public const string Prefix = "subscriptions";
+
+    public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
+        closing.EndsAsync(
+        async (asked, token) =>
+        {
+            var opened = await storage.OpenedAsync(token).ConfigureAwait(false);
+            if (change is not null)
+                warning.Observe(asked, change.Value.Length);
+            return await ExchangeAsync(opened.Coordinator, $"{Prefix}/{asked}", change, token).ConfigureAwait(false);
+        },
+        name, cancellationToken);
+
+    private static async ValueTask<CoordinationRecord?> ExchangeAsync(ICoordinator coordinator, string key, RecordChange? change,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (change is not null)
+                return change.Version is { } version
+                    ? await coordinator.UpdateAsync(key, change.Value, version, cancellationToken).ConfigureAwait(false)
+                    : await coordinator.CreateAsync(key, change.Value, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e is InDoubtException || e.Code == ErrorCode.VersionMismatch)
+        {
+            // What it holds now shows what became of the change.
+        }
+        return await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,207 @@
+using System.Runtime.CompilerServices;
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Projections;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>Asks partitions that are owned in this process: requests go to their owners by reference.</summary>
+/// <param name="router">Finds the owners.</param>
+/// <param name="admission">Bounds the requests under way.</param>
+/// <param name="projections">Those that run on the partitions.</param>
+/// <param name="truncation">Truncates them.</param>
+/// <param name="agreement">What this process has in common with the others of the book.</param>
+/// <param name="records">Those of subscriptions.</param>
+internal sealed class LocalPartitionClient(
+    PartitionRouter router, AdmissionLimit admission, IProjections projections, JournalTruncation truncation, BookAgreement agreement,
+    ISubscriptionRecords records)
+    : IPartitionClient
+{
+    private const int HistoryPageEvents = 10_000;
+    private const int HistoryPageBytes = 1 << 20;
+
+    public PartitionMap Map => router.Map;
+
+    public ValueTask<Outcome> SendAsync(WriteRequest request) =>
+        TrailingTimers.Concern(request) ? TrailingTimers.SendAsync(request, this, PostAsync) : PostAsync(request);
+
+    public ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
+        AskAsync(partition, new OutcomeRequest(id), cancellationToken);
+
+    public ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken)
+    {
+        RequestCheck.Position(position, Map.Count);
+        return router.Closing.EndsAsync((at, token) => DecisionLookup.FindAsync(router.OwnerOf(at.Partition), at, token), position,
+            cancellationToken);
+    }
+
+    public ValueTask<JournalOffset> ResolvedAsync(PartitionId participant, TransactionId transaction,
+        CancellationToken cancellationToken) =>
+        AskAsync(participant, new ResolutionRequest(transaction), cancellationToken);
+
+    public async ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
+        StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken)
+    {
+        var (owner, view) = await LookAsync(new ReadRequest(stream, at is null ? model : null), cancellationToken).ConfigureAwait(false);
+        if (at is not { } version)
+            return (new StreamVersion(view.Version),
+                await OpenAsync(owner, stream, model, view.State, cancellationToken).ConfigureAwait(false));
+        if (version.Value < 0 || version.Value > view.Version)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Stream '{stream}' is at version {view.Version}; version {version} cannot be read.");
+        var kept = await router.Closing.EndsAsync<long, object?>(
+            (to, token) => new(owner.Reads.FoldAsync(stream.Value, view, model, to, token)), version.Value,
+            cancellationToken).ConfigureAwait(false);
+        return (version, await OpenAsync(owner, stream, model, kept, cancellationToken).ConfigureAwait(false));
+    }
+
+    public async IAsyncEnumerable<RecordedEvent> ReadEventsAsync(
+        StreamId stream, StreamVersion? from, ReadDirection direction, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var (owner, view) = await LookAsync(new ReadRequest(stream, null), cancellationToken).ConfigureAwait(false);
+        using var ending = router.Closing.Link(cancellationToken);
+        var events = direction == ReadDirection.Forwards
+            ? owner.Reads.Streams.ForwardsAsync(stream.Value, view, Math.Max(from?.Value ?? 1, 1), ending.Token)
+            : owner.Reads.Streams.BackwardsAsync(stream.Value, view, from?.Value ?? view.Version, ending.Token);
+        var reading = new EndingReads<RecordedEvent>(events.GetAsyncEnumerator(CancellationToken.None), ending.Token, cancellationToken);
+        await using var disposing = reading.ConfigureAwait(false);
+        while (await reading.MoveNextAsync().ConfigureAwait(false))
+            yield return reading.Current;
+    }
+
+    public async ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken)
+    {
+        var (owner, view) = await LookAsync(new ReadRequest(stream, null) { SkipsLock = true }, cancellationToken).ConfigureAwait(false);
+        if (view.Version < to)
+            throw new DaybookException(ErrorCode.NotOwner, $"This owner of partition {owner.Id} lacks version {to} of '{stream}'.");
+        var (page, bytes) = (new List<RecordedEvent>(), 0L);
+        await foreach (var recorded in owner.Reads.Streams.ForwardsAsync(stream.Value, view, from, cancellationToken).ConfigureAwait(false))
+        {
+            page.Add(recorded);
+            bytes += recorded.Data.Length;
+            if (recorded.Version.Value >= to || page.Count >= HistoryPageEvents || bytes >= HistoryPageBytes)
+                break;
+        }
+
+        return page;
+    }
+
+    public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        agreement.NamingAsync(cancellationToken);
+
+    public ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        var owner = router.OwnerOf(partition);
+        return new(new FeedRange(owner.Journal.Manifest.Start, owner.Feed.Head));
+    }
+
+    public ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords,
+        CancellationToken cancellationToken) =>
+        router.Closing.EndsAsync((start, token) => router.OwnerOf(partition).Feed.ReadAsync(start, maxRecords, token), from,
+            cancellationToken);
+
+    /// <summary>Reads a feed like <see cref="ReadFeedAsync"/>, but waits for its next record only until a token is cancelled. That token
+    /// does not cancel the read, which may take longer.</summary>
+    /// <returns>An empty batch when no record came in time.</returns>
+    public ValueTask<FeedBatch> PollFeedAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken waitLimit) =>
+        router.Closing.EndsAsync<JournalOffset, FeedBatch>(
+            async (start, closing) =>
+            {
+                var feed = router.OwnerOf(partition).Feed;
+                try
+                {
+                    await feed.WaitForRecordAsync(start, waitLimit).ConfigureAwait(false);
+                }
+                catch (OperationCanceledException) when (waitLimit.IsCancellationRequested)
+                {
+                    return new FeedBatch(start, start, []);
+                }
+                return await feed.ReadAsync(start, maxRecords, closing).ConfigureAwait(false);
+            },
+            from, CancellationToken.None);
+
+    public ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken) =>
+        router.Closing.EndsAsync(
+            async (request, token) =>
+            {
+                var owner = router.OwnerOf(partition);
+                request.Enter(admission);
+                owner.Post(request);
+                return await StreamListing.PageAsync(owner, request, prefix, token).ConfigureAwait(false);
+            },
+            new KeptStreamsRequest(from), cancellationToken);
+
+    public ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken) =>
+        projections.WaitForAsync(projection, position, cancellationToken);
+
+    public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken) =>
+        truncation.RunAsync(partition, before, cancellationToken);
+
+    public ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken) =>
+        agreement.ReachAsync(considers, cancellationToken);
+
+    public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
+        records.RecordAsync(name, change, cancellationToken);
+
+    public ValueTask<ProcessStatus> StatusAsync(PartitionId partition, CancellationToken cancellationToken) => router.Closing.HasBegun
+        ? throw BookClosing.Error()
+        : new(new ProcessStatus(ProcessStatus.Here, [.. router.Status().Where(status => status.IsOwned || status.Error is not null)],
+            projections.Status));
+
+    public ValueTask<IReadOnlyList<LockWait>> LockWaitsAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        AskAsync(partition, new LockWaitsRequest(), cancellationToken);
+
+    public ValueTask<InDoubtReport> InDoubtAsync(PartitionId partition, bool asksAgain, CancellationToken cancellationToken) =>
+        AskAsync(partition, new InDoubtRequest(asksAgain), cancellationToken);
+
+    public ValueTask ResumeAsync(string projection, PartitionId partition, JournalOffset? skip, CancellationToken cancellationToken)
+    {
+        if (skip is { } offset)
+            projections.Skip(projection, new Position(partition, offset));
+        else
+            projections.Retry(projection, partition);
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Takes no further requests, lets those under way end for a limited time, and ends all waits.</summary>
+    public async Task CloseAsync(TimeSpan atMost)
+    {
+        await admission.DrainAsync(atMost).ConfigureAwait(false);
+        router.Closing.Begin();
+    }
+
+    private ValueTask<Outcome> PostAsync(WriteRequest request)
+    {
+        request.Enter(admission);
+        router.Post(Map.Of(request.First.Stream), request);
+        return request.Task;
+    }
+
+    private ValueTask<TAnswer> AskAsync<TAnswer>(PartitionId partition, Request<TAnswer> request, CancellationToken cancellationToken) =>
+        router.Closing.EndsAsync(
+            (asked, token) =>
+            {
+                asked.Enter(admission);
+                router.Post(partition, asked);
+                return asked.AnswerAsync(token);
+            },
+            request, cancellationToken);
+
+    private async ValueTask<(PartitionOwner Owner, StreamView View)> LookAsync(ReadRequest request, CancellationToken cancellationToken)
+    {
+        var owner = router.OwnerOf(Map.Of(request.Stream));
+        request.Enter(admission);
+        owner.Post(request);
+        return (owner, await request.AnswerAsync(cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>A state that is kept in its stored form is read by the serializer, which is user code.</summary>
+    private ValueTask<object?> OpenAsync(PartitionOwner owner, StreamId stream, AggregateModel model, object? kept,
+        CancellationToken cancellationToken) =>
+        kept is null || model.StateType.IsInstanceOfType(kept)
+            ? new(kept)
+            : router.Closing.EndsAsync<object, object?>((state, _) => new(owner.Reads.OpenAsync(stream.Value, model.Form, state)), kept,
+                cancellationToken);
+}

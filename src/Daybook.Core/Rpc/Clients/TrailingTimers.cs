@@ -1,0 +1,55 @@
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>
+/// Lets a sender expect the version of the last event that readers see, although the same command went on to set or cancel timers
+/// (decision 55). A partition does not keep that in memory, so it hands the request back instead of recording a conflict.
+/// </summary>
+internal static class TrailingTimers
+{
+    /// <summary>Whether timer events may follow the version that a request expects.</summary>
+    public static bool Concern(WriteRequest request) =>
+        request.Expected.Named is { Value: > 0 } && request.First.Model is { HasTimers: true };
+
+    /// <param name="request">A request that they concern.</param>
+    /// <param name="owner">Has the events of its stream.</param>
+    /// <param name="post">Gives a request to its partition.</param>
+    public static async ValueTask<Outcome> SendAsync(
+        WriteRequest request, IPartitionClient owner, Func<WriteRequest, ValueTask<Outcome>> post)
+    {
+        request.DefersConflict = true;
+        var outcome = await post(request).ConfigureAwait(false);
+        if (!ReferenceEquals(outcome, WriteRequest.Deferred))
+            return outcome;
+        var again = request.Again(await CountAsync(owner, request.First.Stream, request.Expected.Named).ConfigureAwait(false));
+        outcome = await post(again).ConfigureAwait(false);
+        request.IsRetry = again.IsRetry;
+        return outcome;
+    }
+
+    /// <summary>How many timer events follow a version in its record; 0 if anything else follows it.</summary>
+    private static async ValueTask<int> CountAsync(IPartitionClient owner, StreamId stream, StreamVersion? version)
+    {
+        var (record, count) = (default(Position?), 0);
+        try
+        {
+            await foreach (var e in owner.ReadEventsAsync(stream, version, ReadDirection.Forwards, CancellationToken.None)
+                .ConfigureAwait(false))
+            {
+                if (e.Version == version)
+                    record = e.Position;
+                else if (e.Position == record && EngineEvents.OfTimers.Contains(e.Type))
+                    count++;
+                else
+                    return 0;
+            }
+            return count;
+        }
+        catch (DaybookException e) when (!e.IsTransient)
+        {
+            return 0; // the version was truncated or cannot be read, so the conflict stands
+        }
+    }
+}

@@ -1,0 +1,37 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>What stands before each question: the format, a ticket if it has one, the id of the book, the kind.</summary>
+internal static class QuestionFrame
+{
+    public const byte Format = 2;
+
+    /// <summary>The format of a question with a ticket. Unless its answer is an error, it begins with whether the work is done.</summary>
+    public const byte TicketFormat = 3;
+
+    private const int TicketBytes = 16;
+
+    /// <returns>Null for a frame without a ticket.</returns>
+    public static Guid? TicketOf(ReadOnlySpan<byte> frame) =>
+        frame.Length > TicketBytes && frame[0] == TicketFormat ? new RecordDecoder(frame[1..]).ReadGuid() : null;
+
+    public static byte[] Of(Question question, Guid book, Guid? ticket = null)
+    {
+        var encoder = EncoderPool.Take();
+        try
+        {
+            encoder.WriteByte(ticket is null ? Format : TicketFormat);
+            if (ticket is { } given)
+                encoder.WriteGuid(given);
+            encoder.WriteGuid(book);
+            encoder.WriteByte((byte)question.Kind);
+            question.Write(encoder);
+            return encoder.WrittenSpan.ToArray();
+        }
+        finally
+        {
+            EncoderPool.Return(encoder);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>Some events of a stream, in order.</summary>
+/// <param name="partition">The stream's partition.</param>
+/// <param name="stream">The stream.</param>
+/// <param name="from">The first version; null for the first or last of all.</param>
+/// <param name="direction">Whether older or newer ones follow.</param>
+/// <param name="most">How many are wanted. Fewer may come when they are large, but one if there is any.</param>
+internal sealed class EventsQuestion(PartitionId partition, StreamId stream, StreamVersion? from, ReadDirection direction, int most)
+    : Question<List<RecordedEvent>>
+{
+    private const int EnoughBytes = 256 * 1024;
+
+    public override QuestionKind Kind => QuestionKind.Events;
+
+    public override PartitionId Partition => partition;
+
+    public override bool MayBeSlow => true;
+
+    public static EventsQuestion Read(ref RecordDecoder decoder)
+    {
+        var (partition, stream, from) = (new PartitionId(decoder.ReadCount()), decoder.ReadStream(), decoder.ReadVarint());
+        return new EventsQuestion(partition, stream, from == 0 ? null : new StreamVersion(from - 1), (ReadDirection)decoder.ReadByte(),
+            decoder.ReadCount());
+    }
+
+    public override void Write(RecordEncoder encoder)
+    {
+        encoder.WriteVarint(partition.Value);
+        encoder.WriteText(stream.Value);
+        encoder.WriteVarint(from is { } version ? version.Value + 1 : 0);
+        encoder.WriteByte((byte)direction);
+        encoder.WriteVarint(most);
+    }
+
+    public override async ValueTask<List<RecordedEvent>> AskAsync(IPartitionClient owner, CancellationToken cancellationToken)
+    {
+        var (events, bytes) = (new List<RecordedEvent>(), 0);
+        await foreach (var recorded in owner.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
+        {
+            events.Add(recorded);
+            bytes += recorded.Data.Length;
+            if (events.Count >= most || bytes >= EnoughBytes)
+                break;
+        }
+        return events;
+    }
+
+    public override List<RecordedEvent> ReadAnswer(ref RecordDecoder decoder) => ReadPage(ref decoder, partition, stream);
+
+    public static List<RecordedEvent> ReadPage(ref RecordDecoder decoder, PartitionId partition, StreamId stream)
+    {
+        var events = new List<RecordedEvent>(decoder.ReadCountOf(SentEvent.LeastBytes));
+        for (var left = events.Capacity; left > 0; left--)
+            events.Add(SentEvent.Read(ref decoder, partition, stream));
+        return events;
+    }
+
+    public static void WritePage(RecordEncoder encoder, List<RecordedEvent> page)
+    {
+        encoder.WriteVarint(page.Count);
+        foreach (var recorded in page)
+            SentEvent.Write(encoder, recorded);
+    }
+
+    protected override void WriteAnswer(RecordEncoder encoder, List<RecordedEvent> answer) => WritePage(encoder, answer);
+}

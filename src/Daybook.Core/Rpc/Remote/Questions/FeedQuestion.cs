@@ -1,0 +1,77 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Projections;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>The next events of a partition, as soon as there are any. When none come for a while, the answer has no record.</summary>
+/// <param name="partition">The partition.</param>
+/// <param name="from">The first record wanted.</param>
+/// <param name="most">About how many records are wanted. Fewer come when they are large.</param>
+internal sealed class FeedQuestion(PartitionId partition, JournalOffset from, int most) : Question<FeedBatch>
+{
+    private const int MostRecords = 1000;
+    private const int EnoughBytes = 1 << 20;
+
+    public override QuestionKind Kind => QuestionKind.Feed;
+
+    public override PartitionId Partition => partition;
+
+    public override bool MayBeSlow => true;
+
+    public override bool Waits => true;
+
+    public static FeedQuestion Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint()), decoder.ReadCount());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        encoder.WriteVarint(partition.Value);
+        encoder.WriteVarint(from.Value);
+        encoder.WriteVarint(most);
+    }
+
+    public override async ValueTask<FeedBatch> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+        Enough(await owner.ReadFeedAsync(partition, from, Math.Min(most, MostRecords), cancellationToken).ConfigureAwait(false));
+
+    public override async ValueTask PollAsync(LocalPartitionClient owner, RecordEncoder answer, CancellationToken waitLimit) =>
+        WriteAnswer(answer,
+            Enough(await owner.PollFeedAsync(partition, from, Math.Min(most, MostRecords), waitLimit).ConfigureAwait(false)));
+
+    public override FeedBatch ReadAnswer(ref RecordDecoder decoder)
+    {
+        var next = new JournalOffset(decoder.ReadVarint());
+        var events = new RecordedEvent[decoder.ReadCountOf(SentEvent.LeastBytes)];
+        for (var i = 0; i < events.Length; i++)
+        {
+            var stream = decoder.ReadStream();
+            events[i] = SentEvent.Read(ref decoder, partition, stream);
+        }
+        return SentCopies.Read(ref decoder, partition, new FeedBatch(from, next, events));
+    }
+
+    protected override void WriteAnswer(RecordEncoder encoder, FeedBatch answer)
+    {
+        encoder.WriteVarint(answer.Next.Value);
+        encoder.WriteVarint(answer.Events.Count);
+        foreach (var recorded in answer.Events)
+        {
+            encoder.WriteText(recorded.Stream.Value);
+            SentEvent.Write(encoder, recorded);
+        }
+        SentCopies.Write(encoder, answer);
+    }
+
+    /// <summary>The first records of a batch that is too large for one answer; records are never split.</summary>
+    private static FeedBatch Enough(FeedBatch batch)
+    {
+        var (events, bytes) = (batch.WithCopies ?? batch.Events, 0L);
+        for (var i = 0; i < events.Count; i++)
+        {
+            if (bytes >= EnoughBytes && events[i].Position.Offset > events[i - 1].Position.Offset)
+                return TagCopies.Batch(batch.First, events[i].Position.Offset, [.. events.Take(i)]);
+            bytes += events[i].Data.Length;
+        }
+        return batch;
+    }
+}

@@ -1,0 +1,40 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Projections;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>The copies of tagged events in a feed's answer, each with its index among all events. They come last and only if there are
+/// any: earlier releases neither write nor read them.</summary>
+internal static class SentCopies
+{
+    public static void Write(RecordEncoder encoder, FeedBatch batch)
+    {
+        if (batch.WithCopies is not { } all)
+            return;
+        encoder.WriteVarint(all.Count - batch.Events.Count);
+        foreach (var (index, copy) in all.Index().Where(each => each.Item.IsCopy))
+        {
+            encoder.WriteVarint(index);
+            encoder.WriteText(copy.Stream.Value);
+            SentEvent.Write(encoder, copy);
+        }
+    }
+
+    /// <summary>Adds the copies that follow the events of a batch.</summary>
+    public static FeedBatch Read(ref RecordDecoder decoder, PartitionId partition, FeedBatch batch)
+    {
+        if (decoder.AtEnd)
+            return batch;
+        var (all, taken) = (new List<RecordedEvent>(), 0);
+        for (var left = decoder.ReadCountOf(SentEvent.LeastBytes); left > 0; left--)
+        {
+            for (var index = decoder.ReadCount(); all.Count < index && taken < batch.Events.Count; taken++)
+                all.Add(batch.Events[taken]);
+            var stream = decoder.ReadStream();
+            all.Add(SentEvent.Read(ref decoder, partition, stream));
+        }
+        all.AddRange(batch.Events.Skip(taken));
+        return TagCopies.Batch(batch.First, batch.Next, all);
+    }
+}

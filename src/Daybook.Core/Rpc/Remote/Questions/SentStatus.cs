@@ -1,0 +1,135 @@
+using Daybook.Core.Common;
+using Daybook.Projections;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>The bytes of a <see cref="ProcessStatus"/>. What is well takes a few:
+/// a process may have thousands of partitions with several projections each.</summary>
+internal static class SentStatus
+{
+    private const int LeastPartitionBytes = 7;
+    private const int LeastProjectionBytes = 7;
+
+    /// <summary>What stands in the byte before a projection.</summary>
+    [Flags]
+    private enum Parts : byte
+    {
+        None = 0,
+
+        /// <summary>The one before it was of the same projection and build.</summary>
+        SameBuild = 1,
+        IsCurrent = 2,
+        IsOverdue = 4,
+        Error = 8,
+        Code = 16,
+        Parked = 32,
+    }
+
+    public static void Write(RecordEncoder encoder, ProcessStatus status)
+    {
+        encoder.WriteText(status.Process);
+        encoder.WriteVarint(status.Partitions.Count);
+        foreach (var partition in status.Partitions)
+            Write(encoder, partition);
+        encoder.WriteVarint(status.Projections.Count);
+        ProjectionStatus? before = null;
+        foreach (var projection in status.Projections)
+        {
+            Write(encoder, projection, before);
+            before = projection;
+        }
+    }
+
+    public static ProcessStatus Read(ref RecordDecoder decoder)
+    {
+        var (process, partitions) = (decoder.ReadText(), new PartitionStatus[decoder.ReadCountOf(LeastPartitionBytes)]);
+        for (var i = 0; i < partitions.Length; i++)
+            partitions[i] = ReadPartition(ref decoder);
+        var projections = new ProjectionStatus[decoder.ReadCountOf(LeastProjectionBytes)];
+        for (var i = 0; i < projections.Length; i++)
+            projections[i] = ReadProjection(ref decoder, i == 0 ? null : projections[i - 1]);
+        return new ProcessStatus(process, partitions, projections);
+    }
+
+    private static void Write(RecordEncoder encoder, PartitionStatus status)
+    {
+        encoder.WriteVarint(status.Partition.Value);
+        encoder.WriteVarint(status.Epoch is { } epoch ? epoch.Value + 1 : 0);
+        encoder.WriteVarint(status.Head is { } head ? head.Value + 1 : 0);
+        encoder.WriteVarint((long)status.StalledFor.TotalMilliseconds);
+        encoder.WriteVarint((long)status.InDoubtFor.TotalMilliseconds);
+        encoder.WriteVarint(status.LockWaits);
+        encoder.WriteText(status.Error ?? "");
+    }
+
+    private static PartitionStatus ReadPartition(ref RecordDecoder decoder)
+    {
+        var (partition, epoch, head) = (new PartitionId(decoder.ReadCount()), decoder.ReadVarint(), decoder.ReadVarint());
+        var (stalled, doubt, waits, error) = (decoder.ReadVarint(), decoder.ReadVarint(), decoder.ReadCount(), decoder.ReadText());
+        return new PartitionStatus(
+            partition, epoch == 0 ? null : new Epoch(epoch - 1), head == 0 ? null : new JournalOffset(head - 1),
+            Duration(stalled),
+            error.Length == 0 ? null : error) { InDoubtFor = Duration(doubt), LockWaits = waits };
+    }
+
+    private static TimeSpan Duration(long milliseconds) =>
+        milliseconds is > long.MinValue / TimeSpan.TicksPerMillisecond and < long.MaxValue / TimeSpan.TicksPerMillisecond
+            ? TimeSpan.FromMilliseconds(milliseconds)
+            : throw new DaybookException(ErrorCode.Corrupted, $"A status from another process holds a duration of {milliseconds} ms.");
+
+    private static void Write(RecordEncoder encoder, ProjectionStatus status, ProjectionStatus? before)
+    {
+        var parts = (before?.Projection == status.Projection && before.Build == status.Build ? Parts.SameBuild : 0) | (status.IsCurrent
+            ? Parts.IsCurrent : 0)
+            | (status.IsOverdue ? Parts.IsOverdue : 0) | (status.Error is null ? 0 : Parts.Error) | (status.Code is null ? 0 : Parts.Code)
+            | (status.ParkedAt is null ? 0 : Parts.Parked);
+        encoder.WriteByte((byte)parts);
+        if ((parts & Parts.SameBuild) == 0)
+        {
+            encoder.WriteText(status.Projection.Name);
+            encoder.WriteVarint(status.Projection.Version);
+            encoder.WriteVarint(status.Build);
+        }
+        foreach (var number in new[]
+        {
+            status.Partition.Value, status.Epoch.Value, (long)status.State, status.Checkpoint.Value, status.Head.Value,
+            status.FailedAttempts, status.Skipped,
+        })
+            encoder.WriteVarint(number);
+        if (status.Error is { } error)
+            encoder.WriteText(error);
+        if (status.Code is { } code)
+            encoder.WriteVarint((int)code);
+        if (status.ParkedAt is { } parked)
+        {
+            encoder.WriteText(parked.Stream.Value);
+            SentEvent.Write(encoder, parked);
+        }
+    }
+
+    private static ProjectionStatus ReadProjection(ref RecordDecoder decoder, ProjectionStatus? before)
+    {
+        var parts = (Parts)decoder.ReadByte();
+        var (projection, build) = (parts & Parts.SameBuild) != 0 && before is not null
+            ? (before.Projection, before.Build)
+            : (new ProjectionId(decoder.ReadText(), decoder.ReadCount()), decoder.ReadCount());
+        var partition = new PartitionId(decoder.ReadCount());
+        return new ProjectionStatus
+        {
+            Projection = projection,
+            Build = build,
+            IsCurrent = (parts & Parts.IsCurrent) != 0,
+            IsOverdue = (parts & Parts.IsOverdue) != 0,
+            Partition = partition,
+            Epoch = new Epoch(decoder.ReadVarint()),
+            State = (ProjectionState)decoder.ReadCount(),
+            Checkpoint = new JournalOffset(decoder.ReadVarint()),
+            Head = new JournalOffset(decoder.ReadVarint()),
+            FailedAttempts = decoder.ReadCount(),
+            Skipped = decoder.ReadCount(),
+            Error = (parts & Parts.Error) != 0 ? decoder.ReadText() : null,
+            Code = (parts & Parts.Code) != 0 ? (ErrorCode)decoder.ReadCount() : null,
+            ParkedAt = (parts & Parts.Parked) != 0 ? SentEvent.Read(ref decoder, partition, decoder.ReadStream()) : null,
+        };
+    }
+}

@@ -1,0 +1,56 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>Some streams of a partition.</summary>
+/// <param name="partition">The partition.</param>
+/// <param name="prefix">What their names begin with.</param>
+/// <param name="from">0, or what the page before has named.</param>
+internal sealed class StreamsQuestion(PartitionId partition, string prefix, int from) : Question<StreamPage>
+{
+    private const int LeastStreamBytes = 11;
+
+    public override QuestionKind Kind => QuestionKind.Streams;
+
+    public override PartitionId Partition => partition;
+
+    public override bool MayBeSlow => true;
+
+    public static StreamsQuestion Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), decoder.ReadText(), decoder.ReadCount());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        encoder.WriteVarint(partition.Value);
+        encoder.WriteText(prefix);
+        encoder.WriteVarint(from);
+    }
+
+    public override ValueTask<StreamPage> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.ListStreamsAsync(partition, prefix, from, cancellationToken);
+
+    public override StreamPage ReadAnswer(ref RecordDecoder decoder)
+    {
+        var (epoch, next) = (new Epoch(decoder.ReadVarint()), decoder.ReadCount());
+        var streams = new StreamSummary[decoder.ReadCountOf(LeastStreamBytes)];
+        for (var i = 0; i < streams.Length; i++)
+        {
+            var (stream, version, time) = (decoder.ReadStream(), new StreamVersion(decoder.ReadVarint()), decoder.ReadTime());
+            streams[i] = new StreamSummary(stream, version, time.Ticks == 0 ? null : time);
+        }
+        return new StreamPage(epoch, streams, next);
+    }
+
+    protected override void WriteAnswer(RecordEncoder encoder, StreamPage answer)
+    {
+        encoder.WriteVarint(answer.Epoch.Value);
+        encoder.WriteVarint(answer.Next);
+        encoder.WriteVarint(answer.Streams.Count);
+        foreach (var (stream, version, time) in answer.Streams)
+        {
+            encoder.WriteText(stream.Value);
+            encoder.WriteVarint(version.Value);
+            encoder.WriteInt64(time?.UtcTicks ?? 0);
+        }
+    }
+}

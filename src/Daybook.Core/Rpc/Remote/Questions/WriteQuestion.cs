@@ -1,0 +1,88 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>A command or an append: the command travels by name and stored form, and is decided where its first aggregate is.</summary>
+internal sealed class WriteQuestion(PartitionId partition, WriteRequest request, BookModel model) : Question<Outcome>
+{
+    public override QuestionKind Kind => QuestionKind.Write;
+
+    public override PartitionId Partition => partition;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no handler is registered here for the command.</exception>
+    public static WriteQuestion Read(ref RecordDecoder decoder, BookModel model)
+    {
+        var partition = new PartitionId(decoder.ReadCount());
+        var expected = decoder.ReadVarint() is var named and not 0 ? ExpectedVersion.Exactly(new StreamVersion(named - 1))
+            : ExpectedVersion.Any;
+        var header = VersionConditions.Unpack(CommandHeader.Read(ref decoder), ref expected);
+        var name = decoder.ReadText();
+        if (name == RetryProbe.SentName)
+            return new WriteQuestion(partition, RetryProbe.Read(ref decoder, header), model);
+        var request = name.Length == 0
+            ? ReadAppend(ref decoder, model, header, expected)
+            : model.Names.Find(name).Accept(new CommandBody(decoder.ReadBlock().ToArray(), model.Codec.Serializer))
+                .Request(header.CommandId, header.Options with { ExpectedVersion = expected }, header.Fingerprint);
+        if (name.Length > 0 && !decoder.AtEnd)
+            request.Respell(ReadSpellings(ref decoder, request.All ?? [request.First]));
+        return new WriteQuestion(partition, request, model);
+    }
+
+    public override void Write(RecordEncoder encoder)
+    {
+        encoder.WriteVarint(partition.Value);
+        encoder.WriteVarint(request.Expected.Named is { } version ? version.Value + 1 : 0);
+        VersionConditions.Pack(request.Header(0) with { Options = request.Options, Result = null }, request.Expected).Write(encoder);
+        request.Write(encoder, model.Codec);
+        if (request.HasTwoSpellings)
+            WriteSpellings(encoder, request.All is { } all ? all[..request.Named] : [request.First]);
+    }
+
+    public override ValueTask<Outcome> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) => owner.SendAsync(request);
+
+    public override Outcome ReadAnswer(ref RecordDecoder decoder)
+    {
+        var outcome = SentOutcome.Read(ref decoder, request.Id)
+            ?? throw new DaybookException(ErrorCode.Corrupted, "The answer to a command from another process holds no outcome.");
+        request.IsRetry = !decoder.AtEnd && decoder.ReadByte() == 1;
+        return outcome;
+    }
+
+    public override Outcome InDoubt(InDoubtException why) => new Outcome.InDoubt(request.Id, why.Message);
+
+    protected override void WriteAnswer(RecordEncoder encoder, Outcome answer)
+    {
+        SentOutcome.Write(encoder, answer);
+        if (request.IsRetry)
+            encoder.WriteByte(1); // earlier releases stop reading before it
+    }
+
+    /// <summary>The sender's streams follow the command if one has a preview name, which may depend on the sender's time zone.</summary>
+    private static void WriteSpellings(RecordEncoder encoder, Target[] targets)
+    {
+        foreach (var target in Array.Exists(targets, static target => target.Naming == KeyNaming.Preview) ? targets : [])
+        {
+            encoder.WriteByte((byte)target.Naming);
+            encoder.WriteText(target.Stream.Value);
+        }
+    }
+
+    private static Target[] ReadSpellings(ref RecordDecoder decoder, Target[] exact)
+    {
+        var targets = new Target[exact.Length];
+        for (var i = 0; i < targets.Length; i++)
+            targets[i] = exact[i] with { Naming = (KeyNaming)decoder.ReadByte(), Stream = decoder.ReadStream() };
+        return targets;
+    }
+
+    private static AppendRequest ReadAppend(ref RecordDecoder decoder, BookModel model, in CommandHeader header, ExpectedVersion expected)
+    {
+        var (stream, events) = (decoder.ReadStream(), new EventData[decoder.ReadCountOf(StoredEvent.LeastBytes)]);
+        for (var i = 0; i < events.Length; i++)
+            events[i] = EventCodec.Read(ref decoder, out _);
+        return AppendRequest.For(model, stream, expected, events, header.CommandId, header.Options);
+    }
+}

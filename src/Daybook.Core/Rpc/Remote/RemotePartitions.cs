@@ -1,0 +1,147 @@
+using System.Runtime.CompilerServices;
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Projections;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>Asks partitions that are owned in other processes, again under the same command id when an attempt fails.</summary>
+/// <param name="models">Knows the commands and states.</param>
+/// <param name="book">The id of the book; throws a transient error while it is not known.</param>
+/// <param name="options">How long to try, and how many questions may be under way.</param>
+/// <param name="network">Carries the questions.</param>
+/// <param name="closing">Ends the waits of readers.</param>
+/// <param name="scheduler">Runs the pauses.</param>
+/// <param name="time">Measures them.</param>
+internal sealed class RemotePartitions(
+    CurrentModel models, Func<Guid> book, DaybookOptions options, IPartitionNetwork network, BookClosing closing, Scheduler scheduler,
+    TimeProvider time)
+    : IPartitionClient
+{
+    private const int EventsOfPage = 1000;
+
+    private readonly QuestionSender _sender = new(book, options, network, scheduler, time);
+
+    /// <summary>Makes a client with the options of a book.</summary>
+    public static RemotePartitions For(
+        CurrentModel models, DaybookOptions options, Func<Guid> book, IPartitionNetwork network, BookClosing closing, Scheduler scheduler,
+        TimeProvider time) =>
+        new(models, book, options, network, closing, scheduler, time);
+
+    public PartitionMap Map { get; } = new(options.Partitions);
+
+    /// <summary>Folds the states that arrive in another shape.</summary>
+    public ForeignFolds Folds => field ??= new(this, options.HandlerTimeout, scheduler, time);
+
+    /// <summary>How long commands to a partition have been waiting without any of them completing.</summary>
+    public TimeSpan CommandsWaitingFor(PartitionId partition) => _sender.CommandsWaitingFor(partition);
+
+    public ValueTask<Outcome> SendAsync(WriteRequest request) =>
+        _sender.SendAsync(new WriteQuestion(Map.Of(request.First.Stream), request, models.Now));
+
+    public ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
+        AskAsync(new OutcomeQuestion(partition, id), cancellationToken);
+
+    public ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken)
+    {
+        RequestCheck.Position(position, Map.Count);
+        return AskAsync(new TransactionQuestion(position), cancellationToken);
+    }
+
+    public ValueTask<JournalOffset> ResolvedAsync(PartitionId participant, TransactionId transaction,
+        CancellationToken cancellationToken) =>
+        AskAsync(new ResolutionQuestion(participant, transaction), cancellationToken);
+
+    public async ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
+        StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken)
+    {
+        var (version, state) = await AskAsync(new StateQuestion(Map.Of(stream), stream, model, at), cancellationToken)
+            .ConfigureAwait(false);
+        return state is ForeignState sent
+            ? (version, await Folds.ReadAsync(stream, model, version.Value, sent, cancellationToken).ConfigureAwait(false))
+            : (version, state);
+    }
+
+    public ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken) =>
+        AskAsync(new HistoryQuestion(Map.Of(stream), stream, from, to), cancellationToken);
+
+    public async ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken)
+    {
+        RequestCheck.Position(position, Map.Count);
+        await AskAsync(new ProjectedQuestion(projection, position), cancellationToken).ConfigureAwait(false);
+    }
+
+    public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
+    {
+        RequestCheck.Partition(partition, Map.Count);
+        return AskAsync(new TruncationQuestion(partition, before), cancellationToken);
+    }
+
+    public async ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken) =>
+        await AskAsync(new AgreementQuestion(partition, considers), cancellationToken).ConfigureAwait(false);
+
+    public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        AskAsync(new NamingQuestion(partition), cancellationToken);
+
+    public ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        AskAsync(new RangeQuestion(partition), cancellationToken);
+
+    public ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords,
+        CancellationToken cancellationToken) =>
+        AskAsync(new FeedQuestion(partition, from, maxRecords), cancellationToken);
+
+    public ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken) =>
+        AskAsync(new StreamsQuestion(partition, prefix, from), cancellationToken);
+
+    public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
+        AskAsync(new SubscriptionQuestion(Map.Of(new StreamId(name)), name, change), cancellationToken);
+
+    public ValueTask<ProcessStatus> StatusAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        AskAsync(new StatusQuestion(partition), cancellationToken);
+
+    public ValueTask<IReadOnlyList<LockWait>> LockWaitsAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        AskAsync(new LockWaitsQuestion(partition), cancellationToken);
+
+    public ValueTask<InDoubtReport> InDoubtAsync(PartitionId partition, bool asksAgain, CancellationToken cancellationToken) =>
+        AskAsync(new InDoubtQuestion(partition, asksAgain), cancellationToken);
+
+    public async ValueTask ResumeAsync(string projection, PartitionId partition, JournalOffset? skip, CancellationToken cancellationToken)
+    {
+        RequestCheck.Partition(partition, Map.Count);
+        await AskAsync(new ResumptionQuestion(projection, partition, skip), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads page by page. A long stream may have grown meanwhile: it is read up to where it ended after the first page.</summary>
+    public async IAsyncEnumerable<RecordedEvent> ReadEventsAsync(
+        StreamId stream, StreamVersion? from, ReadDirection direction, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (long? last = null; ;)
+        {
+            var page = await PageAsync(stream, from, direction, EventsOfPage, cancellationToken).ConfigureAwait(false);
+            foreach (var recorded in page)
+            {
+                if (recorded.Version.Value > last)
+                    yield break;
+                yield return recorded;
+            }
+            if (page.Count == 0 || page[^1].Version.Value == (direction == ReadDirection.Forwards ? last : 1))
+                yield break;
+            if (direction == ReadDirection.Forwards)
+                last ??= (await PageAsync(stream, null, ReadDirection.Backwards, 1,
+                    cancellationToken).ConfigureAwait(false))[0].Version.Value;
+            from = new StreamVersion(page[^1].Version.Value + (direction == ReadDirection.Forwards ? 1 : -1));
+            if (from.Value.Value > last)
+                yield break;
+        }
+    }
+
+    private ValueTask<List<RecordedEvent>> PageAsync(
+        StreamId stream, StreamVersion? from, ReadDirection direction, int most, CancellationToken cancellationToken) =>
+        AskAsync(new EventsQuestion(Map.Of(stream), stream, from, direction, most), cancellationToken);
+
+    private ValueTask<TAnswer> AskAsync<TAnswer>(Question<TAnswer> question, CancellationToken cancellationToken) =>
+        closing.EndsAsync(_sender.AskAsync, question, cancellationToken);
+}

@@ -1,0 +1,50 @@
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>
+/// Asks again while a partition has no owner, moves, is overloaded or does not answer, for a limited time. What is asked must be safe to
+/// ask twice, as a command is under its id.
+/// </summary>
+/// <param name="limit">How long.</param>
+/// <param name="scheduler">Runs the pauses.</param>
+/// <param name="time">Measures them.</param>
+internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider time)
+{
+    private static readonly TimeSpan s_shortest = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan s_longest = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Asks until there is an answer.</summary>
+    /// <param name="ask">One attempt, given how long it may take.</param>
+    /// <param name="isEndless">True for a question that is answered when something has happened: only its caller ends the wait.</param>
+    /// <param name="cancellationToken">Ends the pauses.</param>
+    /// <exception cref="DaybookException">The last failure. An <see cref="InDoubtException"/> when an attempt may have had its
+    /// effect.</exception>
+    public ValueTask<T> RunAsync<T>(Func<TimeSpan, ValueTask<T>> ask, bool isEndless, CancellationToken cancellationToken) =>
+        RunAsync(ask, static answer => answer, isEndless, cancellationToken);
+
+    /// <summary>The same for answers that are read first; one that cannot be read, or is an error, ends the attempt.</summary>
+    public async ValueTask<T> RunAsync<TAnswer, T>(
+        Func<TimeSpan, ValueTask<TAnswer>> ask, Func<TAnswer, T> read, bool isEndless, CancellationToken cancellationToken)
+    {
+        var (start, pause, left, doubt) = (time.GetTimestamp(), s_shortest, limit, default(InDoubtException));
+        while (true)
+        {
+            try
+            {
+                return read(await ask(left).ConfigureAwait(false));
+            }
+            catch (DaybookException e) when (doubt is not null || MayPass(e))
+            {
+                doubt = e as InDoubtException ?? doubt;
+                left = isEndless ? limit : limit - time.GetElapsedTime(start) - pause;
+                if (left <= TimeSpan.Zero || !MayPass(e)) // what the last attempt did not write, an earlier one may have
+                    throw doubt ?? e;
+            }
+            await scheduler.DelayAsync(pause, time, cancellationToken).ConfigureAwait(false);
+            pause = pause * 2 < s_longest ? pause * 2 : s_longest;
+        }
+    }
+
+    private static bool MayPass(DaybookException failure) => failure is InDoubtException || failure.IsTransient;
+}

@@ -1,0 +1,126 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Projections;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>Asks partitions that are owned in this process by reference, and the others through the network.</summary>
+internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionClient here, RemotePartitions elsewhere) : IPartitionClient
+{
+    public PartitionMap Map => router.Map;
+
+    /// <summary>Asks the partitions of other processes.</summary>
+    public RemotePartitions Remote => elsewhere;
+
+    public async ValueTask<Outcome> SendAsync(WriteRequest request)
+    {
+        if (!router.Owns(Map.Of(request.First.Stream)))
+            return await elsewhere.SendAsync(request).ConfigureAwait(false);
+        Outcome? doubt = null;
+        try
+        {
+            doubt = await here.SendAsync(request).ConfigureAwait(false);
+            if (doubt is not Outcome.InDoubt)
+                return doubt;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NotOwner)
+        {
+        }
+        try
+        {
+            // it has just moved; the same id finds out what became of the first attempt
+            return await elsewhere.SendAsync(request).ConfigureAwait(false);
+        }
+        catch (DaybookException) when (doubt is not null)
+        {
+            return doubt; // this attempt wrote nothing, but the first one may have
+        }
+    }
+
+    public ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
+        AskAsync(partition, client => client.OutcomeOfAsync(partition, id, cancellationToken));
+
+    public ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken)
+    {
+        RequestCheck.Position(position, Map.Count);
+        return AskAsync(position.Partition, client => client.TransactionAtAsync(position, cancellationToken));
+    }
+
+    public ValueTask<JournalOffset> ResolvedAsync(PartitionId participant, TransactionId transaction,
+        CancellationToken cancellationToken) =>
+        AskAsync(participant, client => client.ResolvedAsync(participant, transaction, cancellationToken));
+
+    public ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
+        StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken) =>
+        AskAsync(Map.Of(stream), client => client.ReadStateAsync(stream, model, at, cancellationToken));
+
+    public async ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken)
+    {
+        RequestCheck.Position(position, Map.Count);
+        await AskAsync(position.Partition, async client =>
+        {
+            await client.ProjectedAsync(projection, position, cancellationToken).ConfigureAwait(false);
+            return true;
+        }).ConfigureAwait(false);
+    }
+
+    public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
+    {
+        RequestCheck.Partition(partition, Map.Count);
+        return AskAsync(partition, client => client.TruncateAsync(partition, before, cancellationToken));
+    }
+
+    public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        here.NamingAsync(partition, cancellationToken);
+
+    public ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        AskAsync(partition, client => client.RangeAsync(partition, cancellationToken));
+
+    public ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords,
+        CancellationToken cancellationToken) =>
+        AskAsync(partition, client => client.ReadFeedAsync(partition, from, maxRecords, cancellationToken));
+
+    public ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken) =>
+        AskAsync(partition, client => client.ListStreamsAsync(partition, prefix, from, cancellationToken));
+
+    public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
+        here.RecordAsync(name, change, cancellationToken);
+
+    public ValueTask<ProcessStatus> StatusAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        (router.Owns(partition) ? (IPartitionClient)here : elsewhere).StatusAsync(partition, cancellationToken);
+
+    public ValueTask<IReadOnlyList<LockWait>> LockWaitsAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        AskAsync(partition, client => client.LockWaitsAsync(partition, cancellationToken));
+
+    public ValueTask<InDoubtReport> InDoubtAsync(PartitionId partition, bool asksAgain, CancellationToken cancellationToken) =>
+        AskAsync(partition, client => client.InDoubtAsync(partition, asksAgain, cancellationToken));
+
+    public ValueTask ResumeAsync(string projection, PartitionId partition, JournalOffset? skip, CancellationToken cancellationToken) =>
+        (router.Owns(partition) ? (IPartitionClient)here : elsewhere).ResumeAsync(projection, partition, skip, cancellationToken);
+
+    public ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken) =>
+        (router.Owns(partition) ? (IPartitionClient)here : elsewhere).AgreeAsync(partition, considers, cancellationToken);
+
+    public IAsyncEnumerable<RecordedEvent> ReadEventsAsync(
+        StreamId stream, StreamVersion? from, ReadDirection direction, CancellationToken cancellationToken) =>
+        (router.Owns(Map.Of(stream)) ? (IPartitionClient)here : elsewhere).ReadEventsAsync(stream, from, direction, cancellationToken);
+
+    public ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken) =>
+        AskAsync(Map.Of(stream), client => client.ReadHistoryAsync(stream, from, to, cancellationToken));
+
+    private async ValueTask<T> AskAsync<T>(PartitionId partition, Func<IPartitionClient, ValueTask<T>> ask)
+    {
+        if (!router.Owns(partition))
+            return await ask(elsewhere).ConfigureAwait(false);
+        try
+        {
+            return await ask(here).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NotOwner)
+        {
+            return await ask(elsewhere).ConfigureAwait(false);
+        }
+    }
+}

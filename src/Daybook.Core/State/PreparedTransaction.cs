@@ -1,9 +1,0 @@
-using Daybook.Core.Records;
-
-namespace Daybook.Core.State;
-
-/// <summary>A yes of this partition that still waits for the decision (invariant T2).</summary>
-/// <param name="Id">The transaction.</param>
-/// <param name="At">The prepared record: the events stand there and nowhere else.</param>
-/// <param name="Writes">What it will do to each stream once committed, by name.</param>
-internal readonly record struct PreparedTransaction(TransactionId Id, Location At, StreamWrite[] Writes);
