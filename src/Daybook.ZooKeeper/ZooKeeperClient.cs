@@ -120,8 +120,9 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
         var started = _options.Time.GetTimestamp();
         try
         {
-            for (var pause = TimeSpan.FromMilliseconds(10); ; pause *= 2)
+            for (var attempt = 1; ; attempt++)
             {
+                var pause = new Backoff(TimeSpan.FromMilliseconds(10)).After(attempt);
                 try
                 {
                     return await SendOnceAsync(make(), cancellationToken).ConfigureAwait(false);

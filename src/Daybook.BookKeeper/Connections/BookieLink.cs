@@ -1,5 +1,6 @@
 using Daybook.BookKeeper.Metadata;
 using Daybook.BookKeeper.Wire;
+using Daybook.Scheduling;
 
 namespace Daybook.BookKeeper.Connections;
 
@@ -10,8 +11,7 @@ namespace Daybook.BookKeeper.Connections;
 internal sealed class BookieLink(
     BookieId bookie, Func<IDialect> dialects, IBookieDirectory directory, ConnectionContext context, BookieLog log) : IAsyncDisposable
 {
-    private static readonly TimeSpan s_leastPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(2);
+    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(2));
 
     private readonly Lock _lock = new();
     private BookieConnection? _current;
@@ -83,16 +83,11 @@ internal sealed class BookieLink(
             if (_current != connection)
                 return;
             (_current, _refusal) = (null, connection.TlsFailure ?? BookieStatus.Unreachable);
-            _failures = connection.IsSound ? 0 : Math.Min(_failures + 1, 10);
+            _failures = connection.IsSound ? 0 : _failures + 1;
             if (_failures > 0)
                 _notBefore = context.Time.GetTimestamp() + context.Timestamps(Pause(_failures));
         }
     }
 
-    /// <summary>Doubles up to a bound; half of it is chance, so that clients do not come back in step.</summary>
-    private TimeSpan Pause(int failures)
-    {
-        var most = Math.Min(s_leastPause.TotalMilliseconds * (1 << (failures - 1)), s_longestPause.TotalMilliseconds);
-        return TimeSpan.FromMilliseconds(most * (1 + context.Options.NewRandom().NextDouble()) / 2);
-    }
+    private TimeSpan Pause(int failures) => s_backoff.After(failures, context.Options.NewRandom().NextDouble());
 }

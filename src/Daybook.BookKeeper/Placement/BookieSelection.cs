@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Daybook.BookKeeper.Metadata;
 using Daybook.BookKeeper.Quorums;
 using Daybook.Diagnostics;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.BookKeeper.Placement;
@@ -69,8 +70,8 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
     /// so that changes are bounded by failures.</summary>
     private TimeSpan PauseOf(BookieId bookie, TimeSpan first)
     {
-        var pause = first * (1 << (_avoided.GetValueOrDefault(bookie)?.Repeats ?? 0));
-        return pause < s_longestPause ? pause : first > s_longestPause ? first : s_longestPause;
+        var backoff = new Backoff(first, first > s_longestPause ? first : s_longestPause);
+        return backoff.After(1 + (_avoided.GetValueOrDefault(bookie)?.Repeats ?? 0));
     }
 
     private static PlacementRequest RequestOf(QuorumSizes sizes, IReadOnlyList<BookieId> candidates, IReadOnlyList<BookieId> ensemble) =>

@@ -1,4 +1,5 @@
 using Daybook.BookKeeper.Quorums;
+using Daybook.Scheduling;
 
 namespace Daybook.BookKeeper.Reading;
 
@@ -24,11 +25,10 @@ internal enum PollStep
 /// and how long to pause at most when none of them waits.</param>
 internal sealed class PollMachine(QuorumSizes sizes, TimeSpan longestPause)
 {
-    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(20);
-
+    private readonly Backoff _backoff = new(TimeSpan.FromMilliseconds(20), longestPause);
     private readonly Place[] _places = new Place[sizes.Ensemble];
     private TimeSpan _roundBegan;
-    private TimeSpan _pause = s_shortestPause;
+    private int _rests;
     private bool _isResting;
     private bool _askOneMore;
 
@@ -56,7 +56,7 @@ internal sealed class PollMachine(QuorumSizes sizes, TimeSpan longestPause)
         if (lac > Lac)
         {
             _places[position].Polled = null;
-            _pause = s_shortestPause;
+            _rests = 0;
             Begin(lac, now);
         }
         else
@@ -82,7 +82,7 @@ internal sealed class PollMachine(QuorumSizes sizes, TimeSpan longestPause)
             // Those that answered immediately must not be asked all the time.
             if (now - _roundBegan < longestPause / 2)
                 return Rest();
-            _pause = s_shortestPause;
+            _rests = 0;
             Begin(Lac, now);
         }
         return _askOneMore && TakeFree() ? PollStep.Poll : PollStep.Wait;
@@ -94,9 +94,7 @@ internal sealed class PollMachine(QuorumSizes sizes, TimeSpan longestPause)
     private PollStep Rest()
     {
         _isResting = true;
-        Pause = _pause < longestPause ? _pause : longestPause;
-        _pause *= 2;
-        _pause = _pause < longestPause ? _pause : longestPause;
+        Pause = _backoff.After(++_rests);
         return PollStep.Rest;
     }
 

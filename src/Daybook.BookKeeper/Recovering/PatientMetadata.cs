@@ -1,4 +1,5 @@
 using Daybook.BookKeeper.Metadata;
+using Daybook.Scheduling;
 
 namespace Daybook.BookKeeper.Recovering;
 
@@ -10,7 +11,7 @@ internal sealed class PatientMetadata(ClientServices services)
     /// <summary>The maximum number of attempts for a call.</summary>
     public const int Tries = 6;
 
-    private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(100);
+    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(200));
 
     /// <inheritdoc cref="ILedgerMetadataStore.ReadAsync"/>
     public ValueTask<VersionedMetadata> ReadAsync(LedgerId ledger, CancellationToken cancellationToken) =>
@@ -42,7 +43,7 @@ internal sealed class PatientMetadata(ClientServices services)
             }
             catch (BookKeeperException e) when (e.Error == BookKeeperError.MetadataUnavailable && attempt < Tries)
             {
-                var pause = s_firstPause * (1 << attempt) * (0.5 + services.Options.NewRandom().NextDouble() / 2);
+                var pause = s_backoff.After(attempt, services.Options.NewRandom().NextDouble());
                 await services.Scheduler.DelayAsync(pause, services.Time, cancellationToken).ConfigureAwait(false);
             }
         }

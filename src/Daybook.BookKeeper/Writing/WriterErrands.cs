@@ -14,7 +14,7 @@ namespace Daybook.BookKeeper.Writing;
 internal sealed class WriterErrands(ClientServices services, LedgerMetadata ledger, LedgerCredentials credentials, WriterDriver driver)
 {
     private const int MaxTries = 5;
-    private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(200);
+    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(200));
     private readonly Lock _lock = new();
     private readonly Queue<Func<Task>> _waiting = [];
     private bool _isRunning;
@@ -198,7 +198,6 @@ internal sealed class WriterErrands(ClientServices services, LedgerMetadata ledg
     /// <summary>Tries again for a while when ZooKeeper cannot be reached.</summary>
     private async Task<VersionedMetadata> TryAsync(Func<ValueTask<VersionedMetadata>> call, Func<bool> goesOn)
     {
-        var pause = s_firstPause;
         for (var tries = 1; ; tries++)
         {
             try
@@ -215,8 +214,7 @@ internal sealed class WriterErrands(ClientServices services, LedgerMetadata ledg
             {
                 throw AsBookKeeper(e);
             }
-            await Task.Delay(pause, services.Time).ConfigureAwait(false);
-            pause *= 2;
+            await Task.Delay(s_backoff.After(tries), services.Time).ConfigureAwait(false);
         }
     }
 

@@ -1,3 +1,5 @@
+using Daybook.Scheduling;
+
 namespace Daybook.BookKeeper.Writing;
 
 /// <summary>When a writer sends its LAC, and when it looks again for missing bookies. Timers run only while there is something to wait
@@ -8,8 +10,7 @@ internal sealed class WriterTimers : IDisposable
     /// <summary>How long a writer goes on without a bookie before it looks again for another, or tries whether it is back.</summary>
     public static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest such time: it doubles while nobody is found.</summary>
-    public static readonly TimeSpan LookAgainAtMost = TimeSpan.FromSeconds(8);
+    private static readonly Backoff s_backoff = new(LookAgainAfter, TimeSpan.FromSeconds(8));
 
     private readonly WriterDriver _driver;
     private readonly TimeSpan _quietAfter;
@@ -17,7 +18,7 @@ internal sealed class WriterTimers : IDisposable
     private readonly ITimer _look;
     private bool _expectsQuiet;
     private bool _looks;
-    private TimeSpan _lookAfter = LookAgainAfter;
+    private int _failedLooks;
 
     public WriterTimers(ClientServices services, WriterDriver driver)
     {
@@ -41,8 +42,7 @@ internal sealed class WriterTimers : IDisposable
         if (_looks)
             return;
         _looks = true;
-        _look.Change(_lookAfter, Timeout.InfiniteTimeSpan);
-        _lookAfter = _lookAfter * 2 < LookAgainAtMost ? _lookAfter * 2 : LookAgainAtMost;
+        _look.Change(s_backoff.After(++_failedLooks), Timeout.InfiniteTimeSpan);
     }
 
     public void Dispose()
@@ -65,6 +65,6 @@ internal sealed class WriterTimers : IDisposable
         if (machine.LacksBookies)
             LookAgainLater();
         else
-            _lookAfter = LookAgainAfter;
+            _failedLooks = 0;
     });
 }

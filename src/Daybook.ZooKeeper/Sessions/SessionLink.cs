@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Scheduling;
 using Daybook.ZooKeeper.Connecting;
 using Daybook.ZooKeeper.Wire;
 
@@ -11,7 +12,7 @@ namespace Daybook.ZooKeeper.Sessions;
 internal sealed class SessionLink(Session session, Connection connection, HostRing? hosts)
 {
     private const int FlushAbove = 64 * 1024;
-    private static readonly TimeSpan s_longestProbePause = TimeSpan.FromSeconds(60);
+    private static readonly Backoff s_probeBackoff = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(60));
     private readonly TimeProvider _time = session.Options.Time;
     private readonly ConcurrentQueue<long> _pings = new();
     private volatile bool _isPingDue;
@@ -168,9 +169,9 @@ internal sealed class SessionLink(Session session, Connection connection, HostRi
 
     private async Task FindWritableAsync(HostRing others, CancellationToken cancellationToken)
     {
-        for (var pause = TimeSpan.FromMilliseconds(200); ; pause = pause * 2 < s_longestProbePause ? pause * 2 : s_longestProbePause)
+        for (var round = 1; ; round++)
         {
-            await session.Options.Scheduler.DelayAsync(pause, _time, cancellationToken).ConfigureAwait(false);
+            await session.Options.Scheduler.DelayAsync(s_probeBackoff.After(round), _time, cancellationToken).ConfigureAwait(false);
             foreach (var host in others.Others())
             {
                 if (!await ReadWriteProbe.TakesWritesAsync(host, session.Options.Tls, session.Clock.ReadTimeout, _time,

@@ -1,3 +1,5 @@
+using Daybook.Scheduling;
+
 namespace Daybook.Projections;
 
 /// <summary>
@@ -127,9 +129,8 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     private RunnerStep PauseAfter(RunnerInput.Failed failed)
     {
         (State, Error) = (ProjectionState.Retrying, failed.Error);
-        var doublings = Math.Min(FailedAttempts++, 30);
-        var full = Math.Min(options.MaxRetryDelay.Ticks, options.FirstRetryDelay.Ticks * Math.Pow(2, doublings));
-        return new RunnerStep(RunnerAct.Pause, Pause: TimeSpan.FromTicks((long)(full * (0.5 + failed.Jitter / 2))));
+        var backoff = new Backoff(options.FirstRetryDelay, options.MaxRetryDelay);
+        return new RunnerStep(RunnerAct.Pause, Pause: backoff.After(++FailedAttempts, failed.Jitter));
     }
 
     private RunnerStep Park(Exception error)

@@ -1,3 +1,5 @@
+using Daybook.Scheduling;
+
 namespace Daybook.Core.Consumers;
 
 /// <summary>Counts the failed attempts at the events of a held partition, and continues the counts of earlier holders. Safe for many
@@ -10,15 +12,13 @@ internal sealed class FailedAttempts(PartitionId partition, IEnumerable<AttemptR
     /// <summary>After so many an event is parked.</summary>
     public const int Most = 5;
 
-    private const int LongestPause = 6; // 2^6 seconds
+    /// <summary>The pauses between attempts: 1, 2, 4 and 8 seconds, and longer while there is no room to park.</summary>
+    public static readonly Backoff Backoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(64));
 
     private readonly Lock _lock = new();
     private volatile AttemptRecord[] _all = [.. stored.Where(record => record.Partition == partition.Value)];
 
     public IReadOnlyList<AttemptRecord> All => _all;
-
-    /// <summary>The pause after a number of failed attempts: 1, 2, 4 and 8 seconds, and longer while there is no room to park.</summary>
-    public static TimeSpan PauseAfter(int count) => TimeSpan.FromSeconds(1 << Math.Clamp(count - 1, 0, LongestPause));
 
     /// <summary>How many attempts at an event have failed, and what is left of the pause after the last. There is no pause after the
     /// first: it may have been a loop that stopped on purpose, such as one over <c>Take(10)</c>.</summary>
@@ -26,7 +26,7 @@ internal sealed class FailedAttempts(PartitionId partition, IEnumerable<AttemptR
     {
         if (_all is not { Length: > 0 } all || Array.Find(all, record => record.Event == AttemptRecord.KeyOf(recorded)) is not { } found)
             return default;
-        var pause = found.Count > 1 ? PauseAfter(found.Count) : TimeSpan.Zero;
+        var pause = found.Count > 1 ? Backoff.After(found.Count) : TimeSpan.Zero;
         return (found.Count, TimeSpan.FromTicks(Math.Clamp((found.At + pause - time.GetUtcNow()).Ticks, 0, pause.Ticks)));
     }
 

@@ -167,7 +167,7 @@ internal sealed class HeldPartition : IAsyncDisposable
                 (next, attempt) = (run.Next + 1, 1);
                 continue;
             }
-            await PauseAsync(FailedAttempts.PauseAfter(attempt)).ConfigureAwait(false);
+            await PauseAsync(FailedAttempts.Backoff.After(attempt)).ConfigureAwait(false);
             (next, attempt) = (run.Next, attempt + 1);
         }
     }
