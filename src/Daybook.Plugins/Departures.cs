@@ -1,5 +1,6 @@
 using Daybook.Core.Model;
 using Daybook.Core.Serialization;
+using Daybook.Scheduling;
 
 namespace Daybook.Plugins;
 
@@ -10,8 +11,7 @@ namespace Daybook.Plugins;
 /// </summary>
 internal sealed class Departures : IAsyncDisposable
 {
-    private static readonly TimeSpan s_first = TimeSpan.FromSeconds(0.1);
-    private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(1);
+    private static readonly Backoff s_backoff = new(TimeSpan.FromSeconds(0.1), TimeSpan.FromMinutes(1));
     private readonly Lock _lock = new();
     private readonly List<Departure> _leaving = [];
     private bool _isRunning;
@@ -43,9 +43,9 @@ internal sealed class Departures : IAsyncDisposable
 
     private async Task RunAsync(PluginSurroundings host)
     {
-        for (var pause = s_first; IsAnyLeft(); pause = pause * 2 < s_longest ? pause * 2 : s_longest)
+        for (var round = 1; IsAnyLeft(); round++)
         {
-            await host.Builder.Scheduler.DelayAsync(pause, host.Time, host.Book.Closing)
+            await host.Builder.Scheduler.DelayAsync(s_backoff.After(round), host.Time, host.Book.Closing)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (host.Book.Closing.IsCancellationRequested)
                 return;

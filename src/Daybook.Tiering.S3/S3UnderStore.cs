@@ -2,6 +2,7 @@ using System.Net;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Daybook.Scheduling;
 
 namespace Daybook.Tiering.S3;
 
@@ -39,7 +40,7 @@ public sealed class S3UnderStore(IAmazonS3 client, string bucket) : ServiceUnder
             catch (AmazonS3Exception busy) when (busy.StatusCode == HttpStatusCode.Conflict && attempt < MaxConflicts)
             {
                 // Another request for this name is in flight, such as our own earlier attempt. The client does not retry this.
-                await Task.Delay(TimeSpan.FromMilliseconds(25 << attempt), Time, cancellationToken).ConfigureAwait(false);
+                await Task.Delay(new Backoff(TimeSpan.FromMilliseconds(50)).After(attempt), Time, cancellationToken).ConfigureAwait(false);
             }
         }
     }

@@ -95,7 +95,8 @@ internal sealed class ClientBook(DaybookBuilder builder, IServiceProvider servic
     {
         await builder.Scheduler.YieldAsync().ConfigureAwait(false);
         var grains = services.GetRequiredService<IGrainFactory>();
-        for (var pause = TimeSpan.FromMilliseconds(50); _client is null; pause = pause < TimeSpan.FromSeconds(1) ? pause * 2 : pause)
+        var backoff = new Backoff(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(1600));
+        for (var attempt = 1; _client is null; attempt++)
         {
             try
             {
@@ -105,7 +106,8 @@ internal sealed class ClientBook(DaybookBuilder builder, IServiceProvider servic
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)
             {
                 _why = e.Message;
-                await builder.Scheduler.DelayAsync(pause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await builder.Scheduler.DelayAsync(backoff.After(attempt), time, stoppingToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

@@ -20,9 +20,7 @@ internal sealed partial class Opening<T>(
     : IAsyncDisposable
     where T : class, IAsyncDisposable
 {
-    // A folder in use is looked at often, since that is how this process learns that the other one has gone.
-    private static readonly TimeSpan s_shortest = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(2);
+    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly Signal _changed = new(scheduler);
@@ -68,9 +66,11 @@ internal sealed partial class Opening<T>(
     private async Task RunAsync(CancellationToken stopping)
     {
         await scheduler.YieldAsync().ConfigureAwait(false); // the caller waits for nothing outside of the process
-        for (var pause = s_shortest; !await TryAsync(stopping).ConfigureAwait(false); pause = Longer(pause))
+        for (var failures = 1; !await TryAsync(stopping).ConfigureAwait(false); failures++)
         {
-            await scheduler.DelayAsync(pause, time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await scheduler.DelayAsync(s_backoff.After(failures), time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_why.Code == ErrorCode.AlreadyInUse)
+                failures = 0; // only by trying again does this process learn that the other one has released the folder
             if (!stopping.IsCancellationRequested)
                 continue;
             _isOver = true;
@@ -113,10 +113,6 @@ internal sealed partial class Opening<T>(
         _changed.Raise();
         readiness.Note(why);
     }
-
-    private TimeSpan Longer(TimeSpan pause) =>
-        _why.Code == ErrorCode.AlreadyInUse || pause * 2 > s_longest ? (_why.Code == ErrorCode.AlreadyInUse ? s_shortest : s_longest)
-            : pause * 2;
 
     [LoggerMessage(1201, LogLevel.Information, "The {What} cannot be opened yet and is tried again: {Reason}")]
     private partial void LogNotOpened(string what, string reason);

@@ -45,7 +45,8 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler)
     }
 
     /// <summary>The pause after a number of failures in a row: 100 ms, doubling up to 30 s.</summary>
-    public static TimeSpan PauseAfter(int failures) => TimeSpan.FromMilliseconds(Math.Min(30_000, 50L << Math.Min(failures, 20)));
+    public static TimeSpan PauseAfter(int failures) =>
+        new Backoff(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(30)).After(failures);
 
     /// <summary>Takes timers that are due. A timer that was cancelled or replaced is finished at once.</summary>
     /// <returns>The timers to be sent now, how many were in flight before, and when to look at the others again.</returns>

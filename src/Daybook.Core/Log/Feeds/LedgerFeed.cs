@@ -12,8 +12,7 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal sealed class LedgerFeed : IEventFeed
 {
-    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(1);
+    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(1));
 
     private readonly FollowedManifest _manifest;
     private readonly Scheduler _scheduler;
@@ -47,8 +46,8 @@ internal sealed class LedgerFeed : IEventFeed
         CancellationToken cancellationToken)
     {
         var manifest = new FollowedManifest(coordinator, JournalIdentity.KeyOf(partition));
-        for (var pause = s_shortestPause; !await manifest.RefreshAsync(cancellationToken).ConfigureAwait(false); pause = Longer(pause))
-            await scheduler.DelayAsync(pause, time, cancellationToken).ConfigureAwait(false);
+        for (var attempt = 1; !await manifest.RefreshAsync(cancellationToken).ConfigureAwait(false); attempt++)
+            await scheduler.DelayAsync(s_backoff.After(attempt), time, cancellationToken).ConfigureAwait(false);
         return new LedgerFeed(partition, manifest, ledgers, scheduler, time);
     }
 
@@ -67,7 +66,7 @@ internal sealed class LedgerFeed : IEventFeed
         where T : class
     {
         JournalManifest? outdated = null;
-        for (var pause = s_shortestPause; ; pause = Longer(pause))
+        for (var attempt = 1; ; attempt++)
         {
             var known = _journal.Manifest = _manifest.Now;
             try
@@ -79,8 +78,8 @@ internal sealed class LedgerFeed : IEventFeed
             {
                 outdated = known; // the ledger was truncated, or was empty and left the chain: the manifest shows it
             }
-            if (!await _manifest.RefreshAsync(cancellationToken).ConfigureAwait(false))
-                await _scheduler.DelayAsync(pause, _time, cancellationToken).ConfigureAwait(false); // until an owner has taken over
+            if (!await _manifest.RefreshAsync(cancellationToken).ConfigureAwait(false)) // no owner has taken over yet
+                await _scheduler.DelayAsync(s_backoff.After(attempt), _time, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -120,8 +119,6 @@ internal sealed class LedgerFeed : IEventFeed
         for (var known = Head; known < confirmed; known = Head)
             Interlocked.CompareExchange(ref _head, confirmed.Value, known.Value);
     }
-
-    private static TimeSpan Longer(TimeSpan pause) => pause * 2 < s_longestPause ? pause * 2 : s_longestPause;
 }
 
 /// <summary>The records of a partition that can be read.</summary>

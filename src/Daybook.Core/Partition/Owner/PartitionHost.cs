@@ -150,7 +150,7 @@ internal sealed partial class PartitionHost(
                 await services.Ownership.OvertakenAsync(id).ConfigureAwait(false);
             if (isOvertaken || !services.Ownership.IsHeld) // lost, though nobody has noticed yet: with it the partition would be taken back
                 lease = await ReleaseAsync(lease).ConfigureAwait(false);
-            var pause = TimeSpan.FromMilliseconds(Math.Min(10 * Math.Pow(2, retries), 2000));
+            var pause = new Backoff(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2)).After(1 + retries);
             await services.Scheduler.DelayAsync(pause, services.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         _firstOwner.TrySetException(new OperationCanceledException());

@@ -11,8 +11,7 @@ namespace Daybook.Core.Rpc;
 /// <param name="time">Measures them.</param>
 internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider time)
 {
-    private static readonly TimeSpan s_shortest = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan s_longest = TimeSpan.FromMilliseconds(250);
+    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(250));
 
     /// <summary>Asks until there is an answer.</summary>
     /// <param name="ask">One attempt, given how long it may take.</param>
@@ -27,8 +26,8 @@ internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider 
     public async ValueTask<T> RunAsync<TAnswer, T>(
         Func<TimeSpan, ValueTask<TAnswer>> ask, Func<TAnswer, T> read, bool isEndless, CancellationToken cancellationToken)
     {
-        var (start, pause, left, doubt) = (time.GetTimestamp(), s_shortest, limit, default(InDoubtException));
-        while (true)
+        var (start, left, doubt) = (time.GetTimestamp(), limit, default(InDoubtException));
+        for (var attempt = 1; ; attempt++)
         {
             try
             {
@@ -37,12 +36,11 @@ internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider 
             catch (DaybookException e) when (doubt is not null || MayPass(e))
             {
                 doubt = e as InDoubtException ?? doubt;
-                left = isEndless ? limit : limit - time.GetElapsedTime(start) - pause;
+                left = isEndless ? limit : limit - time.GetElapsedTime(start) - s_backoff.After(attempt);
                 if (left <= TimeSpan.Zero || !MayPass(e)) // what the last attempt did not write, an earlier one may have
                     throw doubt ?? e;
             }
-            await scheduler.DelayAsync(pause, time, cancellationToken).ConfigureAwait(false);
-            pause = pause * 2 < s_longest ? pause * 2 : s_longest;
+            await scheduler.DelayAsync(s_backoff.After(attempt), time, cancellationToken).ConfigureAwait(false);
         }
     }
 

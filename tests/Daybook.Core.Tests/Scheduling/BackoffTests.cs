@@ -1,6 +1,6 @@
 using Daybook.Scheduling;
 
-namespace Daybook.Core.Tests;
+namespace Daybook.Core.Tests.Scheduling;
 
 public sealed class BackoffTests
 {
