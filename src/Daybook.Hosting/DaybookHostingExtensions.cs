@@ -66,6 +66,7 @@ public static class DaybookHostingExtensions
         services.AddKeyedSingleton(key, (_, _) => book.BuildModel());
         services.AddKeyedSingleton<IDaybook>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));
         services.AddKeyedSingleton<IReadModelSource>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));
+        services.AddKeyedSingleton<IBookHost>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));
         services.AddKeyedSingleton<IBookStatus>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));
         services.AddKeyedSingleton<IEventStore>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key).Streams);
         services.AddKeyedSingleton<IProjections>(key,

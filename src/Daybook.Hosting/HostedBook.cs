@@ -10,7 +10,7 @@ namespace Daybook.Hosting;
 /// stands by. Calls before the start and after the end are refused.
 /// </summary>
 internal sealed partial class HostedBook(DaybookBuilder builder, IServiceProvider services, TimeProvider time, ILoggerFactory logging)
-    : IHostedService, IDaybook, IBookStatus, IReadModelSource, IOpenedBook, IConnectedBook, IAsyncDisposable
+    : IHostedService, IDaybook, IBookStatus, IReadModelSource, IOpenedBook, IConnectedBook, IBookHost, IAsyncDisposable
 {
     private static readonly TimeSpan s_startPatience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_callPatience = TimeSpan.FromSeconds(5);
@@ -26,6 +26,10 @@ internal sealed partial class HostedBook(DaybookBuilder builder, IServiceProvide
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/> while the host is not running.</exception>
     public Book Opened => Volatile.Read(ref _book)
         ?? throw new DaybookException(ErrorCode.Closed, "The book is not open: the host has not started yet, or is stopping.");
+
+    public Book Local => Opened;
+
+    public Projections.ISupervisedSink? Builds => ReadModels.Builds;
 
     public IEventStore Streams => field ??= new OpeningStreams(async token => (await OpenedAsync(token).ConfigureAwait(false)).Streams);
 

@@ -58,6 +58,7 @@ public static class ClientExtensions
         services.AddSingleton<IEventStore>(provider => provider.GetRequiredService<ClientBook>().Streams);
         services.AddSingleton<IProjections>(provider => provider.GetRequiredService<ClientBook>());
         services.AddSingleton<IReadModelSource>(provider => provider.GetRequiredService<ClientBook>());
+        services.AddSingleton<IBookHost>(provider => provider.GetRequiredService<ClientBook>());
         book.AddReadModels(services, null);
         return builder;
     }

@@ -16,7 +16,7 @@ namespace Daybook;
 /// A book in this process, which owns all its partitions, or none and stands by while another process does; on a cluster of silos it owns
 /// some. Open it, use it as an <see cref="IDaybook"/>, dispose it.
 /// </summary>
-public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IAsyncDisposable
+public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHost, IAsyncDisposable
 {
     private static readonly TimeSpan s_drain = TimeSpan.FromSeconds(1);
 
@@ -192,6 +192,14 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IAsyncD
             _router.Adopt(_client.Models.Now);
         }
     }
+
+    Book IBookHost.Local => this;
+
+    ReadModels IBookHost.ReadModels => ReadModels;
+
+    ISupervisedSink? IBookHost.Builds => ReadModels.Builds;
+
+    ValueTask<BookClient> IBookHost.ConnectedAsync(CancellationToken cancellationToken) => new(_client);
 
     StreamId IReactingBook.OwnStreamIn(PartitionId partition) => OwnStreamIn(partition);
 

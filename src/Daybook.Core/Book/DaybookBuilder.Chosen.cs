@@ -14,6 +14,9 @@ namespace Daybook;
 /// <content>What was chosen, for those who open a book or a part of one: hosts, silos, simulations and the tool.</content>
 public sealed partial class DaybookBuilder
 {
+    /// <summary>The way in for the other packages of Daybook.</summary>
+    internal BookSetup Setup => field ??= new(this);
+
     /// <summary>
     /// What is registered, for a process that owns nothing, and for a host that needs it before its book is started. The book uses the
     /// same; nothing can be registered after it.

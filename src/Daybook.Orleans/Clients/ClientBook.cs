@@ -14,7 +14,7 @@ namespace Daybook.Orleans.Clients;
 /// </summary>
 internal sealed class ClientBook(DaybookBuilder builder, IServiceProvider services, GrainNetwork network, TimeProvider time,
     ILoggerFactory logging)
-    : BackgroundService, IDaybook, IProjections, IReadModelSource, IConnectedBook
+    : BackgroundService, IDaybook, IProjections, IReadModelSource, IConnectedBook, IBookHost
 {
     private readonly BookModel _model = builder.BuildModel();
     private readonly BookClosing _closing = new();
@@ -22,6 +22,8 @@ internal sealed class ClientBook(DaybookBuilder builder, IServiceProvider servic
     private ReadModels? _readModels;
     private volatile BookClient? _client;
     private volatile string _why = "the host has not started yet";
+
+    public Book? Local => null;
 
     public IEventStore Streams => field ??= new OpeningStreams(async token => (await ConnectedAsync(token).ConfigureAwait(false)).Streams);
 
