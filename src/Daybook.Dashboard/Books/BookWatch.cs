@@ -1,5 +1,4 @@
 using Daybook.Core.Rpc;
-using Daybook.Hosting;
 using Daybook.Scheduling;
 
 namespace Daybook.Dashboard.Books;

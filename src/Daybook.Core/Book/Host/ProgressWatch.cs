@@ -1,7 +1,7 @@
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 
-namespace Daybook.Hosting;
+namespace Daybook;
 
 /// <summary>
 /// Detects stuck work in a book that otherwise looks healthy: partitions without an owner, commands that wait while none completes,
