@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Daybook.Coordination;
+using Daybook.Core.Log;
 
 namespace Daybook.Plugins;
 
@@ -15,7 +16,7 @@ internal sealed record AgreedPlugin(string Name, string Version, long Ledger, Ag
 /// <param name="Proposed">One that is about to serve, if every owner can load it.</param>
 internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, AgreedPlugin? Proposed = null)
 {
-    public const string Key = BookStorage.PluginsKey;
+    public const string Key = BookKeys.Plugins;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is none.</exception>
     public AgreedPlugin this[string name] =>

@@ -9,10 +9,10 @@ internal static class PackageLedger
     private const int MostChunk = 256 * 1024;
 
     public static async ValueTask<long> WriteAsync(
-        BookStorage storage, IReadOnlyDictionary<string, byte[]> files, CancellationToken cancellationToken)
+        StoredBook storage, IReadOnlyDictionary<string, byte[]> files, CancellationToken cancellationToken)
     {
         var archive = Archive(files);
-        var origin = new LedgerOrigin { Purpose = LedgerPurpose.Plugin, Book = storage.Book, Partition = -1 }; // no partition collects it
+        var origin = new LedgerOrigin { Purpose = LedgerPurpose.Plugin, Book = storage.Id, Partition = -1 }; // no partition collects it
         var writer = await storage.Ledgers.CreateAsync(origin.ToBytes(), cancellationToken).ConfigureAwait(false);
         await using var disposing = writer.ConfigureAwait(false);
         var chunk = Math.Min(MostChunk, storage.Ledgers.MaxEntryBytes);
@@ -23,7 +23,7 @@ internal static class PackageLedger
     }
 
     public static async ValueTask<SortedDictionary<string, byte[]>> ReadAsync(
-        BookStorage storage, long ledger, CancellationToken cancellationToken)
+        StoredBook storage, long ledger, CancellationToken cancellationToken)
     {
         var reader = await storage.Ledgers.OpenAsync(new LedgerId(ledger), cancellationToken).ConfigureAwait(false);
         using var archive = new MemoryStream();

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -17,20 +18,20 @@ internal sealed partial class PluginAgreement(string folder, ServingPlugins plug
     private readonly ILogger _log = host.Logging.CreateLogger<PluginAgreement>();
     private readonly PluginRecordWarning _size = new(host.Logging.CreateLogger<PluginAgreement>());
     private readonly AsyncLock _agreeing = new(host.Builder.Scheduler);
-    private volatile BookStorage? _storage;
+    private volatile StoredBook? _storage;
     private long _tried;
 
     /// <summary>What was agreed on when this silo looked last.</summary>
     public AgreedPlugins Last { get; private set; } = new([]);
 
-    private BookStorage Storage =>
+    private StoredBook Storage =>
         _storage ?? throw new DaybookException(ErrorCode.Unavailable, "The store of the book is not open yet; try again.");
 
     /// <summary>Serves what the record names.</summary>
     /// <param name="storage">The store of the book.</param>
     /// <param name="considers">Only finds out whether what is proposed can serve here, with all else that was agreed on.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    public async ValueTask AgreeAsync(BookStorage storage, bool considers, CancellationToken cancellationToken)
+    public async ValueTask AgreeAsync(StoredBook storage, bool considers, CancellationToken cancellationToken)
     {
         using var turn = await _agreeing.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_storage is null)

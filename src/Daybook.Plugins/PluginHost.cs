@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -44,7 +45,7 @@ internal sealed class PluginHost(string folder, PluginOptions options) : IPlugin
         Plugins.Start();
     }
 
-    public ValueTask AgreeAsync(BookStorage storage, bool considers, CancellationToken cancellationToken) =>
+    public ValueTask AgreeAsync(StoredBook storage, bool considers, CancellationToken cancellationToken) =>
         _agreement?.AgreeAsync(storage, considers, cancellationToken) ?? default;
 
     public async ValueTask<PluginStatus> LoadAsync(string name, CancellationToken cancellationToken = default)

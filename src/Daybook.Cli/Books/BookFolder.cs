@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Embedded.Coordination;
 
@@ -45,6 +46,6 @@ internal sealed class BookFolder : IAsyncDisposable
         if (!File.Exists(Path.Combine(records, "FORMAT")))
             return null;
         await using var coordinator = await LocalCoordinator.OpenAsync(records).ConfigureAwait(false);
-        return await BookStorage.ReadPartitionsAsync(coordinator, CancellationToken.None).ConfigureAwait(false);
+        return await StoredBook.ReadPartitionsAsync(coordinator, CancellationToken.None).ConfigureAwait(false);
     }
 }

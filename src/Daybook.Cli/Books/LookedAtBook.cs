@@ -18,7 +18,7 @@ namespace Daybook.Cli.Books;
 internal sealed record LookedAtBook(ILedgerStore Ledgers, ILedgerStore Own, ICoordinator Coordinator, IUnderStore? Under, OwnedParts Parts)
     : IAsyncDisposable
 {
-    public LookedAtBook(ChosenStores stores)
+    public LookedAtBook(StoredBook stores)
         : this(stores.Ledgers, stores.Ledgers, stores.Coordinator, null, stores.Parts)
     {
     }
@@ -33,9 +33,9 @@ internal sealed record LookedAtBook(ILedgerStore Ledgers, ILedgerStore Own, ICoo
         if (address is not BookAddress.InFolder { Folder: var folder })
             return await OpenWritableAsync(address, cancellationToken).ConfigureAwait(false);
         BookFolder.ExpectBookIn(folder);
-        return new LookedAtBook(await ChosenStores.OpenAsync(
-            () => new(ReadOnlyFolder.OpenLedgers(Path.Combine(folder, "ledgers"))),
-            async () => await ReadOnlyFolder.OpenCoordinatorAsync(Path.Combine(folder, "coordination")).ConfigureAwait(false),
+        return new LookedAtBook(await StoredBook.AttachAsync(
+            _ => new(ReadOnlyFolder.OpenLedgers(Path.Combine(folder, "ledgers"))),
+            async _ => await ReadOnlyFolder.OpenCoordinatorAsync(Path.Combine(folder, "coordination")).ConfigureAwait(false),
             cancellationToken).ConfigureAwait(false)) { Folder = folder };
     }
 
@@ -81,7 +81,7 @@ internal sealed record LookedAtBook(ILedgerStore Ledgers, ILedgerStore Own, ICoo
     /// <summary>The number of its partitions.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no book.</exception>
     public async ValueTask<int> PartitionsAsync(CancellationToken cancellationToken) =>
-        await BookStorage.ReadPartitionsAsync(Coordinator, cancellationToken).ConfigureAwait(false)
+        await StoredBook.ReadPartitionsAsync(Coordinator, cancellationToken).ConfigureAwait(false)
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
                 "There is no book here: no process has opened one yet. Check the folder or the address.");
 

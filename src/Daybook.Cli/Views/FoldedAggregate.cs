@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Reflection;
 using System.Text.Json;
 using Daybook.Cli.Books;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Subjects;
 
@@ -45,7 +46,7 @@ internal static class FoldedAggregate
     {
         var folded = code.Shapes.Types.Where(shape => shape.Kind == StoredKind.Event
             && aggregate.Knows(code.Codec.TypeOf(new EventData(shape.Name, default))!));
-        var storage = new BookStorage(book.Ledgers, book.Coordinator, Guid.Empty, []);
+        var storage = new StoredBook(book.Ledgers, book.Coordinator);
         var check = new ShapeCheck(storage, code.Shapes with { Types = [.. folded] });
         return (await check.CompareAsync(cancellationToken).ConfigureAwait(false)).Plan;
     }

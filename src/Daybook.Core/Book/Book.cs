@@ -144,7 +144,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     internal Func<ReadModelPlan, ProjectionSet> NewProjections { get; init; } = null!;
 
     /// <summary>Its ledgers and records.</summary>
-    internal Opening<BookStorage> Storage { get; init; } = null!;
+    internal Opening<StoredBook> Storage { get; init; } = null!;
 
     /// <summary>Its options.</summary>
     internal DaybookOptions Options => _options;

@@ -20,7 +20,7 @@ internal static class CheckedStart
         return () => checks.WaitAsync(TimeSpan.FromTicks(Math.Min(s_longest.Ticks, book.Options.OwnershipTimeout.Ticks / 4)));
     }
 
-    public static StoredBook StoredOf(Book book) => new(book.Client.Models, book.Client.Partitions,
+    public static CheckedBook StoredOf(Book book) => new(book.Client.Models, book.Client.Partitions,
         async token => (await book.Storage.OpenedAsync(token).ConfigureAwait(false)).Coordinator, book.Scheduler, book.Time)
     {
         Findings = book.Findings,

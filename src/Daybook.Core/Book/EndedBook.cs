@@ -12,7 +12,7 @@ namespace Daybook;
 /// <param name="router">The partitions that are owned here.</param>
 /// <param name="scheduler">Runs it.</param>
 /// <param name="time">The clock.</param>
-internal sealed class EndedBook(Opening<BookStorage> storage, PartitionRouter router, Scheduler scheduler, TimeProvider time)
+internal sealed class EndedBook(Opening<StoredBook> storage, PartitionRouter router, Scheduler scheduler, TimeProvider time)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
@@ -28,7 +28,7 @@ internal sealed class EndedBook(Opening<BookStorage> storage, PartitionRouter ro
     }
 
     /// <returns>Null while the book is here, as far as the coordinator can be reached.</returns>
-    private static async ValueTask<DaybookException?> ReadEndAsync(BookStorage opened, CancellationToken stopping)
+    private static async ValueTask<DaybookException?> ReadEndAsync(StoredBook opened, CancellationToken stopping)
     {
         try
         {

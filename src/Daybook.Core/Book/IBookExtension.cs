@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -25,7 +26,7 @@ internal interface IBookExtension : IAsyncDisposable
     /// <param name="considers">Only finds out whether this process could serve what is proposed.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <exception cref="DaybookException">It cannot; the message has the reason. Then it must own no partition.</exception>
-    ValueTask AgreeAsync(BookStorage storage, bool considers, CancellationToken cancellationToken);
+    ValueTask AgreeAsync(StoredBook storage, bool considers, CancellationToken cancellationToken);
 
     /// <summary>Receives the book before it is started.</summary>
     void Attach(Book book, Scheduler scheduler, TimeProvider time);

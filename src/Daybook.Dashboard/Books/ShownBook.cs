@@ -33,7 +33,7 @@ internal sealed class ShownBook(IServiceProvider services, string? key)
         where T : class => services.GetKeyedService<T>(key);
 
     /// <summary>Its ledgers and records; null where they are out of reach, as for a client of silos, and while they are not open.</summary>
-    public BookStorage? Storage => Own?.Storage.Value;
+    public StoredBook? Storage => Own?.Storage.Value;
 
     /// <summary>Which ledgers the journal of a partition has; null where that is out of reach.</summary>
     public async ValueTask<JournalManifest?> ManifestAsync(PartitionId partition, CancellationToken cancellationToken)

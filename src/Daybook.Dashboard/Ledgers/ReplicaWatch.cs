@@ -34,7 +34,7 @@ internal sealed class ReplicaWatch(ShownBook book)
         return _last;
     }
 
-    private static async Task<ReplicaReport> LookAsync(BookStorage storage, IReplicatedLedgers replicas,
+    private static async Task<ReplicaReport> LookAsync(StoredBook storage, IReplicatedLedgers replicas,
         CancellationToken cancellationToken)
     {
         var (ledgers, missing) = (0, new List<FragmentRow>());

@@ -26,7 +26,7 @@ internal sealed class BookBackup(
     public async ValueTask<Backup> RunAsync(IUnderStore under, CancellationToken cancellationToken)
     {
         var book = await BackedUpBook.IdAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
-        var partitions = await BookStorage.ReadPartitionsAsync(coordinator, cancellationToken).ConfigureAwait(false)
+        var partitions = await StoredBook.ReadPartitionsAsync(coordinator, cancellationToken).ConfigureAwait(false)
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
                 "There is no book to back up: no process has opened one here yet. Check the folder or the address.");
         var place = new BackupObjects(under);

@@ -69,7 +69,7 @@ internal sealed class BookRestore(ILedgerStore ledgers, ICoordinator coordinator
     private async ValueTask ExpectNothingAsync(CancellationToken cancellationToken)
     {
         var isEmpty = await coordinator.ReadAsync(BookIdentity.Key, cancellationToken).ConfigureAwait(false) is null
-            && await coordinator.ReadAsync(BookStorage.PartitionsKey, cancellationToken).ConfigureAwait(false) is null
+            && await coordinator.ReadAsync(BookKeys.Partitions, cancellationToken).ConfigureAwait(false) is null
             && (!ledgers.ListsLocally || !await ledgers.ListAsync(cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false));
         if (!isEmpty)
             throw Taken();

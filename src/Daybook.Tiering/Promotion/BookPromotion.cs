@@ -13,7 +13,7 @@ namespace Daybook.Tiering.Promotion;
 /// <param name="from">The stores that have the book.</param>
 /// <param name="ledgers">Where its ledgers go.</param>
 /// <param name="coordinator">Where its records go.</param>
-internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoordinator coordinator)
+internal sealed class BookPromotion(StoredBook from, ILedgerStore ledgers, ICoordinator coordinator)
 {
     /// <summary>So much is copied within a fraction of a second.</summary>
     private const long Little = 1 << 20;
@@ -25,7 +25,7 @@ internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoo
     /// <param name="cancellationToken">Stops it; the book stays where it is.</param>
     public async ValueTask RunAsync(Func<Task> prepare, Func<Task> stop, CancellationToken cancellationToken)
     {
-        var target = await PromotionTarget.TakeAsync(ledgers, coordinator, from.Book, cancellationToken).ConfigureAwait(false);
+        var target = await PromotionTarget.TakeAsync(ledgers, coordinator, from.Id, cancellationToken).ConfigureAwait(false);
         await using var releasing = target.ConfigureAwait(false);
         var mirror = new LedgerMirror(from.Ledgers, target.Ledgers);
         await using var closing = mirror.ConfigureAwait(false);
@@ -37,7 +37,7 @@ internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoo
         await stop().ConfigureAwait(false);
         var journals = await EndAsync(mirror, cancellationToken).ConfigureAwait(false);
         await target.RecordAsync(from, cancellationToken).ConfigureAwait(false);
-        await CopyAsync(BookStorage.PluginsKey, cancellationToken).ConfigureAwait(false);
+        await CopyAsync(BookKeys.Plugins, cancellationToken).ConfigureAwait(false);
         await CopyAsync(NamingRecord.Key, cancellationToken).ConfigureAwait(false);
         foreach (var carried in await CarriedRecords.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false))
             await WriteAsync(carried.Key, carried.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
@@ -46,7 +46,7 @@ internal sealed class BookPromotion(BookStorage from, ILedgerStore ledgers, ICoo
         foreach (var key in await from.Coordinator.ListAsync(SubscriptionRecords.Prefix, cancellationToken).ConfigureAwait(false))
             await CopyAsync(key, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
-        await succession.RunAsync(coordinator, from.Book, target.Mark).ConfigureAwait(false);
+        await succession.RunAsync(coordinator, from.Id, target.Mark).ConfigureAwait(false);
     }
 
     /// <summary>Copies until little is left, unless more comes than can be copied.</summary>

@@ -1,4 +1,5 @@
 using Daybook.Core.Features;
+using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Reactions;
 
@@ -11,9 +12,9 @@ internal sealed class LeavingBook : IAsyncDisposable
     private readonly Book _book;
     private bool _isStopped;
 
-    private LeavingBook(Book book, BookStorage storage) => (_book, Storage) = (book, storage);
+    private LeavingBook(Book book, StoredBook storage) => (_book, Storage) = (book, storage);
 
-    public BookStorage Storage { get; }
+    public StoredBook Storage { get; }
 
     public static async ValueTask<LeavingBook> OfAsync(IDaybook book, CancellationToken cancellationToken)
     {

@@ -41,13 +41,13 @@ public static class PromotionExtensions
                 return;
         }
         var id = await BookIdentity.EstablishAsync(records, target.Scheduler.NewRandom(), cancellationToken).ConfigureAwait(false);
-        var book = new BookStorage(ledgers, records, id, []);
+        var book = new StoredBook(ledgers, records) { Id = id };
         await PromoteAsync(book, target, static () => Task.CompletedTask, static () => Task.CompletedTask,
             cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="BookPromotion"/>
-    internal static async ValueTask PromoteAsync(BookStorage from, DaybookBuilder target, Func<Task> prepare, Func<Task> stop,
+    internal static async ValueTask PromoteAsync(StoredBook from, DaybookBuilder target, Func<Task> prepare, Func<Task> stop,
         CancellationToken cancellationToken)
     {
         var stores = await ChosenStores.OpenAsync(target, cancellationToken).ConfigureAwait(false);

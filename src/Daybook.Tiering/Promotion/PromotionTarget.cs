@@ -43,12 +43,12 @@ internal sealed record PromotionTarget(IncomingLedgers Ledgers, long Mark, ILeas
     /// <summary>Reserves every ledger id that the book has used, and writes the record of its partitions.</summary>
     /// <param name="from">The stores that have the book, once nothing writes to them any more.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    public async ValueTask RecordAsync(BookStorage from, CancellationToken cancellationToken)
+    public async ValueTask RecordAsync(StoredBook from, CancellationToken cancellationToken)
     {
         // A manifest may name a deleted ledger, which its next owner deletes again: no other ledger may have that id by then.
         var last = await IncomingLedgers.NextIdAsync(from.Ledgers, cancellationToken).ConfigureAwait(false);
         await Ledgers.PassAsync(last, cancellationToken).ConfigureAwait(false);
-        if (await BookStorage.ReadPartitionsAsync(from.Coordinator, cancellationToken).ConfigureAwait(false) is { } partitions)
+        if (await StoredBook.ReadPartitionsAsync(from.Coordinator, cancellationToken).ConfigureAwait(false) is { } partitions)
             await Ledgers.RecordAsync(partitions, cancellationToken).ConfigureAwait(false);
     }
 

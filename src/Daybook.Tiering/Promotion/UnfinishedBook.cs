@@ -19,7 +19,7 @@ internal static class UnfinishedBook
             if (ledger.Origin?.Book == book)
                 await ledgers.DeleteAsync(ledger.Id, cancellationToken).ConfigureAwait(false);
         }
-        List<string> keys = [BookStorage.PluginsKey];
+        List<string> keys = [BookKeys.Plugins];
         foreach (var prefix in s_prefixes)
             keys.AddRange(await coordinator.ListAsync(prefix, cancellationToken).ConfigureAwait(false));
         foreach (var key in keys.Where(key => key != BookIdentity.Key))

@@ -15,7 +15,7 @@ namespace Daybook.Tiering.Repartitioning;
 /// <param name="to">Where the new one goes.</param>
 /// <param name="options">The options of the new one.</param>
 /// <param name="scheduler">Makes up its id, and runs the pauses.</param>
-internal sealed class BookRepartition(BookStorage from, int partitions, ChosenStores to, DaybookOptions options, Scheduler scheduler)
+internal sealed class BookRepartition(StoredBook from, int partitions, StoredBook to, DaybookOptions options, Scheduler scheduler)
 {
     /// <summary>This number of records is placed within a fraction of a second.</summary>
     private const int Few = 10_000;
@@ -56,7 +56,7 @@ internal sealed class BookRepartition(BookStorage from, int partitions, ChosenSt
         events.End();
         await EachAsync(journals, journal => journal.EndAsync(cancellationToken)).ConfigureAwait(false);
         await place.NameLedgersAsync(journals, cancellationToken).ConfigureAwait(false);
-        var former = new FormerPositions { Book = from.Book, Partitions = partitions, Marks = events.Marks };
+        var former = new FormerPositions { Book = from.Id, Partitions = partitions, Marks = events.Marks };
         former = former with { Reactions = reactions.GroupBy(reaction => reaction.Name).ToDictionary(reaction => reaction.Key,
             reaction => StartOf(reaction, former)) };
         await place.KeepNamingAsync(naming, cancellationToken).ConfigureAwait(false);
@@ -72,7 +72,7 @@ internal sealed class BookRepartition(BookStorage from, int partitions, ChosenSt
         Array.Fill(places, new ReadPlace(new JournalOffset(long.MaxValue)));
         foreach (var (partition, next) in reaction.Select(progress => progress.Next))
             places[partition.Value] = new ReadPlace(next);
-        return Array.ConvertAll(former.Find(new BookPosition(from.Book, places), _book).Places.ToArray(), place => place.Next.Value);
+        return Array.ConvertAll(former.Find(new BookPosition(from.Id, places), _book).Places.ToArray(), place => place.Next.Value);
     }
 
     /// <summary>All at the same time: the store then writes what they have together.</summary>

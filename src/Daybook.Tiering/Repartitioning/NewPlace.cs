@@ -29,7 +29,7 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
         if (found is not null && IdIn(found) is { } unfinished)
             await UnfinishedBook.ClearAsync(ledgers, coordinator, unfinished, cancellationToken).ConfigureAwait(false);
         else if (found is not null
-            || await coordinator.ReadAsync(BookStorage.PartitionsKey, cancellationToken).ConfigureAwait(false) is not null
+            || await coordinator.ReadAsync(BookKeys.Partitions, cancellationToken).ConfigureAwait(false) is not null
             || (ledgers.ListsLocally && await ledgers.ListAsync(cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false)))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "There is a book already where the new one shall go. Nothing was changed. Choose an empty place.");
@@ -54,11 +54,11 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
     /// <summary>Writes the other records, but for the id.</summary>
     public async ValueTask DescribeAsync(int partitions, FormerPositions former, ICoordinator from, CancellationToken cancellationToken)
     {
-        await WriteAsync(BookStorage.PartitionsKey, Encoding.ASCII.GetBytes(partitions.ToString(CultureInfo.InvariantCulture)), null,
+        await WriteAsync(BookKeys.Partitions, Encoding.ASCII.GetBytes(partitions.ToString(CultureInfo.InvariantCulture)), null,
             cancellationToken).ConfigureAwait(false);
         await former.WriteAsync(coordinator, cancellationToken).ConfigureAwait(false);
-        if (await from.ReadAsync(BookStorage.PluginsKey, cancellationToken).ConfigureAwait(false) is { } plugins)
-            await WriteAsync(BookStorage.PluginsKey, plugins.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
+        if (await from.ReadAsync(BookKeys.Plugins, cancellationToken).ConfigureAwait(false) is { } plugins)
+            await WriteAsync(BookKeys.Plugins, plugins.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
         foreach (var carried in await CarriedRecords.ReadAsync(from, cancellationToken).ConfigureAwait(false))
             await WriteAsync(carried.Key, carried.Value.ToArray(), null, cancellationToken).ConfigureAwait(false);
         var subscriptions = new MovedSubscriptions(former, book, new PartitionMap(partitions));

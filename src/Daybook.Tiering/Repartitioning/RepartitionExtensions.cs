@@ -59,7 +59,7 @@ public static class RepartitionExtensions
     {
         target.Configure(options => options.Partitions = partitions);
         target.Options.Validate();
-        var before = await BookStorage.ReadPartitionsAsync(records, cancellationToken).ConfigureAwait(false)
+        var before = await StoredBook.ReadPartitionsAsync(records, cancellationToken).ConfigureAwait(false)
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
                 "There is no book here: no process has opened one yet. Check the place.");
         if (before == partitions)
@@ -70,7 +70,7 @@ public static class RepartitionExtensions
         if (await BookSuccession.TryFinishAsync(records, stores.Coordinator, cancellationToken).ConfigureAwait(false))
             return;
         var id = await BookIdentity.EstablishAsync(records, target.Scheduler.NewRandom(), cancellationToken).ConfigureAwait(false);
-        var (book, isStopped) = (new BookStorage(ledgers, records, id, []), false);
+        var (book, isStopped) = (new StoredBook(ledgers, records) { Id = id }, false);
         for (var attempt = 1; !await TryAsync(attempt).ConfigureAwait(false); attempt++)
             cancellationToken.ThrowIfCancellationRequested();
 

@@ -64,7 +64,7 @@ public sealed class CoordinationFuzzTests
 
     [Fact]
     public Task Number_of_partitions() => new Fuzzer(100).RunAsync(["16"u8.ToArray()], async bytes =>
-        Assert.InRange((await BookStorage.ReadPartitionsAsync(await HoldingAsync(BookStorage.PartitionsKey, bytes), default))!.Value,
+        Assert.InRange((await StoredBook.ReadPartitionsAsync(await HoldingAsync(BookKeys.Partitions, bytes), default))!.Value,
             1, 4096));
 
     [Fact]

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Memory;
 using Daybook.Scheduling;
@@ -16,8 +17,8 @@ public sealed class BookOwnershipTests
     {
         var (time, coordinator, readiness) = (
             new ManualTime(), new MemoryCoordinator { Scheduler = new InlineScheduler() }, new BookReadiness(Scheduler.ThreadPool));
-        await using var storage = new Opening<BookStorage>(
-            "store", _ => new(new BookStorage(new MemoryLedgerStore(), coordinator, Guid.Empty, [])), readiness, Scheduler.ThreadPool, time,
+        await using var storage = new Opening<StoredBook>(
+            "store", _ => new(new StoredBook(new MemoryLedgerStore(), coordinator)), readiness, Scheduler.ThreadPool, time,
             NullLogger.Instance);
         storage.Start();
         for (var round = 0; round < Rounds; round++)

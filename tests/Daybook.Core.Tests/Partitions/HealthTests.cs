@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
@@ -62,8 +63,8 @@ public sealed class HealthTests
         var asked = new TaskCompletionSource<bool>();
         PartitionHost? host = null;
         var readiness = new BookReadiness(Scheduler.ThreadPool);
-        await using var storage = new Opening<BookStorage>(
-            "store", _ => new(new BookStorage(book.Ledgers, book.Coordinator, Guid.Empty, [])),
+        await using var storage = new Opening<StoredBook>(
+            "store", _ => new(new StoredBook(book.Ledgers, book.Coordinator)),
             readiness, Scheduler.ThreadPool, TimeProvider.System, NullLogger.Instance);
         storage.Start();
         await using var ownership = new BookOwnership(storage, readiness, Scheduler.ThreadPool, TimeProvider.System);

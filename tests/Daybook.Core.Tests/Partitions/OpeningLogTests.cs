@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Scheduling;
 using Daybook.Servers;
 using Daybook.Testing.Time;
@@ -13,7 +14,7 @@ public sealed class OpeningLogTests
     {
         using var log = new LogLines();
         var time = new ManualTime();
-        await using var opening = new Opening<BookStorage>("store", _ => throw new DaybookException(code, "Why."),
+        await using var opening = new Opening<StoredBook>("store", _ => throw new DaybookException(code, "Why."),
             new BookReadiness(Scheduler.ThreadPool), Scheduler.ThreadPool, time, log);
         opening.Start();
         await time.NextTimerAsync();

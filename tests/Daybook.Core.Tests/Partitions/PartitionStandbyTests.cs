@@ -70,7 +70,7 @@ public sealed class PartitionStandbyTests
     private async Task<(PartitionStandby Standby, Task Following, IAsyncDisposable Lease)> FollowAsync()
     {
         var held = await _records.AcquireAsync("partition");
-        var standby = new PartitionStandby(new BookStorage(_ledgers, _records, Guid.Empty, []), s_journal, NewRecovery,
+        var standby = new PartitionStandby(new StoredBook(_ledgers, _records), s_journal, NewRecovery,
             () => _caughtUp.TrySetResult());
         return (standby, standby.AwaitAsync(_records.AcquireAsync("partition").AsTask(), Scheduler.ThreadPool, TimeProvider.System)
             .AsTask(), held);

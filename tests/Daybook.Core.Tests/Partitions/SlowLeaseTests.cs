@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Memory;
 using Daybook.Scheduling;
@@ -18,8 +19,8 @@ public sealed class SlowLeaseTests
     {
         var (time, readiness) = (new ManualTime(), new BookReadiness(Scheduler.ThreadPool));
         var coordinator = new SlowCoordinator(isHolderAlready);
-        await using var storage = new Opening<BookStorage>(
-            "store", _ => new(new BookStorage(new MemoryLedgerStore(), coordinator, Guid.Empty, [])), readiness, Scheduler.ThreadPool, time,
+        await using var storage = new Opening<StoredBook>(
+            "store", _ => new(new StoredBook(new MemoryLedgerStore(), coordinator)), readiness, Scheduler.ThreadPool, time,
             NullLogger.Instance);
         storage.Start();
         await using var ownership = new BookOwnership(storage, readiness, Scheduler.ThreadPool, time);

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Memory;
 using Daybook.Scheduling;
@@ -11,8 +12,8 @@ public sealed class SpreadOwnershipTests
     public async Task Clients_try_again_when_an_owner_cannot_serve_what_was_agreed_on()
     {
         var scheduler = Scheduler.ThreadPool;
-        await using var storage = new Opening<BookStorage>(
-            "store", _ => new(new BookStorage(new MemoryLedgerStore(), new MemoryCoordinator(), Guid.Empty, [])),
+        await using var storage = new Opening<StoredBook>(
+            "store", _ => new(new StoredBook(new MemoryLedgerStore(), new MemoryCoordinator())),
             new BookReadiness(scheduler), scheduler, TimeProvider.System, NullLogger.Instance);
         storage.Start();
         DaybookException? refusal = new(ErrorCode.InvalidArgument, "The plugin 'stock' is refused.");

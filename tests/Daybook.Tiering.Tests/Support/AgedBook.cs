@@ -32,7 +32,7 @@ internal sealed class AgedBook
     public async Task<AgedBook> AgeAsync(int runs)
     {
         var journal = new JournalIdentity(await BookIdentity.EstablishAsync(Coordinator, new Random(1), default), 1, default);
-        await Coordinator.CreateAsync(BookStorage.PartitionsKey, "1"u8.ToArray());
+        await Coordinator.CreateAsync(BookKeys.Partitions, "1"u8.ToArray());
         foreach (var some in Enumerable.Range(0, runs).Chunk(1000))
             await Task.WhenAll(some.Select(run => WriteAsync(journal, run)));
         if (runs <= MostInOneRecord)

@@ -38,7 +38,7 @@ internal sealed record BookPlan
     public required BookSeams Seams { get; init; }
 
     /// <summary>Has this process serve what the processes of the book have agreed on; null when there is nothing to agree on.</summary>
-    public Func<BookStorage, bool, CancellationToken, ValueTask>? Agree { get; init; }
+    public Func<StoredBook, bool, CancellationToken, ValueTask>? Agree { get; init; }
 
     /// <summary>Receives the book before it is started. An exception keeps it from that.</summary>
     public required Action<Book> Made { get; init; }
@@ -54,7 +54,7 @@ internal static partial class BookFactory
         var logger = logging.CreateLogger<Book>();
         foreach (var warning in plan.Models.Now.Warnings.Texts)
             LogModelWarning(logger, warning);
-        var storage = parts.Own(new Opening<BookStorage>(
+        var storage = parts.Own(new Opening<StoredBook>(
             "store of the book", token => OpenStorageAsync(plan, limits, time, logging, token), readiness, plan.Scheduler, time, logger));
         var models = parts.Own(new ReadModels(plan.ReadModels, readiness, closing, time, logging));
         var projections = parts.Own(new BookProjections(new ProjectionSet(models, storage), options.Partitions, closing));
@@ -113,10 +113,10 @@ internal static partial class BookFactory
         return book;
     }
 
-    private static async ValueTask<BookStorage> OpenStorageAsync(
+    private static async ValueTask<StoredBook> OpenStorageAsync(
         BookPlan plan, PartitionLimits limits, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)
     {
-        var storage = await BookStorage.OpenAsync(
+        var storage = await StoredBook.OpenAsync(
             plan.Ledgers, plan.Coordinator,
             plan.Tiers is { } tiers ? (ledgers, records) => tiers(ledgers, records, plan.Seams.CachePeers, plan.Scheduler, time, logging)
                 : null,
@@ -145,7 +145,7 @@ internal static partial class BookFactory
             parts.Own(new BackgroundWork(new ForgottenSubjects(keys, router, scheduler, time).RunAsync, scheduler)).Start();
     }
 
-    private static Guid IdOf(Opening<BookStorage> storage) => storage.Value?.Book
+    private static Guid IdOf(Opening<StoredBook> storage) => storage.Value?.Id
         ?? throw new DaybookException(ErrorCode.Unavailable, $"The store of the book is not open: {storage.Why?.Message}", storage.Why);
 
     private static PartitionLimits LimitsOf(DaybookOptions options) => new()

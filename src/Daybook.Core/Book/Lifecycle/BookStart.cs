@@ -6,7 +6,7 @@ namespace Daybook;
 
 /// <summary>The start of a book: everything begins at the same time, nothing waits for what lies outside of the process.</summary>
 internal sealed class BookStart(
-    Opening<BookStorage> storage, Opening<OpenProjections> sink, PartitionRouter router, IBookOwnership ownership,
+    Opening<StoredBook> storage, Opening<OpenProjections> sink, PartitionRouter router, IBookOwnership ownership,
     BookProjections projections,
     BookReadiness readiness, BookAgreement agreement)
 {

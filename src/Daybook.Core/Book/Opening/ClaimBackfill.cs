@@ -10,7 +10,7 @@ namespace Daybook;
 /// Writes the missing claims of unique values while the book is in use. It locks no aggregate: if a value changes before its claim is
 /// written, the claim does not count, because its owner no longer has the value.
 /// </summary>
-internal sealed class ClaimBackfill(StoredBook book)
+internal sealed class ClaimBackfill(CheckedBook book)
 {
     private const int AtOnce = 64;
 

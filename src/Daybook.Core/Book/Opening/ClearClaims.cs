@@ -9,7 +9,7 @@ internal static class ClearClaims
 {
     /// <summary>The events by which aggregates took such claims.</summary>
     public static async IAsyncEnumerable<RecordedEvent> OfAsync(
-        StoredBook book, IReadOnlySet<StreamId> owners, [EnumeratorCancellation] CancellationToken cancellationToken)
+        CheckedBook book, IReadOnlySet<StreamId> owners, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var model = book.Models.Now;
         var rules = owners.Select(model.AggregateOf).Distinct().Where(aggregate => aggregate is { HoldsPersonalData: true })
@@ -27,7 +27,7 @@ internal static class ClearClaims
         }
     }
 
-    private static async Task<List<RecordedEvent>> EventsAsync(StoredBook book, StreamId claim, CancellationToken cancellationToken)
+    private static async Task<List<RecordedEvent>> EventsAsync(CheckedBook book, StreamId claim, CancellationToken cancellationToken)
     {
         var events = new List<RecordedEvent>();
         try

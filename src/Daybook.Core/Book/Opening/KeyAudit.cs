@@ -24,7 +24,7 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
     /// <summary>Whether keys are missing and none is right: the store is empty, or belongs to another book.</summary>
     public bool IsForeign => Lost.Count > 0 && _lastRight is null;
 
-    public async Task RunAsync(StoredBook book, CancellationToken cancellationToken)
+    public async Task RunAsync(CheckedBook book, CancellationToken cancellationToken)
     {
         await foreach (var recorded in book.EventsAsync(cancellationToken).ConfigureAwait(false))
         {

@@ -14,7 +14,7 @@ namespace Daybook;
 /// <param name="keys">Its keys.</param>
 /// <param name="logger">Where findings go.</param>
 /// <param name="closing">Cancelled when the book is closed.</param>
-internal sealed partial class KeyStoreCheck(StoredBook book, SubjectKeyRing keys, ILogger logger, CancellationToken closing) : IKeyGuard
+internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing keys, ILogger logger, CancellationToken closing) : IKeyGuard
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
 

@@ -5,7 +5,7 @@ namespace Daybook;
 
 /// <summary>Adds the changes of a key store to the book's <see cref="KeyWitnesses"/>. Changes that arrive during a write share the next
 /// one.</summary>
-internal sealed class KeyWitnessWriter(StoredBook book)
+internal sealed class KeyWitnessWriter(CheckedBook book)
 {
     private readonly Lock _lock = new();
     private readonly AsyncLock _writing = new(book.Scheduler);

@@ -13,7 +13,7 @@ internal sealed partial class OpeningChecks : IAsyncDisposable
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
-    private readonly StoredBook _book;
+    private readonly CheckedBook _book;
     private readonly ILogger _logger;
     private readonly CancellationToken _closing;
     private readonly SubjectKeyRing? _ring;
@@ -23,7 +23,7 @@ internal sealed partial class OpeningChecks : IAsyncDisposable
     private Task _running = Task.CompletedTask;
 
     /// <summary>Guards the keys from now on.</summary>
-    public OpeningChecks(StoredBook book, bool mayLackKeys, ILogger logger, CancellationToken closing)
+    public OpeningChecks(CheckedBook book, bool mayLackKeys, ILogger logger, CancellationToken closing)
     {
         (_book, _logger, _closing, _tried) = (book, logger, closing, new(book.Scheduler));
         _ring = book.Models.First.Codec.Personal.Keys;

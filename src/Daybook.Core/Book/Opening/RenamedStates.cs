@@ -15,7 +15,7 @@ internal static class RenamedStates
 {
     private const int Sampled = 16;
 
-    public static async Task<RenamedState?> FindAsync(StoredBook book, CancellationToken cancellationToken)
+    public static async Task<RenamedState?> FindAsync(CheckedBook book, CancellationToken cancellationToken)
     {
         var model = book.Models.Now;
         var recorded = model.Shapes.Known.Categories;
@@ -40,7 +40,7 @@ internal static class RenamedStates
 
     /// <summary>One of the latest events in the first streams of a category that a state has a method for.</summary>
     private static async Task<RecordedEvent?> TakenAsync(
-        StoredBook book, string category, AggregateModel state, CancellationToken cancellationToken)
+        CheckedBook book, string category, AggregateModel state, CancellationToken cancellationToken)
     {
         await foreach (var stream in book.StreamsAsync(category, cancellationToken).Take(Sampled).ConfigureAwait(false))
         {

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Microsoft.Extensions.Logging;
 
@@ -6,7 +7,7 @@ namespace Daybook;
 /// <summary>Checks the types of a release against the shapes that the book has recorded, and records the new ones.</summary>
 /// <param name="storage">The store of the book.</param>
 /// <param name="model">The types of the release.</param>
-internal sealed partial class ShapeCheck(BookStorage storage, ModelShapes model)
+internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
 {
     /// <summary>Whether commands travel between processes.</summary>
     public bool SendsCommands { get; init; }

@@ -10,7 +10,7 @@ namespace Daybook;
 /// Backfills the claims of unique values once for each build of the states that have any. Any change of code can change a value, for
 /// example in an <c>Apply</c> method, so the build is identified by the assemblies and not by the attributes.
 /// </summary>
-internal sealed partial class UniqueCheck(StoredBook book, ILogger logger)
+internal sealed partial class UniqueCheck(CheckedBook book, ILogger logger)
 {
     private const int MostLogged = 20;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Core.Log;
 using Daybook.Projections;
 
 namespace Daybook;
@@ -9,7 +10,7 @@ namespace Daybook;
 /// </summary>
 /// <param name="models">The projections and their sink.</param>
 /// <param name="storage">The store of the book.</param>
-internal sealed class ProjectionSet(ReadModels models, Opening<BookStorage> storage)
+internal sealed class ProjectionSet(ReadModels models, Opening<StoredBook> storage)
 {
     private readonly ConcurrentDictionary<PartitionId, Attachment> _attached = new();
 
@@ -43,7 +44,7 @@ internal sealed class ProjectionSet(ReadModels models, Opening<BookStorage> stor
         try
         {
             var opened = await models.Opening.OpenedAsync().ConfigureAwait(false);
-            opened.Identify(storage.Value!.Book, storage.Value.Former);
+            opened.Identify(storage.Value!.Id, storage.Value.Former);
             if (_attached[attachment.Feed.Partition] == attachment)
                 await opened.Host.AttachAsync(attachment.Feed).ConfigureAwait(false);
         }

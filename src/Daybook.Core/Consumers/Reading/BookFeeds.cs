@@ -13,7 +13,7 @@ namespace Daybook.Core.Consumers;
 /// <param name="scheduler">Runs the pauses.</param>
 /// <param name="time">Measures them.</param>
 internal sealed class BookFeeds(
-    Opening<BookStorage> storage, BookClosing closing, int partitions, Func<PartitionId, JournalOffset?> owned, Scheduler scheduler,
+    Opening<StoredBook> storage, BookClosing closing, int partitions, Func<PartitionId, JournalOffset?> owned, Scheduler scheduler,
     TimeProvider time)
     : IFeedSource
 {
@@ -26,7 +26,7 @@ internal sealed class BookFeeds(
     public BookClosing Closing => closing;
 
     public async ValueTask<Guid> BookAsync(CancellationToken cancellationToken) =>
-        (await closing.EndsAsync((opening, token) => opening.OpenedAsync(token), storage, cancellationToken).ConfigureAwait(false)).Book;
+        (await closing.EndsAsync((opening, token) => opening.OpenedAsync(token), storage, cancellationToken).ConfigureAwait(false)).Id;
 
     public ValueTask<FormerPositions?> FormerAsync(CancellationToken cancellationToken) => closing.EndsAsync(
         async (opening, token) => (await opening.OpenedAsync(token).ConfigureAwait(false)).Former,

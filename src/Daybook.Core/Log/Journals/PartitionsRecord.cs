@@ -30,6 +30,18 @@ internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation 
             $"The coordination record '{Key}' holds '{text}', which is not a number of partitions."),
     };
 
+    /// <summary>Creates the record, or checks that the stored one is the same.</summary>
+    public async ValueTask EstablishAsync(ICoordinator coordinator, CancellationToken cancellationToken)
+    {
+        var made = Parse(await BookIdentity.ReadOrCreateAsync(coordinator, Key, ToString(), cancellationToken).ConfigureAwait(false));
+        if (made.Relocation != Relocation)
+            throw new DaybookException(ErrorCode.Unavailable, "The book was moved here while it was being opened. Open it again.");
+        if (made.Count != Count)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The option {nameof(DaybookOptions)}.{nameof(DaybookOptions.Partitions)} is {Count}, but this book was made with " +
+                $"{made.Count}. Set it to {made.Count}, or make a book with another number by 'daybook repartition'.");
+    }
+
     public byte[] ToBytes() => Encoding.ASCII.GetBytes(ToString());
 
     public override string ToString() => Relocation is { } moved

@@ -13,7 +13,7 @@ internal static class StoredNames
 
     /// <returns>The names that no ledger contains. None if the book is large, or if another process may be writing to it.</returns>
     public static async ValueTask<IReadOnlyCollection<string>> UnusedAsync(
-        BookStorage storage, IEnumerable<string> names, CancellationToken cancellationToken)
+        StoredBook storage, IEnumerable<string> names, CancellationToken cancellationToken)
     {
         if (!storage.Ledgers.ListsLocally
             || (await storage.Coordinator.ListAsync(OffloadedLedgers.Prefix, cancellationToken).ConfigureAwait(false)).Count > 0)

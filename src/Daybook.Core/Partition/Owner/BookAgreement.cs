@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 
 namespace Daybook;
@@ -5,7 +6,7 @@ namespace Daybook;
 /// <summary>What the processes of a book must have in common beyond what their programs register: plugins and key naming.</summary>
 /// <param name="agree">Has this process serve what was agreed on; null for a book without plugins.</param>
 /// <param name="storage">The store of the book.</param>
-internal sealed class BookAgreement(Func<BookStorage, bool, CancellationToken, ValueTask>? agree, Opening<BookStorage> storage)
+internal sealed class BookAgreement(Func<StoredBook, bool, CancellationToken, ValueTask>? agree, Opening<StoredBook> storage)
 {
     /// <summary>How the book spells keys, which is known once its store is open.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: the store cannot be opened yet.</exception>

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Scheduling;
 
@@ -29,7 +30,7 @@ internal interface IBookOwnership : IAsyncDisposable
 /// <summary>The storage of a book of which partitions may be owned here.</summary>
 /// <param name="Storage">The storage.</param>
 /// <param name="Lease">The lease that all partitions depend on; null where each has only its own.</param>
-internal readonly record struct OwnedBook(BookStorage Storage, ILease? Lease)
+internal readonly record struct OwnedBook(StoredBook Storage, ILease? Lease)
 {
     /// <summary>Cancelled when no partition may be owned here any more.</summary>
     public CancellationToken Lost => Lease?.Lost ?? CancellationToken.None;
@@ -44,7 +45,7 @@ internal readonly record struct OwnedBook(BookStorage Storage, ILease? Lease)
 /// <param name="readiness">Notes that another process has the book.</param>
 /// <param name="scheduler">Runs those who wait for the book's lease.</param>
 /// <param name="time">Decides how long a lease may take before its holder is asked for.</param>
-internal sealed class BookOwnership(Opening<BookStorage> storage, BookReadiness readiness, Scheduler scheduler, TimeProvider time)
+internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness readiness, Scheduler scheduler, TimeProvider time)
     : IBookOwnership
 {
     private const string First = "partitions/0";

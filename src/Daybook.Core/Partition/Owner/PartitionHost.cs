@@ -250,7 +250,7 @@ internal sealed partial class PartitionHost(
     }
 
     private JournalIdentity IdentityIn(OwnedBook book) =>
-        new(book.Storage.Book, services.Map.Count, id) { PreviewNames = book.Storage.Naming.HasPreviewNames };
+        new(book.Storage.Id, services.Map.Count, id) { PreviewNames = book.Storage.Naming.HasPreviewNames };
 
     private PartitionRecovery NewRecovery() => new(services.CommandWindow, e => LogRecoveryPointFailed(id, e));
 

@@ -13,7 +13,7 @@ namespace Daybook.Core.Partition;
 /// <param name="journal">Which journal.</param>
 /// <param name="newRecovery">Makes an empty recovery.</param>
 /// <param name="caughtUp">Called when it has reached the end for the first time.</param>
-internal sealed class PartitionStandby(BookStorage storage, JournalIdentity journal, Func<PartitionRecovery> newRecovery, Action caughtUp)
+internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journal, Func<PartitionRecovery> newRecovery, Action caughtUp)
 {
     private static readonly TimeSpan s_freeLease = TimeSpan.FromMilliseconds(20);
 
@@ -106,6 +106,6 @@ internal sealed class PartitionStandby(BookStorage storage, JournalIdentity jour
         return now.Recent is [.., var last] && (known.Recent is not [.., var before] || before.Id != last.Id);
     }
 
-    private static JournalReader NewReader(BookStorage storage, JournalIdentity journal) =>
+    private static JournalReader NewReader(StoredBook storage, JournalIdentity journal) =>
         new(storage.Ledgers, journal.Key, new JournalManifest(), new ChainPages(storage.Coordinator, journal.Key));
 }

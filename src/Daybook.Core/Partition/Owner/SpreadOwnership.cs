@@ -1,7 +1,9 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Core.Partition;
 
 /// <summary>Lets each partition of a book have its owner in another process: only the lease of the partition decides.</summary>
-internal sealed class SpreadOwnership(Opening<BookStorage> storage, BookAgreement agreement) : IBookOwnership
+internal sealed class SpreadOwnership(Opening<StoredBook> storage, BookAgreement agreement) : IBookOwnership
 {
     public bool IsWhole => false;
 

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Rpc;
 
@@ -19,7 +20,7 @@ internal interface ISubscriptionRecords
 internal sealed record RecordChange(ReadOnlyMemory<byte> Value, long? Version);
 
 /// <summary>The records in the coordination store of the book.</summary>
-internal sealed class SubscriptionRecords(Opening<BookStorage> storage, BookClosing closing, SubscriptionSizeWarning warning)
+internal sealed class SubscriptionRecords(Opening<StoredBook> storage, BookClosing closing, SubscriptionSizeWarning warning)
     : ISubscriptionRecords
 {
     /// <summary>Under which the coordinator keeps them.</summary>

@@ -13,7 +13,7 @@ namespace Daybook;
 /// <param name="CoordinatorAsync">Waits for the coordinator.</param>
 /// <param name="Scheduler">Runs the work.</param>
 /// <param name="Time">The clock.</param>
-internal sealed record StoredBook(
+internal sealed record CheckedBook(
     CurrentModel Models, IPartitionClient Partitions, Func<CancellationToken, ValueTask<ICoordinator>> CoordinatorAsync,
     Scheduler Scheduler, TimeProvider Time)
 {

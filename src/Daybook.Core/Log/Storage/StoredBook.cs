@@ -1,0 +1,134 @@
+using System.Runtime.CompilerServices;
+using Daybook.Coordination;
+using Daybook.Core.Model;
+using Daybook.Ledgers;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// A book as its two stores hold it. <see cref="AttachAsync"/> changes nothing, and works on a damaged book or on empty stores.
+/// <see cref="OpenAsync"/> checks or creates the book for a process that will write to it, and sets the remaining properties.
+/// </summary>
+/// <param name="Ledgers">Where the ledgers are, offloaded ones included if it was opened with tiers.</param>
+/// <param name="Coordinator">Where the records and leases are.</param>
+internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator) : IAsyncDisposable
+{
+    public Guid Id { get; init; }
+
+    /// <summary>Ledgers without records that no manifest named at the opening; each partition's owner deletes its own.</summary>
+    public IReadOnlyList<FoundLedger> Unnamed { get; init; } = [];
+
+    /// <summary>The positions of the book that it was re-partitioned from; null for most.</summary>
+    public FormerPositions? Former { get; init; }
+
+    /// <summary>How it spells keys in the names of streams.</summary>
+    public BookNaming Naming { get; init; } = BookNaming.Exact;
+
+    /// <summary>Knows where the replicas of its ledgers are; null in a store that has one of each.</summary>
+    public IReplicatedLedgers? Replicas { get; init; }
+
+    /// <summary>What is disposed of with it.</summary>
+    public OwnedParts Parts { get; init; } = new();
+
+    /// <summary>Opens both stores and writes nothing. If that fails, neither stays open.</summary>
+    public static async ValueTask<StoredBook> AttachAsync(
+        Func<CancellationToken, ValueTask<ILedgerStore>> ledgers, Func<CancellationToken, ValueTask<ICoordinator>> coordinator,
+        CancellationToken cancellationToken, Action<ILedgerStore>? check = null)
+    {
+        var parts = new OwnedParts();
+        try
+        {
+            var store = parts.Own(await ledgers(cancellationToken).ConfigureAwait(false));
+            check?.Invoke(store);
+            var records = parts.Own(await coordinator(cancellationToken).ConfigureAwait(false));
+            store = await RelocatedLedgers.OfBookAsync(store, records, cancellationToken).ConfigureAwait(false);
+            return new StoredBook(store, records) { Replicas = store as IReplicatedLedgers, Parts = parts };
+        }
+        catch
+        {
+            await parts.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Opens the book for writing, and creates it in empty stores. If that fails, nothing stays open.</summary>
+    public static async ValueTask<StoredBook> OpenAsync(
+        Func<CancellationToken, ValueTask<ILedgerStore>> ledgers, Func<CancellationToken, ValueTask<ICoordinator>> coordinator,
+        Func<ILedgerStore, ICoordinator, ILedgerStore>? tiers,
+        Action<ILedgerStore> check, int partitions, KeyNaming? choice, Random random, CancellationToken cancellationToken)
+    {
+        var book = await AttachAsync(ledgers, coordinator, cancellationToken, check).ConfigureAwait(false);
+        try
+        {
+            var (layout, records) = (new PartitionsRecord(partitions, (book.Ledgers as RelocatedLedgers)?.Relocation), book.Coordinator);
+            if (tiers is not null)
+                book = book.Through(tiers(book.Ledgers, records));
+            var unnamed = await book.AuditAsync(tiers is not null, cancellationToken).ConfigureAwait(false);
+            await layout.EstablishAsync(records, cancellationToken).ConfigureAwait(false);
+            return book with
+            {
+                Unnamed = unnamed,
+                Id = await BookIdentity.EstablishAsync(records, random, cancellationToken).ConfigureAwait(false),
+                Former = await FormerPositions.ReadAsync(records, cancellationToken).ConfigureAwait(false),
+                Naming = await NamingRecord.EstablishAsync(book.Ledgers, records, choice, cancellationToken).ConfigureAwait(false),
+            };
+        }
+        catch
+        {
+            await book.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>The number of partitions of the book in a coordinator; null if there is no book.</summary>
+    public static async ValueTask<int?> ReadPartitionsAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
+        (await PartitionsRecord.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false))?.Count;
+
+    /// <summary>The same book, read through a store that wraps its own. Takes ownership of that store.</summary>
+    public StoredBook Through(ILedgerStore tiers) => this with { Ledgers = Parts.Own(tiers) };
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no book.</exception>
+    public async ValueTask<int> CountPartitionsAsync(CancellationToken cancellationToken) =>
+        await ReadPartitionsAsync(Coordinator, cancellationToken).ConfigureAwait(false)
+            ?? throw new DaybookException(ErrorCode.InvalidArgument,
+                "There is no book here: no process has opened one yet. Check the folder or the address.");
+
+    /// <summary>The naming of a book that was only attached.</summary>
+    public ValueTask<BookNaming> ReadNamingAsync(CancellationToken cancellationToken) =>
+        NamingRecord.FindAsync(Ledgers, Coordinator, cancellationToken);
+
+    /// <summary>Null for a partition that never had an owner.</summary>
+    public async ValueTask<StoredJournal?> ReadJournalAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        var key = BookKeys.Manifest(partition);
+        return await Coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record
+            ? new(partition, new JournalReader(Ledgers, key, JournalManifest.Parse(key, record.Value.Span), new(Coordinator, key)))
+            : null;
+    }
+
+    /// <summary>The journals of the partitions that ever had an owner.</summary>
+    public async IAsyncEnumerable<StoredJournal> ReadJournalsAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var partitions = await CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
+        for (var i = 0; i < partitions; i++)
+        {
+            if (await ReadJournalAsync(new PartitionId(i), cancellationToken).ConfigureAwait(false) is { } journal)
+                yield return journal;
+        }
+    }
+
+    public ValueTask DisposeAsync() => Parts.DisposeAsync();
+
+    private async ValueTask<IReadOnlyList<FoundLedger>> AuditAsync(bool hasTiers, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await new LedgerAudit(Ledgers, Coordinator).RunAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException mismatch) when (!hasTiers && mismatch.Code == ErrorCode.Corrupted)
+        {
+            await OffloadedLedgers.ExpectNoneAsync(Coordinator, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+    }
+}

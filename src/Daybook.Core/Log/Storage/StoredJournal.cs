@@ -1,0 +1,19 @@
+namespace Daybook.Core.Log;
+
+/// <summary>A partition's journal as its manifest described it when it was read. Reading it does not disturb the owner.</summary>
+/// <param name="Partition">Whose journal it is.</param>
+/// <param name="Reader">Reads its entries.</param>
+internal sealed record StoredJournal(PartitionId Partition, JournalReader Reader)
+{
+    /// <summary>The epoch of its latest owner.</summary>
+    public Epoch Epoch => Reader.Manifest.Epoch;
+
+    /// <summary>The first offset that has not been truncated.</summary>
+    public JournalOffset Start => Reader.Manifest.Start;
+
+    public RecoveryPoint? RecoveryPoint => Reader.Manifest.RecoveryPoint;
+
+    /// <summary>Its ledgers, oldest first.</summary>
+    public async ValueTask<IReadOnlyList<JournalLedger>> ReadLedgersAsync(CancellationToken cancellationToken) =>
+        (await Reader.WholeAsync(cancellationToken).ConfigureAwait(false)).Ledgers;
+}
