@@ -17,7 +17,7 @@ internal static class ReadOnlyFolder
 
     /// <summary>The coordination records in a folder. Every write fails.</summary>
     public static Task<LocalCoordinator> OpenCoordinatorAsync(string folder) =>
-        LocalCoordinator.OpenAsync(Path.GetFullPath(folder), new ReadOnlyFileSystem());
+        LocalCoordinator.OpenAsync(Path.GetFullPath(folder), PhysicalFileSystem.ReadOnly);
 
     /// <summary>The keys of personal data in a file. Every write fails.</summary>
     public static SqliteSubjectKeyStore OpenKeys(string file) => new(file) { IsReadOnly = true };

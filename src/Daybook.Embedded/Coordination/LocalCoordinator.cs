@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Daybook.Coordination;
 using Daybook.Embedded.Files;
 using Daybook.Files;
-using Daybook.Memory;
 using Daybook.Scheduling;
 
 namespace Daybook.Embedded.Coordination;

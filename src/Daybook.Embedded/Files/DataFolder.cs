@@ -75,7 +75,7 @@ internal sealed class DataFolder : IDisposable
     /// to the next writer.</summary>
     public void Tidy()
     {
-        if (Files is not ReadOnlyFileSystem)
+        if (Files != Daybook.Files.PhysicalFileSystem.ReadOnly)
             SmallFiles.DeleteTemporary(Files, Path);
     }
 

@@ -1,6 +1,5 @@
 using Daybook.Embedded.Files;
 using Daybook.Embedded.Store.Reading;
-using Daybook.Files;
 using Daybook.Ledgers;
 
 namespace Daybook.Embedded.Store;
@@ -33,7 +32,7 @@ internal sealed class ReadOnlyLedgerStore : ILedgerStore, IDisposable
     /// <see cref="ErrorCode.Corrupted"/>.</exception>
     public static ReadOnlyLedgerStore Open(string folder)
     {
-        var opened = DataFolder.Open(new ReadOnlyFileSystem(), folder, "ledgers", EmbeddedLedgerStore.FormatVersion);
+        var opened = DataFolder.Open(Daybook.Files.PhysicalFileSystem.ReadOnly, folder, "ledgers", EmbeddedLedgerStore.FormatVersion);
         try
         {
             return new ReadOnlyLedgerStore(opened);

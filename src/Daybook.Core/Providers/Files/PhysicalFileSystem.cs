@@ -6,6 +6,9 @@ namespace Daybook.Files;
 /// elsewhere the platform's nearest is taken.</summary>
 public sealed class PhysicalFileSystem : IFileSystem
 {
+    /// <summary>The same files for a program that only reads them: its locks are shared, and every change fails.</summary>
+    internal static IFileSystem ReadOnly { get; } = new ReadOnlyFileSystem();
+
     /// <inheritdoc/>
     public IFile Open(string path, bool create) => new PhysicalFile(
         File.OpenHandle(path, create ? FileMode.CreateNew : FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete),

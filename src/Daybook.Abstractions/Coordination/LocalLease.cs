@@ -1,6 +1,4 @@
-using Daybook.Coordination;
-
-namespace Daybook.Memory;
+namespace Daybook.Coordination;
 
 /// <summary>A lease within one process: valid until it is released or expires.</summary>
 internal sealed class LocalLease(string name, Epoch epoch, Action<LocalLease> release) : ILease

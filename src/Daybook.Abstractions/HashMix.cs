@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 
-namespace Daybook.Core.Model;
+namespace Daybook;
 
 /// <summary>A 64-bit hash that is stored: the same bytes give the same number for ever. 0 stands for nothing,
 /// so empty text and no text are alike.</summary>

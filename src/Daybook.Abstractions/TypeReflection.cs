@@ -1,11 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 
-namespace Daybook.Core.Model;
+namespace Daybook;
 
-/// <summary>Whether types may be examined while the program runs. A trimmed program has lost members that only reflection would find;
-/// there, the source generator has
-/// examined the types.</summary>
+/// <summary>Whether types can be examined at run time. A trimmed program lacks the members that only reflection would find, so it relies on
+/// the source generator.</summary>
 internal static class TypeReflection
 {
     /// <summary>The warning at what examines types, for programs that are trimmed or compiled ahead of time.</summary>
@@ -13,9 +12,8 @@ internal static class TypeReflection
         "It finds handlers, states and events by reflection, which a trimmed program has no members for. Register them with " +
         "AddModel<TModel> and a class marked with [BookModel].";
 
-    /// <summary>False in programs that are published trimmed or compiled ahead of time: the SDK then switches the reflection of
-    /// System.Text.Json off, and this
-    /// follows it.</summary>
+    /// <summary>False in programs that are trimmed or compiled ahead of time. It follows the SDK's switch for reflection in
+    /// System.Text.Json.</summary>
     [FeatureGuard(typeof(RequiresUnreferencedCodeAttribute))]
     [FeatureGuard(typeof(RequiresDynamicCodeAttribute))]
     [UnconditionalSuppressMessage("Trimming", "IL4000",
