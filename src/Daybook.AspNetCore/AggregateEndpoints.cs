@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Reflection;
-using Daybook.Core.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -8,15 +7,15 @@ using Microsoft.AspNetCore.Routing;
 namespace Daybook.AspNetCore;
 
 /// <summary>Maps the endpoints of each category of aggregates.</summary>
-internal sealed class AggregateEndpoints(AggregateModel aggregate, GatewayJson json)
+internal sealed class AggregateEndpoints(AggregateInfo aggregate, GatewayJson json)
 {
     private static readonly string[] s_reading = [HttpMethods.Get, HttpMethods.Head];
     private static readonly MethodInfo s_handler = typeof(AggregateEndpoints).GetMethod(nameof(Handler),
         BindingFlags.NonPublic | BindingFlags.Instance)!;
 
-    private readonly TypedKeys _keys = new(aggregate, json.Strict);
+    private readonly Func<string, IEnumerable<object>>? _parseKey = aggregate.CreateKeyParser(json.Strict);
 
-    public static void Map(RouteGroupBuilder group, IReadOnlyList<AggregateModel> aggregates, DaybookHttpOptions options, GatewayJson json)
+    public static void Map(RouteGroupBuilder group, IReadOnlyList<AggregateInfo> aggregates, DaybookHttpOptions options, GatewayJson json)
     {
         foreach (var aggregate in aggregates)
         {
@@ -28,15 +27,15 @@ internal sealed class AggregateEndpoints(AggregateModel aggregate, GatewayJson j
             // a generated client would expect the state as the body
             group.MapMethods(pattern, [HttpMethods.Head], handler).WithMetadata(policies).ExcludeFromDescription();
         }
-        group.MapMethods("aggregates/{category}/{**key}", s_reading, void (string category) => throw Unknown(category, aggregates))
-            .ExcludeFromDescription();
+        group.MapMethods("aggregates/{category}/{**key}", s_reading,
+            void (string category) => throw AggregateInfo.UnknownCategory(category, aggregates)).ExcludeFromDescription();
     }
 
     /// <summary>The address of an aggregate, relative to the gateway.</summary>
-    public static string AddressOf(Target target)
+    public static string AddressOf(string category, StreamId stream)
     {
-        var (category, key) = ($"aggregates/{RouteKey.Escape(target.Model.Category)}", target.Key.ToString());
-        return key is "." or ".." ? $"{category}?key={key}" : $"{category}/{RouteKey.Escape(key)}";
+        var (path, key) = ($"aggregates/{RouteKey.Escape(category)}", stream.Value[(category.Length + 1)..]);
+        return key is "." or ".." ? $"{path}?key={key}" : $"{path}/{RouteKey.Escape(key)}";
     }
 
     private Delegate Handler<TState>()
@@ -56,7 +55,7 @@ internal sealed class AggregateEndpoints(AggregateModel aggregate, GatewayJson j
         IDaybook book, string text, StreamVersion? at, CancellationToken cancellationToken)
         where TState : class
     {
-        foreach (var key in _keys.Exist ? _keys.Of(text).Prepend(text) : [])
+        foreach (var key in _parseKey?.Invoke(text).Prepend(text) ?? [])
         {
             var found = await book.ReadAsync<TState>(key, null, cancellationToken).ConfigureAwait(false);
             if (found.Version.Value > 0)
@@ -69,11 +68,4 @@ internal sealed class AggregateEndpoints(AggregateModel aggregate, GatewayJson j
         : long.TryParse(version, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? new StreamVersion(number)
         : throw new HttpProblemException(StatusCodes.Status400BadRequest, "Bad query",
             $"'version' must be a version of the aggregate, a number from 0 on; it was '{version}'.", "version");
-
-    private static DaybookException Unknown(string category, IEnumerable<AggregateModel> aggregates)
-    {
-        var nearest = NameDistance.Nearest(category, aggregates.Select(aggregate => aggregate.Category));
-        return new DaybookException(ErrorCode.UnknownType,
-            $"No aggregates have the category '{category}'{(nearest is null ? "" : $"; the nearest known category is '{nearest}'")}.");
-    }
 }

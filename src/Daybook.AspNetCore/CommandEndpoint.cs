@@ -1,4 +1,3 @@
-using Daybook.Core.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -34,7 +33,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, TC
         (TCommand Command, CommandId Id) sent;
         try
         {
-            var read = json.Parse<TBody>(body);
+            var read = (TBody)json.Parse(body, typeof(TBody));
             sent.Id = await retries.IdAsync(id => commandOf(read, id)).ConfigureAwait(false);
             sent.Command = commandOf(read, sent.Id);
         }
@@ -44,9 +43,9 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, TC
                 throw;
             sent = recorded;
         }
-        catch (Exception e) when (e is not DaybookException { IsTransient: true } && RecordedOutcomes.MayOverrule(e, cancellationToken))
+        catch (Exception e) when (e is not DaybookException { IsTransient: true } && CommandGateway.MayOverrule(e, cancellationToken))
         {
-            var name = typeof(TCommand).IsAbstract || typeof(TCommand) == typeof(object) ? "" : CommandFingerprint.NameOf(typeof(TCommand));
+            var name = typeof(TCommand).IsAbstract || typeof(TCommand) == typeof(object) ? "" : BookCatalog.NameOf(typeof(TCommand));
             if (await retries.OutcomeAsync(name).ConfigureAwait(false) is not { } recorded)
                 throw;
             return new OutcomeResult(recorded) { Json = json.Responses, IsCreating = Created is not null };
@@ -61,5 +60,6 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, TC
     }
 
     private IEnumerable<Func<CommandId, TCommand>> LenientReadings(MemoryStream body) =>
-        json.Lenient.Select(lenient => (Func<CommandId, TCommand>)(id => commandOf(JsonBody.Deserialize<TBody>(body, lenient), id)));
+        json.Lenient.Select(lenient =>
+            (Func<CommandId, TCommand>)(id => commandOf((TBody)JsonBody.Deserialize(body, typeof(TBody), lenient), id)));
 }

@@ -1,4 +1,4 @@
-using Daybook.Core.Model;
+using System.Reflection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
@@ -7,33 +7,34 @@ using Microsoft.AspNetCore.Routing;
 namespace Daybook.AspNetCore;
 
 /// <summary>Maps one endpoint for each name of a command, so that ASP.NET authorizes and measures commands one by one.</summary>
-internal sealed class CommandEndpoints(RouteGroupBuilder group, string name, DaybookHttpOptions options, GatewayJson json)
-    : ICommandVisitor<RouteHandlerBuilder>
+internal sealed class CommandEndpoints(RouteGroupBuilder group, BookCatalog catalog, DaybookHttpOptions options, GatewayJson json)
 {
-    public static void Map(RouteGroupBuilder group, IEnumerable<CommandBinding> commands, DaybookHttpOptions options, GatewayJson json)
+    private static readonly MethodInfo s_map = typeof(CommandEndpoints).GetMethod(nameof(MapCommand),
+        BindingFlags.NonPublic | BindingFlags.Instance)!;
+
+    public void Map()
     {
-        var described = new HashSet<CommandBinding>();
-        foreach (var (name, command) in new CommandNames(commands).Known.OrderBy(known => known.Key.Length))
+        var described = new HashSet<Type>();
+        foreach (var (name, command) in catalog.CommandNames.OrderBy(known => known.Key.Length))
         {
-            var endpoint = command.Accept(new CommandEndpoints(group, name, options, json))
-                .WithMetadata([new RequestSizeLimitAttribute(options.MaxBodyBytes), .. options.PoliciesOf(command.CommandType)]);
+            var endpoint = s_map.MakeGenericMethod(command).CreateDelegate<Func<string, RouteHandlerBuilder>>(this)(name)
+                .WithMetadata([new RequestSizeLimitAttribute(options.MaxBodyBytes), .. options.PoliciesOf(command)]);
             if (!described.Add(command))
                 endpoint.ExcludeFromDescription(); // its full name, beside the short one
         }
     }
 
-    public RouteHandlerBuilder Visit<TCommand>(CommandBinding<TCommand> binding)
+    private RouteHandlerBuilder MapCommand<TCommand>(string name)
         where TCommand : notnull => new CommandEndpoint<TCommand, TCommand>(static (command, _) => command, json)
         {
-            Created = options.IsCreating(typeof(TCommand)) ? (request, command) => AddressOf(request, binding, command) : null,
+            Created = options.IsCreating(typeof(TCommand)) ? AddressOf : null,
         }.Map(group, $"commands/{name}");
 
-    /// <summary>The address of the first aggregate that a command names, as seen from that of the command.</summary>
-    private static string AddressOf<TCommand>(HttpRequest request, CommandBinding<TCommand> binding, TCommand command)
+    /// <summary>The address of the first aggregate that a command names, relative to the command's address.</summary>
+    private string AddressOf<TCommand>(HttpRequest request, TCommand command)
         where TCommand : notnull
     {
-        var targets = new List<Target>();
-        binding.Collect(command, targets);
-        return (request.Path.Value!.EndsWith('/') ? "../../" : "../") + AggregateEndpoints.AddressOf(targets[0]);
+        var (category, stream) = catalog.TargetsOf(command)[0];
+        return (request.Path.Value!.EndsWith('/') ? "../../" : "../") + AggregateEndpoints.AddressOf(category, stream);
     }
 }

@@ -1,4 +1,3 @@
-using Daybook.Core.Partition;
 using Microsoft.AspNetCore.Http;
 
 namespace Daybook.AspNetCore;
@@ -12,9 +11,8 @@ internal sealed class CommandRetries(HttpContext context, RequestKey key, Comman
     /// <summary>The id to send a command with: the former one if its tenant has used that.</summary>
     public async ValueTask<CommandId> IdAsync<TCommand>(Func<CommandId, TCommand> commandOf)
         where TCommand : notnull =>
-        key.Former is { } former && await ServedBook.ClientAsync(context).ConfigureAwait(false) is { } client
-        && Found(client, commandOf(former)) is { } command
-        && await client.Recorded.HasUsedAsync(command, former, options, context.RequestAborted).ConfigureAwait(false)
+        key.Former is { } former && await ServedBook.GatewayAsync(context).ConfigureAwait(false) is { } gateway
+        && await gateway.HasUsedAsync(commandOf(former), former, options, context.RequestAborted).ConfigureAwait(false)
             ? former
             : key.Id;
 
@@ -24,14 +22,21 @@ internal sealed class CommandRetries(HttpContext context, RequestKey key, Comman
     public async ValueTask<(TCommand Command, CommandId Id)?> RecordedAsync<TCommand>(IEnumerable<Func<CommandId, TCommand>> readings)
         where TCommand : notnull
     {
-        if (await ServedBook.ClientAsync(context).ConfigureAwait(false) is not { } client)
+        if (await ServedBook.GatewayAsync(context).ConfigureAwait(false) is not { } gateway)
             return null;
         foreach (var (read, id) in from read in readings from id in key.Ids select (read, id))
         {
-            if (Tried(client, read, id) is { } command
-                && await client.Recorded.OfAsync(command, id, options, checksSender: true, context.RequestAborted).ConfigureAwait(false)
-                    is not null)
-                return ((TCommand)command.Command, id);
+            TCommand command;
+            try
+            {
+                command = read(id);
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                continue;
+            }
+            if (await gateway.IsRecordedAsync(command, id, options, context.RequestAborted).ConfigureAwait(false))
+                return (command, id);
         }
         return null;
     }
@@ -40,24 +45,8 @@ internal sealed class CommandRetries(HttpContext context, RequestKey key, Comman
     public async ValueTask<Outcome?> OutcomeAsync(string command)
     {
         var id = key.Announce();
-        return await ServedBook.ClientAsync(context).ConfigureAwait(false) is { } client
-            ? await client.Recorded.OfNameAsync(command, id, options, context.RequestAborted).ConfigureAwait(false)
+        return await ServedBook.GatewayAsync(context).ConfigureAwait(false) is { } gateway
+            ? await gateway.FindOutcomeAsync(command, id, options, context.RequestAborted).ConfigureAwait(false)
             : null;
-    }
-
-    private static SentCommand? Found<TCommand>(BookClient client, TCommand command)
-        where TCommand : notnull => Tried(client, _ => command, default);
-
-    private static SentCommand? Tried<TCommand>(BookClient client, Func<CommandId, TCommand> read, CommandId id)
-        where TCommand : notnull
-    {
-        try
-        {
-            return BookClient.Found(client.Models.Now, read(id));
-        }
-        catch (Exception e) when (e is not OutOfMemoryException)
-        {
-            return null;
-        }
     }
 }

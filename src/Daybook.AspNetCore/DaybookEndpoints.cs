@@ -33,20 +33,19 @@ public static class DaybookEndpoints
         ArgumentNullException.ThrowIfNull(endpoints);
         var options = new DaybookHttpOptions();
         configure?.Invoke(options);
-        var model = endpoints.ServiceProvider.GetKeyedService<BookModel>(options.Book)
+        var catalog = endpoints.ServiceProvider.GetKeyedService<BookCatalog>(options.Book)
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
             $"{nameof(MapDaybook)} needs a book in the host{(options.Book is null ? "" : $" with the key '{options.Book}'")}; " +
             $"call builder.{nameof(DaybookHostingExtensions.AddDaybook)}(…) before the application is built.");
-        options.Check(model.Commands.Select(command => command.CommandType)
-            .Concat(model.Aggregates.Select(aggregate => aggregate.StateType)).ToHashSet());
+        options.Check(catalog.Commands.Concat(catalog.Aggregates.Select(aggregate => aggregate.StateType)).ToHashSet());
         OpenGatewayWarning.Register(endpoints.ServiceProvider, prefix, options);
 
-        var json = new GatewayJson(endpoints.ServiceProvider, model);
+        var json = new GatewayJson(endpoints.ServiceProvider, catalog);
         var group = endpoints.MapGroup(prefix).WithTags("Daybook").WithMetadata(options);
         group.AddEndpointFilter(ProblemFilter.InvokeAsync);
-        CommandEndpoints.Map(group, model.Commands.Where(command => options.ServesCommand(command.CommandType)), options, json);
-        PluginCommands.Map(group, model, options);
-        AggregateEndpoints.Map(group, [.. model.Aggregates.Where(aggregate => options.ServesAggregate(aggregate.StateType))], options,
+        new CommandEndpoints(group, catalog.WithCommands(options.ServesCommand), options, json).Map();
+        PluginCommands.Map(group, catalog, options);
+        AggregateEndpoints.Map(group, [.. catalog.Aggregates.Where(aggregate => options.ServesAggregate(aggregate.StateType))], options,
             json);
         return group;
     }

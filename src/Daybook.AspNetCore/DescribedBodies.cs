@@ -6,9 +6,9 @@ using System.Text.Json.Serialization.Metadata;
 namespace Daybook.AspNetCore;
 
 /// <summary>
-/// Makes the OpenAPI document list the properties that <see cref="BodyCheck"/> requires, without a reference to the package that writes
-/// it. That package reads contracts through a wrapper around the application's resolvers. This resolver acts only behind such a wrapper,
-/// so the application's own endpoints read the same types as before.
+/// Makes the OpenAPI document list the properties that <see cref="BodyValidator"/> requires, without a reference to the package that
+/// writes it. That package reads contracts through a wrapper around the application's resolvers. This resolver acts only behind such a
+/// wrapper, so the application's own endpoints read the same types as before.
 /// </summary>
 internal sealed class DescribedBodies(JsonSerializerOptions application) : IJsonTypeInfoResolver
 {

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 using System.Reflection;
-using Daybook.Core.Model;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Metadata;
@@ -31,8 +30,7 @@ internal static class Descriptions
         endpoint.Add(built =>
         {
             var book = built.Metadata.OfType<DaybookHttpOptions>().LastOrDefault()?.Book;
-            var result = built.ApplicationServices.GetKeyedService<BookModel>(book)?.Commands
-                .FirstOrDefault(binding => binding.CommandType == command)?.Result?.Type;
+            var result = built.ApplicationServices.GetKeyedService<BookCatalog>(book)?.ResultOf(command);
             var body = result is null ? typeof(AcceptedCommand) : typeof(AcceptedCommand<>).MakeGenericType(result);
             built.Metadata.Add(new ProducesResponseTypeMetadata(status, body, ["application/json"]));
         });

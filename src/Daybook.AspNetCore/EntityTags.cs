@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using Daybook.Core.Partition;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
@@ -31,8 +30,7 @@ internal static class EntityTags
             excluded.Add(0);
         if (HasAny(noneMatch))
             (allowed ??= [0]).IntersectWith([0]);
-        allowed?.ExceptWith(excluded);
-        return allowed is null ? VersionConditions.NoneOf(excluded) : VersionConditions.OneOf(allowed);
+        return CommandGateway.Expect(allowed, excluded);
     }
 
     /// <summary>Whether <c>If-Match</c> of a read is absent or matches. The comparison is strong.</summary>

@@ -1,8 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Daybook.Core.Model;
-using Daybook.Core.Serialization;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -17,11 +15,11 @@ internal sealed class GatewayJson
     private readonly JsonSerializerOptions? _formerNames;
 
     /// <param name="services">The container of the application.</param>
-    /// <param name="model">The book's model; null for bodies that are not its commands.</param>
-    public GatewayJson(IServiceProvider services, BookModel? model)
+    /// <param name="catalog">The book's catalog; null for bodies that are not its commands.</param>
+    public GatewayJson(IServiceProvider services, BookCatalog? catalog)
     {
         var application = OfApplication(services);
-        var book = (model?.Codec.Serializer as JsonEventSerializer)?.Options;
+        var book = catalog?.Json;
         var resolver = ResolverOf(application, book?.TypeInfoResolver);
         Strict = new JsonSerializerOptions(application)
         {
@@ -34,7 +32,7 @@ internal sealed class GatewayJson
         };
         Responses = new JsonSerializerOptions(application) { TypeInfoResolver = resolver.WithAddedModifier(WriteRequiredMembers) };
         Lenient = [Responses, .. book is null ? [] : new[] { book }];
-        if (model is not null && (Strict.PropertyNamingPolicy != JsonNamingPolicy.CamelCase || !Strict.PropertyNameCaseInsensitive))
+        if (catalog is not null && (Strict.PropertyNamingPolicy != JsonNamingPolicy.CamelCase || !Strict.PropertyNameCaseInsensitive))
             _formerNames = new(Strict) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase, PropertyNameCaseInsensitive = true };
     }
 
@@ -49,18 +47,17 @@ internal sealed class GatewayJson
 
     /// <summary>Reads a body. Clients of earlier releases name its members in camel case, whatever the application has chosen.</summary>
     /// <exception cref="HttpProblemException">400: it is not valid; the message uses the application's names.</exception>
-    public T Parse<T>(MemoryStream body)
-        where T : notnull
+    public object Parse(MemoryStream body, Type type)
     {
         try
         {
-            return JsonBody.Parse<T>(body, Strict);
+            return JsonBody.Parse(body, type, Strict);
         }
         catch (HttpProblemException e) when (e.IsAboutJson && _formerNames is not null)
         {
             try
             {
-                return JsonBody.Parse<T>(body, _formerNames);
+                return JsonBody.Parse(body, type, _formerNames);
             }
             catch (HttpProblemException)
             {

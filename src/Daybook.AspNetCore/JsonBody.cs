@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Daybook.Core.Model;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -22,20 +21,18 @@ public static class JsonBody
     {
         ArgumentNullException.ThrowIfNull(request);
         using var body = await BufferedAsync(request).ConfigureAwait(false);
-        return Parse<T>(body, json);
+        return (T)Parse(body, typeof(T), json);
     }
 
     /// <summary>A body as a value; it can be read several times.</summary>
     /// <exception cref="HttpProblemException">400: it is not JSON, or no such value; the message names the field.</exception>
-    internal static T Parse<T>(MemoryStream body, JsonSerializerOptions json)
-        where T : notnull
+    internal static object Parse(MemoryStream body, Type type, JsonSerializerOptions json)
     {
         try
         {
-            var value = Deserialize<T>(body, json);
-            if (json.RespectRequiredConstructorParameters || json.RespectNullableAnnotations)
-                new BodyCheck(json).Run(body, typeof(T));
-            return UnsettableMembers.Loss(value, body, json.GetTypeInfo(typeof(T))) is { } loss ? throw Malformed(loss, null) : value;
+            var value = Deserialize(body, type, json);
+            new BodyValidator(json).Validate(body.GetBuffer().AsMemory(0, (int)body.Length), type, value);
+            return value;
         }
         catch (JsonException e)
         {
@@ -48,11 +45,10 @@ public static class JsonBody
     }
 
     /// <summary>The same with no check but those of the options, and with the exceptions of System.Text.Json.</summary>
-    internal static T Deserialize<T>(MemoryStream body, JsonSerializerOptions json)
-        where T : notnull
+    internal static object Deserialize(MemoryStream body, Type type, JsonSerializerOptions json)
     {
         body.Position = 0;
-        return JsonSerializer.Deserialize<T>(body, json) ?? throw Malformed("The body is null.", "$");
+        return JsonSerializer.Deserialize(body, type, json) ?? throw Malformed("The body is null.", "$");
     }
 
     /// <summary>The body in memory.</summary>

@@ -1,8 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json;
-using Daybook.Core.Model;
-using Daybook.Core.Partition;
-using Daybook.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
@@ -15,35 +11,35 @@ namespace Daybook.AspNetCore;
 /// <param name="services">The container of the application.</param>
 /// <param name="program">What the program itself has registered.</param>
 /// <param name="options">What is served.</param>
-internal sealed class PluginCommands(IServiceProvider services, BookModel program, DaybookHttpOptions options)
+internal sealed class PluginCommands(IServiceProvider services, BookCatalog program, DaybookHttpOptions options)
 {
-    private readonly HashSet<Type> _own = [.. program.Commands.Select(command => command.CommandType)];
+    private readonly HashSet<Type> _own = [.. program.Commands];
 
-    // What is known of a model ends with it, so that the types of a plugin can leave memory.
-    private readonly ConditionalWeakTable<BookModel, Served> _models = [];
+    // What is known of a catalog ends with it, so that the types of a plugin can leave memory.
+    private readonly ConditionalWeakTable<BookCatalog, Served> _served = [];
 
-    public static void Map(RouteGroupBuilder group, BookModel program, DaybookHttpOptions options) =>
+    public static void Map(RouteGroupBuilder group, BookCatalog program, DaybookHttpOptions options) =>
         group.MapPost("commands/{name}", new PluginCommands(((IEndpointRouteBuilder)group).ServiceProvider, program, options).SendAsync)
             .WithMetadata([new RequestSizeLimitAttribute(options.MaxBodyBytes), .. options.PluginPolicies])
             .ExcludeFromDescription();
 
     private async Task<IResult> SendAsync(string name, HttpContext context, CancellationToken cancellationToken)
     {
-        // null in a client of silos, which has no plugins
-        var book = services.GetKeyedService<HostedBook>(options.Book)?.Opened.Client;
-        var served = In(book?.Models.Now ?? program);
-        if (!served.Names.Known.ContainsKey(name) && !MayBeOfRemovedPlugin(book, context.Request))
-            served.Names.Find(name);
+        var local = services.GetKeyedService<IBookHost>(options.Book)?.Local; // null in a client of silos, which has no plugins
+        var gateway = local is null ? null : CommandGateway.Of(local);
+        var served = In(gateway?.Catalog ?? program);
+        if (!served.Catalog.CommandNames.ContainsKey(name) && !MayBeOfRemovedPlugin(gateway, context.Request))
+            served.Catalog.Command(name);
         var given = CommandHeaders.OptionsOf(context.Request) with { Tenant = options.TenantOf(context) };
         var key = RequestKey.Of(context.Request, given.Tenant);
         using var body = await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false);
         // Rejected only after the headers are checked, as an unknown name is, so that the response does not reveal it.
-        if (!served.Names.Known.ContainsKey(name) && IsRegistered(name, book!.Models.Now))
-            served.Names.Find(name);
+        if (!served.Catalog.CommandNames.ContainsKey(name) && gateway!.Catalog.HasCommandLike(name))
+            served.Catalog.Command(name);
         Outcome outcome;
         try
         {
-            outcome = await book!.SendAsync(model => In(model).Read(name, body), key.Announce(), given, name, cancellationToken)
+            outcome = await gateway!.SendAsync(name, catalog => In(catalog).Read(name, body), key.Announce(), given, cancellationToken)
                 .ConfigureAwait(false);
         }
         catch (HttpProblemException e) when (e.Status == StatusCodes.Status400BadRequest)
@@ -52,39 +48,31 @@ internal sealed class PluginCommands(IServiceProvider services, BookModel progra
             if (!e.IsAboutJson && await retries.OutcomeAsync(name).ConfigureAwait(false) is { } found)
                 outcome = found;
             else if (await retries.RecordedAsync(served.LenientReadings(name, body)).ConfigureAwait(false) is var (command, id))
-                outcome = await book!.SendAsync(command, id, given, cancellationToken).ConfigureAwait(false);
+                outcome = await local!.SendAsync(command, id, given, cancellationToken).ConfigureAwait(false);
             else
                 throw;
         }
-        return new OutcomeResult(outcome) { Json = In(book!.Models.Now).Json.Responses };
+        return new OutcomeResult(outcome) { Json = In(gateway!.Catalog).Json.Responses };
     }
 
     /// <summary>Whether a request may be the retry of a command whose handler is gone.</summary>
-    private bool MayBeOfRemovedPlugin(BookClient? book, HttpRequest request) =>
-        options.ServesPlugins && book is { Models.MayChange: true } && request.Headers.ContainsKey(CommandHeaders.IdempotencyKey);
+    private bool MayBeOfRemovedPlugin(CommandGateway? gateway, HttpRequest request) =>
+        options.ServesPlugins && gateway is { CatalogMayChange: true } && request.Headers.ContainsKey(CommandHeaders.IdempotencyKey);
 
-    private static bool IsRegistered(string name, BookModel model) =>
-        model.Commands.Any(command => CommandFingerprint.NameOf(command.CommandType) == RecordedOutcomes.ShortName(name));
+    private Served In(BookCatalog catalog) => _served.GetValue(catalog, _ => new Served(
+        catalog.WithCommands(command => _own.Contains(command) ? options.ServesCommand(command) : options.ServesPluginCommand(command)),
+        new GatewayJson(services, catalog)));
 
-    private Served In(BookModel model) => _models.GetValue(model, _ => new Served(
-        new CommandNames([.. model.Commands.Where(command => _own.Contains(command.CommandType)
-            ? options.ServesCommand(command.CommandType)
-            : options.ServesPluginCommand(command.CommandType))]),
-        new GatewayJson(services, model)));
-
-    /// <summary>The commands of one model that are served, and how they are read.</summary>
-    private sealed record Served(CommandNames Names, GatewayJson Json)
+    /// <summary>The commands of one catalog that are served, and how they are read.</summary>
+    private sealed record Served(BookCatalog Catalog, GatewayJson Json)
     {
-        public SentCommand Read(string name, MemoryStream body) => Names.Find(name).Accept(new Reader(body, Json, Lenient: null));
+        public (Type, object) Read(string name, MemoryStream body)
+        {
+            var type = Catalog.Command(name);
+            return (type, Json.Parse(body, type));
+        }
 
-        public IEnumerable<Func<CommandId, object>> LenientReadings(string name, MemoryStream body) => Json.Lenient.Select(
-            lenient => (Func<CommandId, object>)(_ => Names.Find(name).Accept(new Reader(body, Json, lenient)).Command));
-    }
-
-    private sealed record Reader(MemoryStream Body, GatewayJson Json, JsonSerializerOptions? Lenient) : ICommandVisitor<SentCommand>
-    {
-        public SentCommand Visit<TCommand>(CommandBinding<TCommand> binding)
-            where TCommand : notnull => new SentCommand<TCommand>(
-                binding, Lenient is null ? Json.Parse<TCommand>(Body) : JsonBody.Deserialize<TCommand>(Body, Lenient));
+        public IEnumerable<Func<CommandId, object>> LenientReadings(string name, MemoryStream body) =>
+            Json.Lenient.Select(lenient => (Func<CommandId, object>)(_ => JsonBody.Deserialize(body, Catalog.Command(name), lenient)));
     }
 }

@@ -38,7 +38,7 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
     public CommandId Announce()
     {
         if (Former is { } former)
-            FormerIds.Set(Id, former);
+            CommandGateway.SetFormerId(Id, former);
         return Id;
     }
 

@@ -11,11 +11,11 @@ internal static class ServedBook
     public static IDaybook Of(HttpContext context) => context.RequestServices.GetRequiredKeyedService<IDaybook>(OptionsOf(context)?.Book);
 
     /// <summary>False in a client of silos whose application has replaced the injected book.</summary>
-    public static bool IsConnected(HttpContext context) => ConnectionOf(context) is not null;
+    public static bool IsConnected(HttpContext context) => HostOf(context) is not null;
 
-    /// <summary>What reaches its partitions; null unless <see cref="IsConnected"/>.</summary>
-    public static async ValueTask<BookClient?> ClientAsync(HttpContext context) =>
-        ConnectionOf(context) is { } book ? await book.ConnectedAsync(context.RequestAborted).ConfigureAwait(false) : null;
+    /// <summary>Its gateway; null unless <see cref="IsConnected"/>.</summary>
+    public static async ValueTask<CommandGateway?> GatewayAsync(HttpContext context) =>
+        HostOf(context) is { } host ? await CommandGateway.OfAsync(host, context.RequestAborted).ConfigureAwait(false) : null;
 
     /// <summary>On whose behalf a command is sent; null for nobody's.</summary>
     public static string? TenantOf(HttpContext context) => OptionsOf(context)?.TenantOf(context);
@@ -28,6 +28,6 @@ internal static class ServedBook
     /// <summary>The options of the gateway; null for an endpoint outside of one.</summary>
     public static DaybookHttpOptions? OptionsOf(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<DaybookHttpOptions>();
 
-    private static IConnectedBook? ConnectionOf(HttpContext context) =>
-        Of(context) as IConnectedBook ?? context.RequestServices.GetKeyedService<HostedBook>(OptionsOf(context)?.Book);
+    private static IBookHost? HostOf(HttpContext context) =>
+        IBookHost.Of(Of(context)) ?? context.RequestServices.GetKeyedService<HostedBook>(OptionsOf(context)?.Book);
 }

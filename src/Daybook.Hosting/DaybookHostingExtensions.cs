@@ -64,6 +64,7 @@ public static class DaybookHostingExtensions
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<HostedBook>(key));
         book.AddToHost(services, key);
         services.AddKeyedSingleton(key, (_, _) => book.BuildModel());
+        services.AddKeyedSingleton(key, (_, _) => book.Setup.BuildCatalog());
         services.AddKeyedSingleton<IDaybook>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));
         services.AddKeyedSingleton<IReadModelSource>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));
         services.AddKeyedSingleton<IBookHost>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));

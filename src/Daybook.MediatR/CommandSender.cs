@@ -1,4 +1,3 @@
-using Daybook.Reactions;
 using Daybook.Scheduling;
 
 namespace Daybook.MediatR;
@@ -16,6 +15,6 @@ internal sealed class CommandSender(IDaybook book, Scheduler scheduler, IService
         if (delivery is not null && command is not IIdentifiedCommand)
             return delivery.SendAsync(command, cancellationToken);
         var id = command is IIdentifiedCommand identified ? identified.CommandId : new CommandId(scheduler.NewId());
-        return book.SendAsync(command, id, delivery?.Options ?? CurrentReaction.Options, cancellationToken);
+        return book.SendAsync(command, id, delivery?.Options ?? CommandGateway.AmbientOptions, cancellationToken);
     }
 }

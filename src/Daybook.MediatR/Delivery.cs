@@ -22,7 +22,7 @@ internal sealed class Delivery : IDisposable
     internal ReactionContext Context { get; }
 
     /// <summary>The event's tenant, correlation and cause.</summary>
-    internal CommandOptions? Options { get; } = CurrentReaction.Options;
+    internal CommandOptions? Options { get; } = CommandGateway.AmbientOptions;
 
     internal static Delivery Begin(ReactionContext context, IServiceProvider scope)
     {

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Daybook.Core.Model;
 using Daybook.Reactions;
 using MediatR;
 using Microsoft.Extensions.DependencyInjection;
@@ -34,10 +33,9 @@ public static class MediatRBuilderExtensions
                 "the book.");
         foreach (var handler in handlers)
         {
-            book.AddHandler(RequestHandlers.Of(ClassOf(handler), handler.ServiceType));
+            RequestHandlers.Add(book, ClassOf(handler), handler.ServiceType);
             services.Remove(handler);
-            RetryBehaviors.Add(services, handler.ServiceType.GetGenericArguments());
-            services.AddTransient(handler.ServiceType, BookHandlerOf(handler.ServiceType.GetGenericArguments()));
+            AddSender(services, handler.ServiceType);
         }
         services.TryAddSingleton<RecordedDecisions>();
         services.TryAddTransient(scope => new CommandSender(scope.GetRequiredService<IDaybook>(), book.Scheduler, scope));
@@ -58,11 +56,23 @@ public static class MediatRBuilderExtensions
     private static bool Decides(Type service) =>
         service is { IsGenericType: true, ContainsGenericParameters: false }
             && service.GetGenericTypeDefinition() == typeof(IRequestHandler<,>)
-        && HandlerFinder.IsDecision(service.GetGenericArguments()[1]);
+        && service.GetGenericArguments()[1] is var response
+        && (response == typeof(Decision) || (response.IsGenericType && response.GetGenericTypeDefinition() == typeof(Decision<>)));
 
-    private static Type BookHandlerOf(Type[] commandAndDecision) => HandlerFinder.ResultOf(commandAndDecision[1]) is { } result
-        ? typeof(BookRequestHandler<,>).MakeGenericType(commandAndDecision[0], result)
-        : typeof(BookRequestHandler<>).MakeGenericType(commandAndDecision[0]);
+    /// <summary>Registers a handler that sends the command to the book. If the command has an id, it also registers a
+    /// <see cref="RetryBehavior{TCommand, TResponse}"/> around all other behaviors.</summary>
+    private static void AddSender(IServiceCollection services, Type service)
+    {
+        var (command, decision) = (service.GetGenericArguments()[0], service.GetGenericArguments()[1]);
+        var (handler, behavior) = decision.IsGenericType
+            ? (typeof(BookRequestHandler<,>), typeof(ResultRetryBehavior<,>))
+            : (typeof(BookRequestHandler<>), typeof(DecisionRetryBehavior<>));
+        Type[] commandAndResult = [command, .. decision.GetGenericArguments()];
+        services.AddTransient(service, handler.MakeGenericType(commandAndResult));
+        if (command.IsAssignableTo(typeof(IIdentifiedCommand)))
+            services.Insert(0, ServiceDescriptor.Transient(
+                typeof(IPipelineBehavior<,>).MakeGenericType(command, decision), behavior.MakeGenericType(commandAndResult)));
+    }
 
     private static Type ClassOf(ServiceDescriptor handler) => handler.ImplementationType
         ?? throw new DaybookException(ErrorCode.InvalidArgument,

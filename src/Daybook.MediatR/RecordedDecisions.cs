@@ -1,9 +1,7 @@
-using Daybook.Core.Model;
-
 namespace Daybook.MediatR;
 
 /// <summary>Reads what a command has recorded, for callers that ask for the decision.</summary>
-internal sealed class RecordedDecisions(IDaybook book, BookModel model)
+internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
 {
     /// <summary>The refusal of a command, or the events of an accepted one.</summary>
     /// <exception cref="DaybookException">It was not decided, or nobody knows.</exception>
@@ -22,22 +20,20 @@ internal sealed class RecordedDecisions(IDaybook book, BookModel model)
         CancellationToken cancellationToken)
         where TCommand : notnull
     {
-        var targets = new List<Target>();
-        model.Command<TCommand>().Collect(command, targets);
-        var streams = targets.Select(target => target.Stream).Distinct().ToArray();
+        var streams = catalog.TargetsOf(command).Select(target => target.Stream).Distinct().ToArray();
         var events = streams.Length == 1
             ? await OfStreamAsync(streams[0], accepted, cancellationToken).ConfigureAwait(false)
             : await OfStreamsAsync(streams, accepted, cancellationToken).ConfigureAwait(false);
-        await model.Codec.Personal.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
         // A tagged event is in the stream of each tag, but was emitted once.
         events.RemoveAll(e => e.Tags?.FirstOrDefault(tag => streams.Contains(new StreamId(tag))) is { } first && first != e.Stream.Value);
-        var known = events.Where(e => !model.Codec.IsIgnored(e.Type)).OrderBy(e => Array.IndexOf(streams, e.Stream))
-            .ThenBy(e => e.Version.Value);
-        return known.Aggregate(Decision.Nothing, (decision, e) =>
-            streams.Length == 1 ? decision.And(Read(e)) : decision.On(e.Stream).Emit(Read(e)));
+        var decision = Decision.Nothing;
+        foreach (var e in events.OrderBy(e => Array.IndexOf(streams, e.Stream)).ThenBy(e => e.Version.Value))
+        {
+            if (await catalog.DecodeAsync(e, cancellationToken).ConfigureAwait(false) is { } body)
+                decision = streams.Length == 1 ? decision.And(body) : decision.On(e.Stream).Emit(body);
+        }
+        return decision;
     }
-
-    private object Read(RecordedEvent recorded) => model.Codec.Read(recorded.Type, recorded.Data.Span);
 
     private async ValueTask<List<RecordedEvent>> OfStreamAsync(StreamId stream, Outcome.Accepted accepted,
         CancellationToken cancellationToken)

@@ -25,25 +25,11 @@ internal abstract class RetryBehavior<TCommand, TResponse>(IServiceProvider serv
         TCommand request, RequestHandlerDelegate<TResponse> next, CancellationToken cancellationToken)
     {
         var id = ((IIdentifiedCommand)request).CommandId;
-        if (id.IsEmpty || services.GetService<IDaybook>() is not IConnectedBook book)
+        if (id.IsEmpty || IBookHost.Of(services.GetRequiredService<IDaybook>()) is not { } host)
             return await NextAsync(next, cancellationToken).ConfigureAwait(false);
-        // Asked first, since afterwards a first attempt whose behavior failed late would look like a retry.
-        var client = await book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        var recorded = await client.Recorded.OfAsync(
-            BookClient.Found(client.Models.Now, request), id, CommandOptions.None, checksSender: false, cancellationToken)
-            .ConfigureAwait(false);
-        try
-        {
-            var response = await NextAsync(next, cancellationToken).ConfigureAwait(false);
-            if (recorded is not Outcome.Accepted || ReasonOf(response) is not { } reason || AccessDenial.IsSuggestedBy(reason))
-                return response;
-        }
-        catch (Exception e) when (recorded is Outcome.Accepted && RecordedOutcomes.MayOverrule(e, cancellationToken)
-            && !AccessDenial.IsSuggestedBy(e.GetType().Name))
-        {
-            CommandPassage.LogOverruled(client.Models.Objects.Logger, e, typeof(TCommand).Name, id);
-        }
-        return await HandleAuthorizedAsync(request, cancellationToken).ConfigureAwait(false);
+        var gateway = await CommandGateway.OfAsync(host, cancellationToken).ConfigureAwait(false);
+        return await gateway.RunPipelineAsync(request, id, () => NextAsync(next, cancellationToken), ReasonOf,
+            () => HandleAuthorizedAsync(request, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The reason of a rejection; null for any other response.</summary>
@@ -59,7 +45,7 @@ internal abstract class RetryBehavior<TCommand, TResponse>(IServiceProvider serv
         Func<Task<TResponse>> handle =
             () => services.GetRequiredService<IRequestHandler<TCommand, TResponse>>().Handle(request, cancellationToken);
         return services.GetServices<IPipelineBehavior<TCommand, TResponse>>()
-            .Where(behavior => AccessDenial.IsSuggestedBy(behavior.GetType().Name)).Reverse()
+            .Where(behavior => CommandGateway.Authorizes(behavior.GetType())).Reverse()
             .Aggregate(handle, (inner, behavior) => () => CallAsync(behavior, request, inner, cancellationToken))();
     }
 

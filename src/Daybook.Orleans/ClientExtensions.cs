@@ -54,6 +54,7 @@ public static class ClientExtensions
             provider.GetRequiredService<ILoggerFactory>()));
         services.AddHostedService(provider => provider.GetRequiredService<ClientBook>());
         services.AddSingleton(_ => book.BuildModel());
+        services.AddSingleton(_ => book.Setup.BuildCatalog());
         services.AddSingleton<IDaybook>(provider => provider.GetRequiredService<ClientBook>());
         services.AddSingleton<IEventStore>(provider => provider.GetRequiredService<ClientBook>().Streams);
         services.AddSingleton<IProjections>(provider => provider.GetRequiredService<ClientBook>());

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using Daybook.Core.Model;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook;
@@ -7,11 +5,6 @@ namespace Daybook;
 /// <summary>What other packages of Daybook register with a book, and applications do not.</summary>
 internal static class InternalRegistrations
 {
-    /// <summary>Registers a handler that was written for another library.</summary>
-    [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
-    public static DaybookBuilder AddHandler(this DaybookBuilder builder, HandlerCode code) =>
-        builder.Register(model => model.AddHandler(code));
-
     /// <summary>Registers an event type that no state needs to take.</summary>
     public static DaybookBuilder AddEventType(this DaybookBuilder builder, Type type) =>
         builder.Register(model => model.AddUnchangingEvent(type));

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Daybook.Core.Model;
 using Daybook.Orleans.Partitions;
 using Orleans.Metadata;
 using Orleans.Placement;
@@ -23,7 +22,7 @@ internal sealed class AggregatePlacement : PlacementStrategy
         Dictionary<string, string> properties)
     {
         base.PopulateGrainProperties(services, grainClass, grainType, properties);
-        properties[Property] = AggregateModel.CategoryOf(StateOf(grainClass));
+        properties[Property] = AggregateInfo.CategoryOf(StateOf(grainClass));
     }
 
     private static Type StateOf(Type grainClass)

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Scheduling;
 using Orleans.Storage;
@@ -10,16 +9,16 @@ namespace Daybook.Orleans.Grains;
 /// An aggregate as one activation of a grain knows it. Continues where it was called, so that it runs on the activation's own scheduler:
 /// only there does <see cref="Known"/> change.
 /// </summary>
-internal sealed class GrainAggregate<TState>(IDaybook book, BookModel model, Scheduler scheduler, string key)
+internal sealed class GrainAggregate<TState>(IDaybook book, BookCatalog catalog, Scheduler scheduler, string key)
     where TState : class
 {
     private const int Attempts = 3;
 
-    private readonly AggregateModel _aggregate = model.Aggregate(typeof(TState));
+    private readonly AggregateInfo _aggregate = catalog.Aggregate(typeof(TState));
     private readonly AsyncLock _raising = new(scheduler);
 
     /// <summary>The newest state that was read or made here.</summary>
-    public Aggregate<TState> Known { get; private set; } = new(model.Aggregate(typeof(TState)).StreamOf(key), StreamVersion.None, null);
+    public Aggregate<TState> Known { get; private set; } = new(catalog.Aggregate(typeof(TState)).StreamOf(key), StreamVersion.None, null);
 
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
@@ -31,7 +30,7 @@ internal sealed class GrainAggregate<TState>(IDaybook book, BookModel model, Sch
     public async Task RaiseAsync(IEnumerable<object> events, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(events);
-        var (before, stored) = (Known, events.Select(model.Codec.Encode).ToArray());
+        var (before, stored) = (Known, events.Select(catalog.Encode).ToArray());
         using var turn = await _raising.EnterAsync(cancellationToken);
         if (Known.Version != before.Version)
             throw new DaybookException(ErrorCode.VersionMismatch,
@@ -41,7 +40,7 @@ internal sealed class GrainAggregate<TState>(IDaybook book, BookModel model, Sch
         {
             case Outcome.Accepted accepted:
                 if (Known.Version < accepted.Version)
-                    Known = before with { Version = accepted.Version, State = Fold(before.State, stored) };
+                    Known = before with { Version = accepted.Version, State = _aggregate.Fold(before.State, stored) };
                 break;
             case Outcome.Conflict conflict:
                 throw new InconsistentStateException(
@@ -61,10 +60,8 @@ internal sealed class GrainAggregate<TState>(IDaybook book, BookModel model, Sch
     {
         await foreach (var recorded in book.Streams.ReadAsync(Known.Stream, from, direction, cancellationToken))
         {
-            if (model.Codec.IsIgnored(recorded.Type))
-                continue;
-            await model.Codec.Personal.PrepareAsync(recorded, cancellationToken);
-            yield return new ProjectedEvent(model.Codec.Read(recorded.Type, recorded.Data.Span), recorded);
+            if (await catalog.DecodeAsync(recorded, cancellationToken) is { } body)
+                yield return new ProjectedEvent(body, recorded);
         }
     }
 
@@ -85,14 +82,5 @@ internal sealed class GrainAggregate<TState>(IDaybook book, BookModel model, Sch
             }
         }
         return outcome;
-    }
-
-    /// <summary>The partition has folded the same events before it took them.</summary>
-    private TState? Fold(TState? state, EventData[] events)
-    {
-        var kept = _aggregate.Form.Keep(state);
-        foreach (var e in events)
-            _aggregate.TryFold(ref kept, model.Codec.Take(e).Read);
-        return (TState?)_aggregate.Form.Open(kept);
     }
 }

@@ -1,4 +1,3 @@
-using Daybook.Core.Model;
 using Daybook.Orleans.Grains;
 using Daybook.Orleans.Partitions;
 using Daybook.Projections;
@@ -34,7 +33,7 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
     protected LedgerGrain()
     {
         _silo = ServiceProvider.GetRequiredService<SiloPartitions>();
-        _aggregate = new GrainAggregate<TState>(_silo.Book, _silo.Book.Model, _silo.Scheduler, this.GetPrimaryKeyString());
+        _aggregate = new(_silo.Book, CommandGateway.Of(_silo.Book).Catalog, _silo.Scheduler, this.GetPrimaryKeyString());
         GrainContext.ObservableLifecycle.Subscribe(nameof(LedgerGrain), GrainLifecycleStage.SetupState, RefreshAsync);
     }
 
@@ -112,5 +111,5 @@ public static class LedgerGrain
     /// <c>grains.GetGrain&lt;IAccountGrain&gt;(LedgerGrain.KeyOf(accountId))</c>. A string is its own text.</summary>
     /// <param name="key">The aggregate's key, as it stands in commands.</param>
     /// <exception cref="DaybookException">It cannot be the key of an aggregate (<see cref="ErrorCode.InvalidArgument"/>).</exception>
-    public static string KeyOf(object key) => KeyText.Of(key);
+    public static string KeyOf(object key) => AggregateInfo.FormatKey(key);
 }

@@ -73,7 +73,7 @@ public sealed class SentValueTests
     [InlineData("""{"fund":"a","sum":{"amount":0}}""", false)]
     public void Body_of_a_request_may_not_lose_a_member(string json, bool isLost)
     {
-        using var body = new MemoryStream(Encoding.UTF8.GetBytes(json));
+        var body = Encoding.UTF8.GetBytes(json);
         var command = JsonSerializer.Deserialize<Pay>(json, JsonSerializerOptions.Web)!;
         Assert.Equal(isLost, UnsettableMembers.Loss(command, body, JsonSerializerOptions.Web.GetTypeInfo(typeof(Pay))) is not null);
     }

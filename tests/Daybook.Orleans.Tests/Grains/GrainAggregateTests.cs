@@ -62,5 +62,6 @@ public sealed class GrainAggregateTests
 
     private static ValueTask<Book> OpenAsync() => new DaybookBuilder().UseMemory().AddHandlers(typeof(PurseHandlers)).OpenAsync();
 
-    private static GrainAggregate<Purse> PurseOf(Book book, IDaybook through) => new(through, book.Model, Scheduler.ThreadPool, "a");
+    private static GrainAggregate<Purse> PurseOf(Book book, IDaybook through) =>
+        new(through, BookCatalog.Of(book.Model), Scheduler.ThreadPool, "a");
 }

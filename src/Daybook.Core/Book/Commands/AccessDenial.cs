@@ -30,9 +30,3 @@ internal static class AccessDenial
         return Array.Exists(words, word => letters.Contains(word, StringComparison.OrdinalIgnoreCase));
     }
 }
-
-/// <summary>An exception that may or may not deny access, such as one that carries an HTTP status.</summary>
-internal interface IAccessError
-{
-    bool DeniesAccess { get; }
-}

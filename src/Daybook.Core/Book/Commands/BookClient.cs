@@ -23,6 +23,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <summary>Finds the outcomes of earlier attempts.</summary>
     public RecordedOutcomes Recorded => field ??= new(models, partitions);
 
+    /// <summary>What adapters send commands through.</summary>
+    public CommandGateway Gateway => field ??= new(this);
+
     /// <summary>What is registered now.</summary>
     public CurrentModel Models => models;
 

@@ -58,7 +58,7 @@ internal sealed partial class CommandPassage(
         }
         catch (Exception e)
         {
-            var isAllowed = RecordedOutcomes.MayOverrule(e, cancellationToken) && !AccessDenial.IsSuggestedBy(e.GetType().Name);
+            var isAllowed = RecordedOutcomes.MayOverruleBehavior(e, cancellationToken);
             if (await OverruleAsync(step, options, e, isAllowed).ConfigureAwait(false) is { } recorded)
                 return Logged(recorded, e);
             throw;

@@ -16,6 +16,10 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
     public static bool MayOverrule(Exception failure, CancellationToken cancellationToken) =>
         !(failure is OperationCanceledException && cancellationToken.IsCancellationRequested) && !AccessDenial.Is(failure);
 
+    /// <summary>The same for the exception of a behavior, where a hint of authorization in its name is enough to let it stand.</summary>
+    public static bool MayOverruleBehavior(Exception failure, CancellationToken cancellationToken) =>
+        MayOverrule(failure, cancellationToken) && !AccessDenial.IsSuggestedBy(failure.GetType().Name);
+
     /// <summary>The name of a command without its namespace and the types around it, as fingerprints have it.</summary>
     public static string ShortName(string name) => name[(name.AsSpan().LastIndexOfAny('.', '+') + 1)..];
 

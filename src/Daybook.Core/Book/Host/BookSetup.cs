@@ -1,3 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using System.Reflection;
+using Daybook.Core.Model;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook;
@@ -16,6 +20,18 @@ internal sealed class BookSetup(DaybookBuilder builder)
 
     /// <summary>The plugins; null for none.</summary>
     public IBookExtension? Extension => builder.Extension;
+
+    /// <summary>Describes what the application has registered. Nothing can be registered afterwards.</summary>
+    /// <exception cref="DaybookException">An option or registration is wrong; the message names it.</exception>
+    public BookCatalog BuildCatalog() => BookCatalog.Of(builder.BuildModel());
+
+    /// <summary>Registers a handler that was written for another library.</summary>
+    /// <param name="constructor">Its parameters are those of a handler, without the command.</param>
+    /// <param name="command">The type of the commands.</param>
+    /// <param name="call">Given the command and the constructor's arguments, builds the call that returns the decision.</param>
+    [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
+    public void AddHandler(ConstructorInfo constructor, Type command, Func<Expression, IEnumerable<Expression>, Expression> call) =>
+        builder.Register(model => model.AddHandler(new HandlerCode(constructor, command, constructor.GetParameters(), call)));
 
     public void UseTiers(TierFactory tiers) => builder.Tiers = tiers;
 

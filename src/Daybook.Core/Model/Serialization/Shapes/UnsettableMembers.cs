@@ -14,11 +14,10 @@ internal static class UnsettableMembers
     /// <param name="body">What it was read from.</param>
     /// <param name="contract">How it was read.</param>
     /// <returns>The member that the body gives and the value has lost, with the remedy; null if there is none.</returns>
-    public static string? Loss(object value, MemoryStream body, JsonTypeInfo contract) =>
-        s_shapes.GetValue(contract, ShapeOf) is { } shape ? Loss(value, body.ToArray(), contract, shape) : null;
-
-    private static string? Loss(object value, byte[] body, JsonTypeInfo contract, Shape shape) =>
-        BodyCheck.IsSuspect(shape, body) ? BodyCheck.Loss(shape, body, () => JsonSerializer.SerializeToUtf8Bytes(value, contract)) : null;
+    public static string? Loss(object value, ReadOnlySpan<byte> body, JsonTypeInfo contract) =>
+        s_shapes.GetValue(contract, ShapeOf) is { } shape && BodyCheck.IsSuspect(shape, body)
+            ? BodyCheck.Loss(shape, body, () => JsonSerializer.SerializeToUtf8Bytes(value, contract))
+            : null;
 
     private static Shape? ShapeOf(JsonTypeInfo contract)
     {

@@ -1,24 +1,24 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Reflection;
 using System.Text;
 using System.Text.Json;
-using Daybook.Core.Model;
 
-namespace Daybook.AspNetCore;
+namespace Daybook.Core.Model;
 
 /// <summary>Reads the key in an address as a command's body would hold it. The name of a stream may spell a key differently: a GUID in
 /// lower case, a date with its month first, an enum member by its name.</summary>
 /// <param name="aggregate">Knows the types of its keys.</param>
 /// <param name="json">How bodies are read.</param>
-internal sealed class TypedKeys(AggregateModel aggregate, JsonSerializerOptions json)
+[RequiresUnreferencedCode(TypeReflection.Needed)]
+[RequiresDynamicCode(TypeReflection.Needed)]
+internal sealed class KeyParser(AggregateModel aggregate, JsonSerializerOptions json)
 {
-    private static readonly MethodInfo s_parse = typeof(TypedKeys).GetMethod(nameof(Parse), BindingFlags.NonPublic | BindingFlags.Static)!;
-
-    /// <summary>Whether any key of the aggregate is more than a text.</summary>
-    public bool Exist { get; } = aggregate.KeyTypes.Exists(types => Array.Exists(types, type => type != typeof(string)));
+    private static readonly MethodInfo s_parse = typeof(KeyParser).GetMethod(nameof(ParseAs),
+        BindingFlags.NonPublic | BindingFlags.Static)!;
 
     /// <summary>The keys that a text stands for, and that may name another stream than the text itself.</summary>
-    public IEnumerable<object> Of(string text) =>
+    public IEnumerable<object> Parse(string text) =>
         from types in aggregate.KeyTypes
         let key = types is [var type] ? KeyOf(text, type) : JoinedKeyOf(PartsOf(text), types)
         where key is not null && (KeyText.Of(key) != text || KeyText.HasTwoSpellings(key))
@@ -65,7 +65,7 @@ internal sealed class TypedKeys(AggregateModel aggregate, JsonSerializerOptions 
         return type.GetConstructor([only.PropertyType])?.Invoke([inner]) ?? inner;
     }
 
-    private static T Parse<T>(string text)
+    private static T ParseAs<T>(string text)
         where T : IParsable<T> => T.Parse(text, CultureInfo.InvariantCulture);
 
     /// <summary>Null where the text is not a key of the type. The type's own code decides that, with any exception.</summary>

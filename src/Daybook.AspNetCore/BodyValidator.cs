@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -7,23 +8,33 @@ using System.Text.Json.Serialization.Metadata;
 namespace Daybook.AspNetCore;
 
 /// <summary>Finds the mistakes in a body that System.Text.Json accepts: missing properties, null in collections that must have none,
-/// undefined enum values, and numbers that overflow to infinity.</summary>
+/// undefined enum values, numbers that overflow to infinity, and values for properties that cannot be set.</summary>
 /// <param name="json">The options with which the body was read.</param>
-internal sealed class BodyCheck(JsonSerializerOptions json)
+internal sealed class BodyValidator(JsonSerializerOptions json)
 {
     private static readonly ConditionalWeakTable<JsonTypeInfo, Member[]> s_members = [];
 
+    /// <summary>Whether the body has a member that no setter or constructor parameter takes.</summary>
+    private bool _hasUnboundMember;
+
     private StringComparison Names => json.PropertyNameCaseInsensitive ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
 
-    /// <exception cref="HttpProblemException">400: there is one; the message names the field.</exception>
-    public void Run(MemoryStream body, Type type)
+    /// <param name="body">The body.</param>
+    /// <param name="type">The type that it was read as.</param>
+    /// <param name="value">What was read.</param>
+    /// <exception cref="HttpProblemException">400: there is a mistake; the message names the field.</exception>
+    public void Validate(ReadOnlyMemory<byte> body, Type type, object value)
     {
-        if (json.ReferenceHandler == ReferenceHandler.Preserve) // its objects cannot be read one by one
-            return;
-        body.Position = 0;
-        using var document = JsonDocument.Parse(body,
-            new JsonDocumentOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = json.MaxDepth });
-        Check(document.RootElement, type, null, "$");
+        var isWalked = (json.RespectRequiredConstructorParameters || json.RespectNullableAnnotations)
+            && json.ReferenceHandler != ReferenceHandler.Preserve; // its objects cannot be read one by one
+        if (isWalked)
+        {
+            using var document = JsonDocument.Parse(body.Span.StartsWith(Encoding.UTF8.Preamble) ? body[3..] : body,
+                new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = json.MaxDepth });
+            Check(document.RootElement, type, null, "$");
+        }
+        if ((!isWalked || _hasUnboundMember) && BookCatalog.FindLostMember(body.Span, value, json.GetTypeInfo(type)) is { } loss)
+            throw JsonBody.Malformed(loss, null);
     }
 
     private void Check(JsonElement value, Type type, NullabilityInfo? nullability, string path)
@@ -53,7 +64,7 @@ internal sealed class BodyCheck(JsonSerializerOptions json)
     private void CheckMembers(JsonElement value, JsonTypeInfo declared, string path)
     {
         object? owner = null;
-        var missing = new List<string>();
+        var (missing, bound) = (new List<string>(), 0);
         foreach (var (property, needsValue, nullability) in s_members.GetValue(DerivedOf(declared, value), MembersOf))
         {
             var given = value.EnumerateObject().FirstOrDefault(member => member.Name.Equals(property.Name, Names)).Value;
@@ -61,16 +72,15 @@ internal sealed class BodyCheck(JsonSerializerOptions json)
             {
                 if (needsValue && json.RespectRequiredConstructorParameters && BodyRules.IsUnset(property, Owner()))
                     missing.Add(property.Name);
+                continue;
             }
-            else if (IsScalar(property.PropertyType))
-            {
+            bound++;
+            if (IsScalar(property.PropertyType))
                 CheckScalar(property.Get?.Invoke(Owner()), property.NumberHandling ?? json.NumberHandling, $"{path}.{property.Name}");
-            }
             else if (property.CustomConverter is null)
-            {
                 Check(given, property.PropertyType, nullability, $"{path}.{property.Name}");
-            }
         }
+        _hasUnboundMember |= bound < value.GetPropertyCount();
         if (missing.Count > 0)
             throw JsonBody.Malformed(JsonProblem.Of(path, $"The body lacks '{string.Join("', '", missing)}'"), $"{path}.{missing[0]}");
 

@@ -1,0 +1,53 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using Daybook.Core.Model;
+
+namespace Daybook;
+
+/// <summary>One type of aggregate in a <see cref="BookCatalog"/>.</summary>
+internal sealed class AggregateInfo(AggregateModel model)
+{
+    public Type StateType => model.StateType;
+
+    /// <summary>The first part of the names of its streams.</summary>
+    public string Category => model.Category;
+
+    /// <summary>Whether its state can change without a new event, because a data subject is forgotten.</summary>
+    public bool HoldsPersonalData => model.HoldsPersonalData;
+
+    /// <summary>The category of a state type, whether or not it is registered.</summary>
+    public static string CategoryOf(Type state) => AggregateModel.CategoryOf(state);
+
+    /// <summary>A key as it appears in the name of a stream.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the value cannot be a key.</exception>
+    public static string FormatKey(object key) => KeyText.Of(key);
+
+    /// <summary>The error for a category that none of the aggregates has. It suggests the closest one.</summary>
+    public static DaybookException UnknownCategory(string category, IEnumerable<AggregateInfo> aggregates)
+    {
+        var nearest = NameDistance.Nearest(category, aggregates.Select(aggregate => aggregate.Category));
+        return new DaybookException(ErrorCode.UnknownType,
+            $"No aggregates have the category '{category}'{(nearest is null ? "" : $"; the nearest known category is '{nearest}'")}.");
+    }
+
+    public StreamId StreamOf(string key) => model.StreamOf(key);
+
+    /// <summary>Whether the state has a <c>Create</c> or <c>Apply</c> method for an event type.</summary>
+    public bool Handles(Type eventType) => model.Knows(eventType);
+
+    /// <summary>Creates a function that finds the other keys that a text may stand for; see <see cref="KeyParser"/>.</summary>
+    /// <returns>Null if all keys of the aggregate are strings.</returns>
+    [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
+    public Func<string, IEnumerable<object>>? CreateKeyParser(JsonSerializerOptions json) =>
+        model.KeyTypes.Exists(types => Array.Exists(types, type => type != typeof(string))) ? new KeyParser(model, json).Parse : null;
+
+    /// <summary>Applies events that the partition has accepted to a state.</summary>
+    public TState? Fold<TState>(TState? state, IEnumerable<EventData> events)
+        where TState : class
+    {
+        var kept = model.Form.Keep(state);
+        foreach (var e in events)
+            model.TryFold(ref kept, model.Codec.Take(e).Read);
+        return (TState?)model.Form.Open(kept);
+    }
+}

@@ -1,0 +1,121 @@
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Reactions;
+
+namespace Daybook;
+
+/// <summary>
+/// What an adapter such as HTTP or MediatR needs beyond <see cref="IDaybook"/> to send commands. Mostly that concerns retries: if a
+/// retry fails before it reaches its partition, the recorded outcome of the first attempt takes precedence (decision 56).
+/// </summary>
+internal sealed class CommandGateway(BookClient client)
+{
+    /// <summary>The tenant, correlation and cause that the running reaction passes on to commands; null outside of a reaction.</summary>
+    public static CommandOptions? AmbientOptions => CurrentReaction.Options;
+
+    /// <summary>What is registered at the moment, including plugins.</summary>
+    public BookCatalog Catalog => BookCatalog.Of(client.Models.Now);
+
+    /// <summary>Whether commands can be added and removed while the book runs.</summary>
+    public bool CatalogMayChange => client.Models.MayChange;
+
+    public static CommandGateway Of(Book book) => book.Client.Gateway;
+
+    /// <inheritdoc cref="IBookHost.ConnectedAsync"/>
+    public static async ValueTask<CommandGateway> OfAsync(IBookHost host, CancellationToken cancellationToken) =>
+        (await host.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Gateway;
+
+    /// <summary>A condition that holds for a set of versions, like the preconditions of HTTP.</summary>
+    /// <param name="allowed">The versions that satisfy it; null for all but the excluded ones.</param>
+    /// <param name="excluded">The versions that do not.</param>
+    public static ExpectedVersion Expect(IEnumerable<long>? allowed, IReadOnlyCollection<long> excluded) =>
+        allowed is null ? VersionConditions.NoneOf(excluded) : VersionConditions.OneOf([.. allowed.Except(excluded)]);
+
+    /// <summary>Makes commands that are sent with an id fall back to the id that earlier releases derived from the same idempotency key.
+    /// It applies until the calling async method returns.</summary>
+    public static void SetFormerId(CommandId id, CommandId former) => FormerIds.Set(id, former);
+
+    /// <inheritdoc cref="RecordedOutcomes.MayOverrule"/>
+    public static bool MayOverrule(Exception failure, CancellationToken cancellationToken) =>
+        RecordedOutcomes.MayOverrule(failure, cancellationToken);
+
+    /// <summary>Whether the name of a behavior suggests that it authorizes. Such a behavior must run even for a retry.</summary>
+    public static bool Authorizes(Type behavior) => AccessDenial.IsSuggestedBy(behavior.Name);
+
+    /// <summary>Sends a command by name. It is read again if the catalog changes before the command is decided.</summary>
+    /// <param name="name">The name, by which a recorded outcome is found if the handler has been removed.</param>
+    /// <param name="read">Finds the type of the command in a catalog, and deserializes the command.</param>
+    /// <param name="id">Its id.</param>
+    /// <param name="options">Its options.</param>
+    /// <param name="cancellationToken">Has an effect until it is sent to its partition.</param>
+    public ValueTask<Outcome> SendAsync(string name, Func<BookCatalog, (Type Type, object Command)> read, CommandId id,
+        CommandOptions options, CancellationToken cancellationToken)
+    {
+        return client.SendAsync(Bind, id, options, name, cancellationToken);
+
+        SentCommand Bind(BookModel model)
+        {
+            var (type, command) = read(BookCatalog.Of(model));
+            return model.Command(type).Accept(new CommandObject(command));
+        }
+    }
+
+    /// <summary>Whether a command must be sent with its former id, because its tenant has used that id.</summary>
+    public ValueTask<bool> HasUsedAsync<TCommand>(
+        TCommand command, CommandId former, CommandOptions options, CancellationToken cancellationToken)
+        where TCommand : notnull =>
+        TryBind(command) is { } bound ? client.Recorded.HasUsedAsync(bound, former, options, cancellationToken) : new(false);
+
+    /// <summary>Whether the same sender's command has a recorded outcome, so that sending it has no second effect.</summary>
+    public async ValueTask<bool> IsRecordedAsync<TCommand>(
+        TCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken)
+        where TCommand : notnull =>
+        TryBind(command) is { } bound
+        && await client.Recorded.OfAsync(bound, id, options, checksSender: true, cancellationToken).ConfigureAwait(false) is not null;
+
+    /// <summary>The recorded outcome of a command that cannot be created, found by its name; null if there is none.</summary>
+    public ValueTask<Outcome?> FindOutcomeAsync(string name, CommandId id, CommandOptions options, CancellationToken cancellationToken) =>
+        client.Recorded.OfNameAsync(name, id, options, cancellationToken);
+
+    /// <summary>Runs the pipeline of another library. If it fails for a command that was accepted before, and not because access is
+    /// denied, the command is sent again without it.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="id">Its id.</param>
+    /// <param name="pipeline">Sends it through all behaviors.</param>
+    /// <param name="rejectionOf">The reason in a response that is a rejection; null for other responses.</param>
+    /// <param name="resend">Sends it through only the behaviors that <see cref="Authorizes"/> recognizes.</param>
+    /// <param name="cancellationToken">The sender's token.</param>
+    public async Task<TResponse> RunPipelineAsync<TCommand, TResponse>(TCommand command, CommandId id, Func<Task<TResponse>> pipeline,
+        Func<TResponse, string?> rejectionOf, Func<Task<TResponse>> resend, CancellationToken cancellationToken)
+        where TCommand : notnull
+    {
+        // Looked up first: afterwards, a first attempt whose behavior failed late would look like a retry.
+        var wasAccepted = await client.Recorded.OfAsync(BookClient.Found(client.Models.Now, command), id, CommandOptions.None,
+            checksSender: false, cancellationToken).ConfigureAwait(false) is Outcome.Accepted;
+        try
+        {
+            var response = await pipeline().ConfigureAwait(false);
+            if (!wasAccepted || rejectionOf(response) is not { } reason || AccessDenial.IsSuggestedBy(reason))
+                return response;
+        }
+        catch (Exception e) when (wasAccepted && RecordedOutcomes.MayOverruleBehavior(e, cancellationToken))
+        {
+            CommandPassage.LogOverruled(client.Models.Objects.Logger, e, typeof(TCommand).Name, id);
+        }
+        return await resend().ConfigureAwait(false);
+    }
+
+    /// <summary>Null if the command has no handler.</summary>
+    private SentCommand? TryBind<TCommand>(TCommand command)
+        where TCommand : notnull
+    {
+        try
+        {
+            return BookClient.Found(client.Models.Now, command);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+}
