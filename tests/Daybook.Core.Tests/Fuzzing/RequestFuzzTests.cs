@@ -16,7 +16,7 @@ public sealed class RequestFuzzTests
         Errors = [ErrorCode.Corrupted, ErrorCode.NewerFormat, ErrorCode.InvalidArgument, ErrorCode.UnknownType, ErrorCode.Unavailable],
     };
 
-    private delegate Question Reader(ref RecordDecoder decoder);
+    private delegate RpcRequest Reader(ref RecordDecoder decoder);
 
     [Fact]
     public async Task Damaged_request_or_response_gets_a_named_error()
@@ -29,21 +29,21 @@ public sealed class RequestFuzzTests
         var command = new SentCommand<Change>(model.Command<Change>(), new Change("a", 1)).Request(new(Guid.NewGuid()), options, null);
         var append = AppendRequest.For(model, new StreamId("raw/a"), ExpectedVersion.Any, [new EventData("raw", "{}"u8.ToArray())],
             new CommandId(Guid.NewGuid()), options);
-        await FuzzAsync(book, new WriteQuestion(default, command, model), (ref d) => WriteQuestion.Read(ref d, model));
-        await FuzzAsync(book, new WriteQuestion(default, append, model), (ref d) => WriteQuestion.Read(ref d, model));
-        await FuzzAsync(book, new StateQuestion(default, stream, wallet, null), (ref d) => StateQuestion.Read(ref d, model));
-        await FuzzAsync(book, new OutcomeQuestion(default, id), OutcomeQuestion.Read);
-        await FuzzAsync(book, new EventsQuestion(default, stream, null, ReadDirection.Forwards, 10), EventsQuestion.Read);
-        await FuzzAsync(book, new FeedQuestion(default, default, 10), FeedQuestion.Read);
-        await FuzzAsync(book, new StreamsQuestion(default, "", 0), StreamsQuestion.Read);
-        await FuzzAsync(book, new StatusQuestion(default), StatusQuestion.Read);
-        await FuzzAsync(book, new SubscriptionQuestion(default, "name", new RecordChange("{}"u8.ToArray(), null)),
-            SubscriptionQuestion.Read);
-        await FuzzAsync(book, new TransactionQuestion(default), TransactionQuestion.Read);
-        await FuzzAsync(book, new InDoubtQuestion(default, false), InDoubtQuestion.Read);
-        await FuzzAsync(book, new LockWaitsQuestion(default), LockWaitsQuestion.Read);
-        await FuzzAsync(book, new RangeQuestion(default), RangeQuestion.Read);
-        await FuzzAsync(book, new NamingQuestion(default), NamingQuestion.Read);
+        await FuzzAsync(book, new WriteRpc(default, command, model), (ref d) => WriteRpc.Read(ref d, model));
+        await FuzzAsync(book, new WriteRpc(default, append, model), (ref d) => WriteRpc.Read(ref d, model));
+        await FuzzAsync(book, new StateRpc(default, stream, wallet, null), (ref d) => StateRpc.Read(ref d, model));
+        await FuzzAsync(book, new OutcomeRpc(default, id), OutcomeRpc.Read);
+        await FuzzAsync(book, new EventsRpc(default, stream, null, ReadDirection.Forwards, 10), EventsRpc.Read);
+        await FuzzAsync(book, new FeedRpc(default, default, 10), FeedRpc.Read);
+        await FuzzAsync(book, new StreamsRpc(default, "", 0), StreamsRpc.Read);
+        await FuzzAsync(book, new StatusRpc(default), StatusRpc.Read);
+        await FuzzAsync(book, new SubscriptionRpc(default, "name", new RecordChange("{}"u8.ToArray(), null)),
+            SubscriptionRpc.Read);
+        await FuzzAsync(book, new TransactionRpc(default), TransactionRpc.Read);
+        await FuzzAsync(book, new InDoubtRpc(default, false), InDoubtRpc.Read);
+        await FuzzAsync(book, new LockWaitsRpc(default), LockWaitsRpc.Read);
+        await FuzzAsync(book, new RangeRpc(default), RangeRpc.Read);
+        await FuzzAsync(book, new NamingRpc(default), NamingRpc.Read);
     }
 
     [Fact]
@@ -55,9 +55,9 @@ public sealed class RequestFuzzTests
         var (stream, options) = (StreamId.For("wallet", "a"), new CommandOptions { ExpectedVersion = VersionConditions.OneOf([1, 5]) });
         var conditional = new SentCommand<Change>(model.Command<Change>(), new Change("a", 1)).Request(Books.NewId(), options, null);
         var probe = new RetryProbe(stream, id, CommandOptions.None, 0, nameof(Open), requiresTenant: true);
-        await FuzzAsync(book, new WriteQuestion(default, conditional, model), (ref d) => WriteQuestion.Read(ref d, model));
-        await FuzzAsync(book, new WriteQuestion(default, probe, model), (ref d) => WriteQuestion.Read(ref d, model));
-        await FuzzAsync(book, new HistoryQuestion(default, stream, 1, 1), HistoryQuestion.Read);
+        await FuzzAsync(book, new WriteRpc(default, conditional, model), (ref d) => WriteRpc.Read(ref d, model));
+        await FuzzAsync(book, new WriteRpc(default, probe, model), (ref d) => WriteRpc.Read(ref d, model));
+        await FuzzAsync(book, new HistoryRpc(default, stream, 1, 1), HistoryRpc.Read);
     }
 
     [Fact]
@@ -65,9 +65,9 @@ public sealed class RequestFuzzTests
     {
         await using var book = await Books.OpenAsync(options: o => o.Partitions = 1);
         await book.Send(new Open("a", 100));
-        var question = new HistoryQuestion(default, StreamId.For("wallet", "a"), 1, 1);
+        var question = new HistoryRpc(default, StreamId.For("wallet", "a"), 1, 1);
         await new Fuzzer(Tier.Size(300, 20_000)) { Errors = [.. Enum.GetValues<ErrorCode>().Except([ErrorCode.StoreFailed])] }.RunAsync(
-            [QuestionFrame.Of(question, book.Node.Book, Guid.Empty)], async frame =>
+            [RpcFrame.Of(question, book.Node.Book, Guid.Empty)], async frame =>
             {
                 var response = await book.Node.AnswerAsync(frame);
                 var decoder = new RecordDecoder(response);
@@ -80,7 +80,7 @@ public sealed class RequestFuzzTests
     public async Task Request_for_a_partition_that_the_book_lacks_gets_the_error_of_a_local_call()
     {
         await using var book = await Books.OpenAsync(options: o => o.Partitions = 1);
-        var decoder = new RecordDecoder(await book.Node.AnswerAsync(QuestionFrame.Of(new RangeQuestion(new(1)), book.Node.Book)));
+        var decoder = new RecordDecoder(await book.Node.AnswerAsync(RpcFrame.Of(new RangeRpc(new(1)), book.Node.Book)));
         Assert.Equal(ErrorCode.InvalidArgument, MessageBodies.ReadError(ref decoder)?.Code);
     }
 
@@ -103,7 +103,7 @@ public sealed class RequestFuzzTests
         });
     }
 
-    private async Task FuzzAsync<T>(Book book, Question<T> question, Reader read)
+    private async Task FuzzAsync<T>(Book book, RpcRequest<T> question, Reader read)
     {
         using var encoder = new RecordEncoder();
         question.Write(encoder);
@@ -112,11 +112,11 @@ public sealed class RequestFuzzTests
             var decoder = new RecordDecoder(bytes);
             read(ref decoder);
         });
-        var response = await book.Node.AnswerAsync(QuestionFrame.Of(question, book.Node.Book));
+        var response = await book.Node.AnswerAsync(RpcFrame.Of(question, book.Node.Book));
         await _fuzzer.RunAsync([WithoutError(response)], bytes =>
         {
             var decoder = new RecordDecoder(bytes);
-            question.ReadAnswer(ref decoder);
+            question.ReadResponse(ref decoder);
         });
     }
 

@@ -54,16 +54,16 @@ public sealed class SlowRequestTests : IPartitionNetwork
     [Fact]
     public async Task Work_starts_once_for_all_attempts_and_is_cancelled_when_nobody_asks_any_more()
     {
-        var (slow, ticket, started) = (new SlowAnswers(_time), Guid.NewGuid(), new List<CancellationToken>());
+        var (slow, ticket, started) = (new SlowResponses(_time), Guid.NewGuid(), new List<CancellationToken>());
         for (var attempt = 0; attempt < 20; attempt++)
         {
             var polling = slow.PollAsync(ticket, Start);
-            _time.Advance(SlowAnswers.Attempt);
+            _time.Advance(SlowResponses.Attempt);
             Assert.Null(await polling);
         }
 
         Assert.False(Assert.Single(started).IsCancellationRequested);
-        _time.Advance(SlowAnswers.Abandoned);
+        _time.Advance(SlowResponses.Abandoned);
         Assert.True(started[0].IsCancellationRequested);
 
         Task<byte[]> Start(CancellationToken abandoned)
@@ -94,7 +94,7 @@ public sealed class SlowRequestTests : IPartitionNetwork
     private async Task<T> SlowlyAsync<T>(Func<BookClient, Task<T>> ask)
     {
         var builder = Books.Builder(_ledgers,
-            options: o => (o.Partitions, o.CommandWindow, o.RequestTimeout) = (1, 1000, SlowAnswers.Attempt * 2));
+            options: o => (o.Partitions, o.CommandWindow, o.RequestTimeout) = (1, 1000, SlowResponses.Attempt * 2));
         builder.Seams = _ => new BookSeams { Limits = limits => limits with { LedgerBytes = 5000 } };
         await using var book = await builder.OpenAsync(time: _time);
         await book.Send(new Open("a", 100));
@@ -108,7 +108,7 @@ public sealed class SlowRequestTests : IPartitionNetwork
         for (var attempt = 1; attempt <= 4; attempt++)
         {
             await Wait.UntilAsync(() => Volatile.Read(ref _attempts) >= attempt, "the client asked again");
-            _time.Advance(SlowAnswers.Attempt);
+            _time.Advance(SlowResponses.Attempt);
         }
 
         Assert.False(asking.IsCompleted);

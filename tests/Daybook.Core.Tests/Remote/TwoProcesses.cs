@@ -37,7 +37,7 @@ internal sealed class TwoProcesses : IPartitionNetwork, IAsyncDisposable
     public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] question, TimeSpan patience)
     {
         const int KindAfterTicketAndBook = 33;
-        if (QuestionFrame.TicketOf(question) is not null && question[KindAfterTicketAndBook] == (byte)QuestionKind.History)
+        if (RpcFrame.TicketOf(question) is not null && question[KindAfterTicketAndBook] == (byte)RpcKind.History)
             Interlocked.Increment(ref _historyReads);
         return _books[partition.Value].Node.AnswerAsync(question);
     }

@@ -9,13 +9,13 @@ namespace Daybook.Core.Rpc;
 internal sealed record BookReport(IReadOnlyList<PartitionStatus> Partitions, IReadOnlyList<ProjectionStatus> Projections);
 
 /// <summary>Asks the processes of a book how they are. Each answers for all of its partitions,
-/// so that a question for each process is enough.</summary>
-/// <param name="partitions">Carries the questions.</param>
+/// so that a request for each process is enough.</summary>
+/// <param name="partitions">Carries the requests.</param>
 /// <param name="time">Ends the wait for those that do not answer.</param>
 internal sealed class BookSurvey(IPartitionClient partitions, TimeProvider time)
 {
     /// <summary>How long a process may take. The partitions of one that takes longer have no owner in the report.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(1);
 
     /// <summary>How many partitions are asked together while it is not known which processes there are.</summary>
     private const int Together = 8;
@@ -26,7 +26,7 @@ internal sealed class BookSurvey(IPartitionClient partitions, TimeProvider time)
     /// <summary>Asks them, in about a second at most.</summary>
     public async Task<BookReport> LookAsync(CancellationToken cancellationToken)
     {
-        using var late = new CancellationTokenSource(s_patience, time);
+        using var late = new CancellationTokenSource(s_timeout, time);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         var (found, projections) = (new PartitionStatus?[partitions.Map.Count],
             new Dictionary<(ProjectionId, int, PartitionId), ProjectionStatus>());
@@ -55,7 +55,7 @@ internal sealed class BookSurvey(IPartitionClient partitions, TimeProvider time)
         }
         catch (Exception e) when (e is DaybookException { Code: not ErrorCode.Closed } or OperationCanceledException)
         {
-            return null; // it is gone, or of a version that does not know the question
+            return null; // it is gone, or of a version that does not know the request
         }
     }
 

@@ -179,7 +179,7 @@ internal sealed class LocalPartitionClient(
         return request.Task;
     }
 
-    private ValueTask<TAnswer> AskAsync<TAnswer>(PartitionId partition, Request<TAnswer> request, CancellationToken cancellationToken) =>
+    private ValueTask<TResponse> AskAsync<TResponse>(PartitionId partition, Request<TResponse> request, CancellationToken cancellationToken) =>
         router.Closing.EndsAsync(
             (asked, token) =>
             {

@@ -18,25 +18,25 @@ internal sealed class PartitionServer(
     /// <summary>Shorter than an attempt, so that nobody waits here whose asker has gone. A wait that goes on is asked for again.</summary>
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(0.5);
 
-    private readonly SlowAnswers _slow = new(time);
+    private readonly SlowResponses _slow = new(time);
 
-    /// <summary>The answer, or the error in its place. Never throws.</summary>
-    public ValueTask<byte[]> AnswerAsync(byte[] question) =>
-        QuestionFrame.TicketOf(question) is { } ticket ? PollAsync(ticket, question) : AnswerAsync(question, CancellationToken.None);
+    /// <summary>The response, or the error in its place. Never throws.</summary>
+    public ValueTask<byte[]> AnswerAsync(byte[] request) =>
+        RpcFrame.TicketOf(request) is { } ticket ? PollAsync(ticket, request) : AnswerAsync(request, CancellationToken.None);
 
-    private async ValueTask<byte[]> PollAsync(Guid ticket, byte[] question) =>
-        await _slow.PollAsync(ticket, abandoned => AnswerAsync(question, abandoned).AsTask()).ConfigureAwait(false)
+    private async ValueTask<byte[]> PollAsync(Guid ticket, byte[] request) =>
+        await _slow.PollAsync(ticket, abandoned => AnswerAsync(request, abandoned).AsTask()).ConfigureAwait(false)
         ?? [0, 0]; // no error, not done
 
-    private async ValueTask<byte[]> AnswerAsync(byte[] question, CancellationToken abandoned)
+    private async ValueTask<byte[]> AnswerAsync(byte[] request, CancellationToken abandoned)
     {
         var answer = EncoderPool.Take();
         try
         {
             if (models.MayChange)
-                await models.UseAsync(model => AnswerAsync(question, model, answer, abandoned)).ConfigureAwait(false);
+                await models.UseAsync(model => AnswerAsync(request, model, answer, abandoned)).ConfigureAwait(false);
             else
-                await AnswerAsync(question, models.Now, answer, abandoned).ConfigureAwait(false);
+                await AnswerAsync(request, models.Now, answer, abandoned).ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -53,14 +53,14 @@ internal sealed class PartitionServer(
     {
         answer.Rewind(0);
         MessageBodies.WriteError(answer, null);
-        var question = ReadOrLog(frame, model);
-        if (frame[0] == QuestionFrame.TicketFormat)
+        var request = ReadOrLog(frame, model);
+        if (frame[0] == RpcFrame.TicketFormat)
             answer.WriteByte(1); // done
-        await arrived(question.Partition, s_longestWait).ConfigureAwait(false);
-        if (question.Waits)
-            await AnswerInTimeAsync(question, answer).ConfigureAwait(false);
+        await arrived(request.Partition, s_longestWait).ConfigureAwait(false);
+        if (request.Waits)
+            await AnswerInTimeAsync(request, answer).ConfigureAwait(false);
         else
-            await question.AnswerAsync(owners, answer, abandoned).ConfigureAwait(false);
+            await request.AnswerAsync(owners, answer, abandoned).ConfigureAwait(false);
         return true;
     }
 
@@ -74,12 +74,12 @@ internal sealed class PartitionServer(
         return error;
     }
 
-    private async ValueTask AnswerInTimeAsync(Question question, RecordEncoder answer)
+    private async ValueTask AnswerInTimeAsync(RpcRequest request, RecordEncoder answer)
     {
         using var late = new CancellationTokenSource(s_longestWait, time);
         try
         {
-            await question.PollAsync(owners, answer, late.Token).ConfigureAwait(false);
+            await request.PollAsync(owners, answer, late.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException e) when (late.IsCancellationRequested)
         {
@@ -88,13 +88,13 @@ internal sealed class PartitionServer(
         }
     }
 
-    private Question ReadOrLog(ReadOnlySpan<byte> frame, BookModel model)
+    private RpcRequest ReadOrLog(ReadOnlySpan<byte> frame, BookModel model)
     {
         try
         {
-            var question = Read(frame, model);
+            var request = Read(frame, model);
             log.Accepted();
-            return question;
+            return request;
         }
         catch (DaybookException e)
         {
@@ -103,44 +103,44 @@ internal sealed class PartitionServer(
         }
     }
 
-    private Question Read(ReadOnlySpan<byte> frame, BookModel model)
+    private RpcRequest Read(ReadOnlySpan<byte> frame, BookModel model)
     {
         var decoder = new RecordDecoder(frame);
-        if (decoder.ReadByte() is var format && format is not (QuestionFrame.Format or QuestionFrame.TicketFormat))
+        if (decoder.ReadByte() is var format && format is not (RpcFrame.Format or RpcFrame.TicketFormat))
             throw new DaybookException(ErrorCode.NewerFormat,
-                $"A question from another process has format {format}; this version reads {QuestionFrame.Format} and " +
-                $"{QuestionFrame.TicketFormat}.");
-        if (format == QuestionFrame.TicketFormat)
+                $"A question from another process has format {format}; this version reads {RpcFrame.Format} and " +
+                $"{RpcFrame.TicketFormat}.");
+        if (format == RpcFrame.TicketFormat)
             decoder.ReadGuid();
         if (decoder.ReadGuid() is var other && other != book())
             throw new DaybookException(ErrorCode.OtherBook,
                 $"A question from another process belongs to book {other}; this process has book {book()}.");
-        var question = Read((QuestionKind)decoder.ReadByte(), ref decoder, model);
-        RequestCheck.Partition(question.Partition, owners.Map.Count);
-        return decoder.AtEnd ? question : throw Damaged("it is longer than its content");
+        var request = Read((RpcKind)decoder.ReadByte(), ref decoder, model);
+        RequestCheck.Partition(request.Partition, owners.Map.Count);
+        return decoder.AtEnd ? request : throw Damaged("it is longer than its content");
     }
 
-    private static Question Read(QuestionKind kind, ref RecordDecoder decoder, BookModel model) => kind switch
+    private static RpcRequest Read(RpcKind kind, ref RecordDecoder decoder, BookModel model) => kind switch
     {
-        QuestionKind.Write => WriteQuestion.Read(ref decoder, model),
-        QuestionKind.Outcome => OutcomeQuestion.Read(ref decoder),
-        QuestionKind.Transaction => TransactionQuestion.Read(ref decoder),
-        QuestionKind.Resolution => ResolutionQuestion.Read(ref decoder),
-        QuestionKind.State => StateQuestion.Read(ref decoder, model),
-        QuestionKind.Events => EventsQuestion.Read(ref decoder),
-        QuestionKind.Projected => ProjectedQuestion.Read(ref decoder),
-        QuestionKind.Truncation => TruncationQuestion.Read(ref decoder),
-        QuestionKind.Agreement => AgreementQuestion.Read(ref decoder),
-        QuestionKind.Range => RangeQuestion.Read(ref decoder),
-        QuestionKind.Feed => FeedQuestion.Read(ref decoder),
-        QuestionKind.Streams => StreamsQuestion.Read(ref decoder),
-        QuestionKind.Subscription => SubscriptionQuestion.Read(ref decoder),
-        QuestionKind.Status => StatusQuestion.Read(ref decoder),
-        QuestionKind.Resumption => ResumptionQuestion.Read(ref decoder),
-        QuestionKind.LockWaits => LockWaitsQuestion.Read(ref decoder),
-        QuestionKind.InDoubt => InDoubtQuestion.Read(ref decoder),
-        QuestionKind.Naming => NamingQuestion.Read(ref decoder),
-        QuestionKind.History => HistoryQuestion.Read(ref decoder),
+        RpcKind.Write => WriteRpc.Read(ref decoder, model),
+        RpcKind.Outcome => OutcomeRpc.Read(ref decoder),
+        RpcKind.Transaction => TransactionRpc.Read(ref decoder),
+        RpcKind.Resolution => ResolutionRpc.Read(ref decoder),
+        RpcKind.State => StateRpc.Read(ref decoder, model),
+        RpcKind.Events => EventsRpc.Read(ref decoder),
+        RpcKind.Projected => ProjectedRpc.Read(ref decoder),
+        RpcKind.Truncation => TruncationRpc.Read(ref decoder),
+        RpcKind.Agreement => AgreementRpc.Read(ref decoder),
+        RpcKind.Range => RangeRpc.Read(ref decoder),
+        RpcKind.Feed => FeedRpc.Read(ref decoder),
+        RpcKind.Streams => StreamsRpc.Read(ref decoder),
+        RpcKind.Subscription => SubscriptionRpc.Read(ref decoder),
+        RpcKind.Status => StatusRpc.Read(ref decoder),
+        RpcKind.Resumption => ResumptionRpc.Read(ref decoder),
+        RpcKind.LockWaits => LockWaitsRpc.Read(ref decoder),
+        RpcKind.InDoubt => InDoubtRpc.Read(ref decoder),
+        RpcKind.Naming => NamingRpc.Read(ref decoder),
+        RpcKind.History => HistoryRpc.Read(ref decoder),
         _ => throw Damaged($"its kind is {(byte)kind}"),
     };
 

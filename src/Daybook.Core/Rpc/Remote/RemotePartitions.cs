@@ -11,8 +11,8 @@ namespace Daybook.Core.Rpc;
 /// <summary>Asks partitions that are owned in other processes, again under the same command id when an attempt fails.</summary>
 /// <param name="models">Knows the commands and states.</param>
 /// <param name="book">The id of the book; throws a transient error while it is not known.</param>
-/// <param name="options">How long to try, and how many questions may be under way.</param>
-/// <param name="network">Carries the questions.</param>
+/// <param name="options">How long to try, and how many requests may be under way.</param>
+/// <param name="network">Carries the requests.</param>
 /// <param name="closing">Ends the waits of readers.</param>
 /// <param name="scheduler">Runs the pauses.</param>
 /// <param name="time">Measures them.</param>
@@ -23,7 +23,7 @@ internal sealed class RemotePartitions(
 {
     private const int EventsOfPage = 1000;
 
-    private readonly QuestionSender _sender = new(book, options, network, scheduler, time);
+    private readonly RpcSender _sender = new(book, options, network, scheduler, time);
 
     /// <summary>Makes a client with the options of a book.</summary>
     public static RemotePartitions For(
@@ -40,25 +40,25 @@ internal sealed class RemotePartitions(
     public TimeSpan CommandsWaitingFor(PartitionId partition) => _sender.CommandsWaitingFor(partition);
 
     public ValueTask<Outcome> SendAsync(WriteRequest request) =>
-        _sender.SendAsync(new WriteQuestion(Map.Of(request.First.Stream), request, models.Now));
+        _sender.SendAsync(new WriteRpc(Map.Of(request.First.Stream), request, models.Now));
 
     public ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
-        AskAsync(new OutcomeQuestion(partition, id), cancellationToken);
+        AskAsync(new OutcomeRpc(partition, id), cancellationToken);
 
     public ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken)
     {
         RequestCheck.Position(position, Map.Count);
-        return AskAsync(new TransactionQuestion(position), cancellationToken);
+        return AskAsync(new TransactionRpc(position), cancellationToken);
     }
 
     public ValueTask<JournalOffset> ResolvedAsync(PartitionId participant, TransactionId transaction,
         CancellationToken cancellationToken) =>
-        AskAsync(new ResolutionQuestion(participant, transaction), cancellationToken);
+        AskAsync(new ResolutionRpc(participant, transaction), cancellationToken);
 
     public async ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken)
     {
-        var (version, state) = await AskAsync(new StateQuestion(Map.Of(stream), stream, model, at), cancellationToken)
+        var (version, state) = await AskAsync(new StateRpc(Map.Of(stream), stream, model, at), cancellationToken)
             .ConfigureAwait(false);
         return state is ForeignState sent
             ? (version, await Folds.ReadAsync(stream, model, version.Value, sent, cancellationToken).ConfigureAwait(false))
@@ -66,52 +66,52 @@ internal sealed class RemotePartitions(
     }
 
     public ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken) =>
-        AskAsync(new HistoryQuestion(Map.Of(stream), stream, from, to), cancellationToken);
+        AskAsync(new HistoryRpc(Map.Of(stream), stream, from, to), cancellationToken);
 
     public async ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken)
     {
         RequestCheck.Position(position, Map.Count);
-        await AskAsync(new ProjectedQuestion(projection, position), cancellationToken).ConfigureAwait(false);
+        await AskAsync(new ProjectedRpc(projection, position), cancellationToken).ConfigureAwait(false);
     }
 
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
     {
         RequestCheck.Partition(partition, Map.Count);
-        return AskAsync(new TruncationQuestion(partition, before), cancellationToken);
+        return AskAsync(new TruncationRpc(partition, before), cancellationToken);
     }
 
     public async ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken) =>
-        await AskAsync(new AgreementQuestion(partition, considers), cancellationToken).ConfigureAwait(false);
+        await AskAsync(new AgreementRpc(partition, considers), cancellationToken).ConfigureAwait(false);
 
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(new NamingQuestion(partition), cancellationToken);
+        AskAsync(new NamingRpc(partition), cancellationToken);
 
     public ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(new RangeQuestion(partition), cancellationToken);
+        AskAsync(new RangeRpc(partition), cancellationToken);
 
     public ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords,
         CancellationToken cancellationToken) =>
-        AskAsync(new FeedQuestion(partition, from, maxRecords), cancellationToken);
+        AskAsync(new FeedRpc(partition, from, maxRecords), cancellationToken);
 
     public ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken) =>
-        AskAsync(new StreamsQuestion(partition, prefix, from), cancellationToken);
+        AskAsync(new StreamsRpc(partition, prefix, from), cancellationToken);
 
     public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
-        AskAsync(new SubscriptionQuestion(Map.Of(new StreamId(name)), name, change), cancellationToken);
+        AskAsync(new SubscriptionRpc(Map.Of(new StreamId(name)), name, change), cancellationToken);
 
     public ValueTask<ProcessStatus> StatusAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(new StatusQuestion(partition), cancellationToken);
+        AskAsync(new StatusRpc(partition), cancellationToken);
 
     public ValueTask<IReadOnlyList<LockWait>> LockWaitsAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(new LockWaitsQuestion(partition), cancellationToken);
+        AskAsync(new LockWaitsRpc(partition), cancellationToken);
 
     public ValueTask<InDoubtReport> InDoubtAsync(PartitionId partition, bool asksAgain, CancellationToken cancellationToken) =>
-        AskAsync(new InDoubtQuestion(partition, asksAgain), cancellationToken);
+        AskAsync(new InDoubtRpc(partition, asksAgain), cancellationToken);
 
     public async ValueTask ResumeAsync(string projection, PartitionId partition, JournalOffset? skip, CancellationToken cancellationToken)
     {
         RequestCheck.Partition(partition, Map.Count);
-        await AskAsync(new ResumptionQuestion(projection, partition, skip), cancellationToken).ConfigureAwait(false);
+        await AskAsync(new ResumptionRpc(projection, partition, skip), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Reads page by page. A long stream may have grown meanwhile: it is read up to where it ended after the first page.</summary>
@@ -140,8 +140,8 @@ internal sealed class RemotePartitions(
 
     private ValueTask<List<RecordedEvent>> PageAsync(
         StreamId stream, StreamVersion? from, ReadDirection direction, int most, CancellationToken cancellationToken) =>
-        AskAsync(new EventsQuestion(Map.Of(stream), stream, from, direction, most), cancellationToken);
+        AskAsync(new EventsRpc(Map.Of(stream), stream, from, direction, most), cancellationToken);
 
-    private ValueTask<TAnswer> AskAsync<TAnswer>(Question<TAnswer> question, CancellationToken cancellationToken) =>
-        closing.EndsAsync(_sender.AskAsync, question, cancellationToken);
+    private ValueTask<TResponse> AskAsync<TResponse>(RpcRequest<TResponse> request, CancellationToken cancellationToken) =>
+        closing.EndsAsync(_sender.AskAsync, request, cancellationToken);
 }

@@ -13,9 +13,9 @@ internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider 
 {
     private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(250));
 
-    /// <summary>Asks until there is an answer.</summary>
+    /// <summary>Asks until there is a response.</summary>
     /// <param name="ask">One attempt, given how long it may take.</param>
-    /// <param name="isEndless">True for a question that is answered when something has happened: only its caller ends the wait.</param>
+    /// <param name="isEndless">True for a request that is answered when something has happened: only its caller ends the wait.</param>
     /// <param name="cancellationToken">Ends the pauses.</param>
     /// <exception cref="DaybookException">The last failure. An <see cref="InDoubtException"/> when an attempt may have had its
     /// effect.</exception>
@@ -23,8 +23,8 @@ internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider 
         RunAsync(ask, static answer => answer, isEndless, cancellationToken);
 
     /// <summary>The same for answers that are read first; one that cannot be read, or is an error, ends the attempt.</summary>
-    public async ValueTask<T> RunAsync<TAnswer, T>(
-        Func<TimeSpan, ValueTask<TAnswer>> ask, Func<TAnswer, T> read, bool isEndless, CancellationToken cancellationToken)
+    public async ValueTask<T> RunAsync<TResponse, T>(
+        Func<TimeSpan, ValueTask<TResponse>> ask, Func<TResponse, T> read, bool isEndless, CancellationToken cancellationToken)
     {
         var (start, left, doubt) = (time.GetTimestamp(), limit, default(InDoubtException));
         for (var attempt = 1; ; attempt++)
@@ -33,16 +33,16 @@ internal sealed class Retries(TimeSpan limit, Scheduler scheduler, TimeProvider 
             {
                 return read(await ask(left).ConfigureAwait(false));
             }
-            catch (DaybookException e) when (doubt is not null || MayPass(e))
+            catch (DaybookException e) when (doubt is not null || IsRetryable(e))
             {
                 doubt = e as InDoubtException ?? doubt;
                 left = isEndless ? limit : limit - time.GetElapsedTime(start) - s_backoff.After(attempt);
-                if (left <= TimeSpan.Zero || !MayPass(e)) // what the last attempt did not write, an earlier one may have
+                if (left <= TimeSpan.Zero || !IsRetryable(e)) // what the last attempt did not write, an earlier one may have
                     throw doubt ?? e;
             }
             await scheduler.DelayAsync(s_backoff.After(attempt), time, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private static bool MayPass(DaybookException failure) => failure is InDoubtException || failure.IsTransient;
+    private static bool IsRetryable(DaybookException failure) => failure is InDoubtException || failure.IsTransient;
 }

@@ -7,12 +7,12 @@ namespace Daybook.Core.Rpc;
 /// Work for other processes that may take longer than one attempt of their request. All attempts carry the same ticket and wait for the
 /// same work, each for less than a second. Work that nobody asks for any more is cancelled.
 /// </summary>
-internal sealed class SlowAnswers(TimeProvider time)
+internal sealed class SlowResponses(TimeProvider time)
 {
     /// <summary>Longer than a long poll, so that an idle feed needs one attempt for each.</summary>
     public static readonly TimeSpan Attempt = TimeSpan.FromSeconds(0.75);
 
-    /// <summary>Work and its answer are given up this long after the last attempt began.</summary>
+    /// <summary>Work and its response are given up this long after the last attempt began.</summary>
     public static readonly TimeSpan Abandoned = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<Guid, Work> _running = new();
@@ -20,7 +20,7 @@ internal sealed class SlowAnswers(TimeProvider time)
     /// <summary>Starts the work of a ticket, or joins it.</summary>
     /// <param name="ticket">Identifies one request of one caller.</param>
     /// <param name="start">Does the work. It returns errors as answers, whose first byte is not zero, and never throws.</param>
-    /// <returns>The answer; null while the work continues.</returns>
+    /// <returns>The response; null while the work continues.</returns>
     public async ValueTask<byte[]?> PollAsync(Guid ticket, Func<CancellationToken, Task<byte[]>> start)
     {
         var work = _running.GetOrAdd(ticket, _ => Begin(ticket, start));
@@ -29,7 +29,7 @@ internal sealed class SlowAnswers(TimeProvider time)
         if (!answer.IsCompleted)
             return null;
 
-        // A slow answer is kept, because the caller of this attempt may have timed out. After an error, the next attempt starts again.
+        // A slow response is kept, because the caller of this attempt may have timed out. After an error, the next attempt starts again.
         var bytes = await answer.ConfigureAwait(false);
         if (work.Attempts == 1 || bytes[0] != 0)
             work.End();

@@ -4,22 +4,22 @@ using Daybook.Core.Partition;
 namespace Daybook.Core.Rpc;
 
 /// <inheritdoc cref="IPartitionClient.LockWaitsAsync"/>
-internal sealed class LockWaitsQuestion(PartitionId partition) : Question<IReadOnlyList<LockWait>>
+internal sealed class LockWaitsRpc(PartitionId partition) : RpcRequest<IReadOnlyList<LockWait>>
 {
     private const int LeastBytes = 4;
 
-    public override QuestionKind Kind => QuestionKind.LockWaits;
+    public override RpcKind Kind => RpcKind.LockWaits;
 
     public override PartitionId Partition => partition;
 
-    public static LockWaitsQuestion Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
+    public static LockWaitsRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
     public override void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
 
-    public override ValueTask<IReadOnlyList<LockWait>> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<IReadOnlyList<LockWait>> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
         owner.LockWaitsAsync(partition, cancellationToken);
 
-    public override IReadOnlyList<LockWait> ReadAnswer(ref RecordDecoder decoder)
+    public override IReadOnlyList<LockWait> ReadResponse(ref RecordDecoder decoder)
     {
         var waits = new LockWait[decoder.ReadCountOf(LeastBytes)];
         for (var i = 0; i < waits.Length; i++)
@@ -27,10 +27,10 @@ internal sealed class LockWaitsQuestion(PartitionId partition) : Question<IReadO
         return waits;
     }
 
-    protected override void WriteAnswer(RecordEncoder encoder, IReadOnlyList<LockWait> answer)
+    protected override void WriteResponse(RecordEncoder encoder, IReadOnlyList<LockWait> response)
     {
-        encoder.WriteVarint(answer.Count);
-        foreach (var wait in answer)
+        encoder.WriteVarint(response.Count);
+        foreach (var wait in response)
         {
             encoder.WriteText(wait.Stream.Value);
             encoder.WriteText(wait.Holder);

@@ -4,13 +4,13 @@ using Daybook.Scheduling;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>Sends a question until it has an answer, or until its partition has not responded for the request timeout.</summary>
+/// <summary>Sends a request until it has a response, or until its partition has not responded for the request timeout.</summary>
 /// <param name="book">The id of the book; throws a transient error while it is not known.</param>
-/// <param name="options">The timeout, and how many questions may be under way.</param>
-/// <param name="network">Carries the questions.</param>
+/// <param name="options">The timeout, and how many requests may be under way.</param>
+/// <param name="network">Carries the requests.</param>
 /// <param name="scheduler">Runs the pauses.</param>
 /// <param name="time">Measures them.</param>
-internal sealed class QuestionSender(
+internal sealed class RpcSender(
     Func<Guid> book, DaybookOptions options, IPartitionNetwork network, Scheduler scheduler, TimeProvider time)
 {
     private readonly Retries _retries = new(options.RequestTimeout, scheduler, time);
@@ -21,7 +21,7 @@ internal sealed class QuestionSender(
     public TimeSpan CommandsWaitingFor(PartitionId partition) => _progress[partition.Value].WaitingFor;
 
     /// <summary>Sends a command, again under the same id when an attempt fails.</summary>
-    public async ValueTask<Outcome> SendAsync(WriteQuestion command)
+    public async ValueTask<Outcome> SendAsync(WriteRpc command)
     {
         _admission.Enter();
         var (progress, frame, answer) = (_progress[command.Partition.Value], default(byte[]), default(object));
@@ -29,7 +29,7 @@ internal sealed class QuestionSender(
         try
         {
             var outcome = await _retries.RunAsync(
-                patience => network.AskAsync(command.Partition, frame ??= QuestionFrame.Of(command, book()), patience),
+                timeout => network.AskAsync(command.Partition, frame ??= RpcFrame.Of(command, book()), timeout),
                 bytes => ReadOutcome(command, bytes), isEndless: false, CancellationToken.None).ConfigureAwait(false);
             answer = outcome;
             return outcome;
@@ -51,17 +51,17 @@ internal sealed class QuestionSender(
     }
 
     /// <summary>Asks anything else. The timeout starts again whenever the owner responds that it is still working.</summary>
-    public async ValueTask<TAnswer> AskAsync<TAnswer>(Question<TAnswer> question, CancellationToken cancellationToken)
+    public async ValueTask<TResponse> AskAsync<TResponse>(RpcRequest<TResponse> request, CancellationToken cancellationToken)
     {
         _admission.Enter();
         try
         {
-            var (ticket, frame) = (question.MayBeSlow ? scheduler.NewId() : default(Guid?), default(byte[]));
+            var (ticket, frame) = (request.MayBeSlow ? scheduler.NewId() : default(Guid?), default(byte[]));
             while (true)
             {
                 var (isDone, answer) = await _retries.RunAsync(
-                    patience => network.AskAsync(question.Partition, frame ??= QuestionFrame.Of(question, book(), ticket), patience),
-                    bytes => Read(question, bytes), isEndless: question.Waits, cancellationToken).ConfigureAwait(false);
+                    timeout => network.AskAsync(request.Partition, frame ??= RpcFrame.Of(request, book(), ticket), timeout),
+                    bytes => Read(request, bytes), isEndless: request.Waits, cancellationToken).ConfigureAwait(false);
                 if (isDone)
                     return answer!;
                 cancellationToken.ThrowIfCancellationRequested();
@@ -69,7 +69,7 @@ internal sealed class QuestionSender(
         }
         catch (InDoubtException e)
         {
-            return question.InDoubt(e);
+            return request.InDoubt(e);
         }
         finally
         {
@@ -77,25 +77,25 @@ internal sealed class QuestionSender(
         }
     }
 
-    private static (bool IsDone, TAnswer? Answer) Read<TAnswer>(Question<TAnswer> question, ReadOnlySpan<byte> frame)
+    private static (bool IsDone, TResponse? Answer) Read<TResponse>(RpcRequest<TResponse> request, ReadOnlySpan<byte> frame)
     {
         var decoder = new RecordDecoder(frame);
         if (MessageBodies.ReadError(ref decoder) is { } error)
             throw error;
-        if (question.MayBeSlow && decoder.ReadByte() == 0)
+        if (request.MayBeSlow && decoder.ReadByte() == 0)
             return (false, default);
-        var answer = question.ReadAnswer(ref decoder);
+        var answer = request.ReadResponse(ref decoder);
         return answer is Outcome.InDoubt doubt ? throw new InDoubtException(ErrorCode.Unavailable, doubt.Cause) : (true, answer);
     }
 
-    /// <summary>An answer that cannot be read says nothing about the command, which may have been recorded.</summary>
-    private static Outcome ReadOutcome(WriteQuestion command, ReadOnlySpan<byte> frame)
+    /// <summary>A response that cannot be read says nothing about the command, which may have been recorded.</summary>
+    private static Outcome ReadOutcome(WriteRpc command, ReadOnlySpan<byte> frame)
     {
         var decoder = new RecordDecoder(frame);
         object answer;
         try
         {
-            answer = MessageBodies.ReadError(ref decoder) ?? (object)command.ReadAnswer(ref decoder);
+            answer = MessageBodies.ReadError(ref decoder) ?? (object)command.ReadResponse(ref decoder);
         }
         catch (DaybookException e)
         {

@@ -6,17 +6,17 @@ namespace Daybook.Core.Rpc;
 /// <param name="partition">The partition.</param>
 /// <param name="prefix">What their names begin with.</param>
 /// <param name="from">0, or what the page before has named.</param>
-internal sealed class StreamsQuestion(PartitionId partition, string prefix, int from) : Question<StreamPage>
+internal sealed class StreamsRpc(PartitionId partition, string prefix, int from) : RpcRequest<StreamPage>
 {
     private const int LeastStreamBytes = 11;
 
-    public override QuestionKind Kind => QuestionKind.Streams;
+    public override RpcKind Kind => RpcKind.Streams;
 
     public override PartitionId Partition => partition;
 
     public override bool MayBeSlow => true;
 
-    public static StreamsQuestion Read(ref RecordDecoder decoder) =>
+    public static StreamsRpc Read(ref RecordDecoder decoder) =>
         new(new PartitionId(decoder.ReadCount()), decoder.ReadText(), decoder.ReadCount());
 
     public override void Write(RecordEncoder encoder)
@@ -26,10 +26,10 @@ internal sealed class StreamsQuestion(PartitionId partition, string prefix, int 
         encoder.WriteVarint(from);
     }
 
-    public override ValueTask<StreamPage> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<StreamPage> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
         owner.ListStreamsAsync(partition, prefix, from, cancellationToken);
 
-    public override StreamPage ReadAnswer(ref RecordDecoder decoder)
+    public override StreamPage ReadResponse(ref RecordDecoder decoder)
     {
         var (epoch, next) = (new Epoch(decoder.ReadVarint()), decoder.ReadCount());
         var streams = new StreamSummary[decoder.ReadCountOf(LeastStreamBytes)];
@@ -41,12 +41,12 @@ internal sealed class StreamsQuestion(PartitionId partition, string prefix, int 
         return new StreamPage(epoch, streams, next);
     }
 
-    protected override void WriteAnswer(RecordEncoder encoder, StreamPage answer)
+    protected override void WriteResponse(RecordEncoder encoder, StreamPage response)
     {
-        encoder.WriteVarint(answer.Epoch.Value);
-        encoder.WriteVarint(answer.Next);
-        encoder.WriteVarint(answer.Streams.Count);
-        foreach (var (stream, version, time) in answer.Streams)
+        encoder.WriteVarint(response.Epoch.Value);
+        encoder.WriteVarint(response.Next);
+        encoder.WriteVarint(response.Streams.Count);
+        foreach (var (stream, version, time) in response.Streams)
         {
             encoder.WriteText(stream.Value);
             encoder.WriteVarint(version.Value);

@@ -3,13 +3,13 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Rpc;
 
 /// <summary>The transaction that was decided at a position.</summary>
-internal sealed class TransactionQuestion(Position position) : Question<DecidedTransaction?>
+internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTransaction?>
 {
-    public override QuestionKind Kind => QuestionKind.Transaction;
+    public override RpcKind Kind => RpcKind.Transaction;
 
     public override PartitionId Partition => position.Partition;
 
-    public static TransactionQuestion Read(ref RecordDecoder decoder) => new(SentOutcome.ReadPosition(ref decoder));
+    public static TransactionRpc Read(ref RecordDecoder decoder) => new(SentOutcome.ReadPosition(ref decoder));
 
     public override void Write(RecordEncoder encoder)
     {
@@ -17,10 +17,10 @@ internal sealed class TransactionQuestion(Position position) : Question<DecidedT
         encoder.WriteVarint(position.Offset.Value);
     }
 
-    public override ValueTask<DecidedTransaction?> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<DecidedTransaction?> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
         owner.TransactionAtAsync(position, cancellationToken);
 
-    public override DecidedTransaction? ReadAnswer(ref RecordDecoder decoder)
+    public override DecidedTransaction? ReadResponse(ref RecordDecoder decoder)
     {
         if (decoder.ReadByte() == 0)
             return null;
@@ -30,14 +30,14 @@ internal sealed class TransactionQuestion(Position position) : Question<DecidedT
         return new DecidedTransaction(id, participants);
     }
 
-    protected override void WriteAnswer(RecordEncoder encoder, DecidedTransaction? answer)
+    protected override void WriteResponse(RecordEncoder encoder, DecidedTransaction? response)
     {
-        encoder.WriteByte(answer is null ? (byte)0 : (byte)1);
-        if (answer is null)
+        encoder.WriteByte(response is null ? (byte)0 : (byte)1);
+        if (response is null)
             return;
-        encoder.WriteTransaction(answer.Id);
-        encoder.WriteVarint(answer.Participants.Count);
-        foreach (var participant in answer.Participants)
+        encoder.WriteTransaction(response.Id);
+        encoder.WriteVarint(response.Participants.Count);
+        foreach (var participant in response.Participants)
             encoder.WriteVarint(participant.Value);
     }
 }

@@ -6,14 +6,14 @@ using Daybook.Core.Partition;
 namespace Daybook.Core.Rpc;
 
 /// <summary>A command or an append: the command travels by name and stored form, and is decided where its first aggregate is.</summary>
-internal sealed class WriteQuestion(PartitionId partition, WriteRequest request, BookModel model) : Question<Outcome>
+internal sealed class WriteRpc(PartitionId partition, WriteRequest request, BookModel model) : RpcRequest<Outcome>
 {
-    public override QuestionKind Kind => QuestionKind.Write;
+    public override RpcKind Kind => RpcKind.Write;
 
     public override PartitionId Partition => partition;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no handler is registered here for the command.</exception>
-    public static WriteQuestion Read(ref RecordDecoder decoder, BookModel model)
+    public static WriteRpc Read(ref RecordDecoder decoder, BookModel model)
     {
         var partition = new PartitionId(decoder.ReadCount());
         var expected = decoder.ReadVarint() is var named and not 0 ? ExpectedVersion.Exactly(new StreamVersion(named - 1))
@@ -21,14 +21,14 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
         var header = VersionConditions.Unpack(CommandHeader.Read(ref decoder), ref expected);
         var name = decoder.ReadText();
         if (name == RetryProbe.SentName)
-            return new WriteQuestion(partition, RetryProbe.Read(ref decoder, header), model);
+            return new WriteRpc(partition, RetryProbe.Read(ref decoder, header), model);
         var request = name.Length == 0
             ? ReadAppend(ref decoder, model, header, expected)
             : model.Names.Find(name).Accept(new CommandBody(decoder.ReadBlock().ToArray(), model.Codec.Serializer))
                 .Request(header.CommandId, header.Options with { ExpectedVersion = expected }, header.Fingerprint);
         if (name.Length > 0 && !decoder.AtEnd)
             request.Respell(ReadSpellings(ref decoder, request.All ?? [request.First]));
-        return new WriteQuestion(partition, request, model);
+        return new WriteRpc(partition, request, model);
     }
 
     public override void Write(RecordEncoder encoder)
@@ -41,9 +41,9 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
             WriteSpellings(encoder, request.All is { } all ? all[..request.Named] : [request.First]);
     }
 
-    public override ValueTask<Outcome> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) => owner.SendAsync(request);
+    public override ValueTask<Outcome> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) => owner.SendAsync(request);
 
-    public override Outcome ReadAnswer(ref RecordDecoder decoder)
+    public override Outcome ReadResponse(ref RecordDecoder decoder)
     {
         var outcome = SentOutcome.Read(ref decoder, request.Id)
             ?? throw new DaybookException(ErrorCode.Corrupted, "The answer to a command from another process holds no outcome.");
@@ -53,9 +53,9 @@ internal sealed class WriteQuestion(PartitionId partition, WriteRequest request,
 
     public override Outcome InDoubt(InDoubtException why) => new Outcome.InDoubt(request.Id, why.Message);
 
-    protected override void WriteAnswer(RecordEncoder encoder, Outcome answer)
+    protected override void WriteResponse(RecordEncoder encoder, Outcome response)
     {
-        SentOutcome.Write(encoder, answer);
+        SentOutcome.Write(encoder, response);
         if (request.IsRetry)
             encoder.WriteByte(1); // earlier releases stop reading before it
     }

@@ -8,21 +8,21 @@ namespace Daybook.Core.Rpc;
 /// <param name="from">The first version; null for the first or last of all.</param>
 /// <param name="direction">Whether older or newer ones follow.</param>
 /// <param name="most">How many are wanted. Fewer may come when they are large, but one if there is any.</param>
-internal sealed class EventsQuestion(PartitionId partition, StreamId stream, StreamVersion? from, ReadDirection direction, int most)
-    : Question<List<RecordedEvent>>
+internal sealed class EventsRpc(PartitionId partition, StreamId stream, StreamVersion? from, ReadDirection direction, int most)
+    : RpcRequest<List<RecordedEvent>>
 {
     private const int EnoughBytes = 256 * 1024;
 
-    public override QuestionKind Kind => QuestionKind.Events;
+    public override RpcKind Kind => RpcKind.Events;
 
     public override PartitionId Partition => partition;
 
     public override bool MayBeSlow => true;
 
-    public static EventsQuestion Read(ref RecordDecoder decoder)
+    public static EventsRpc Read(ref RecordDecoder decoder)
     {
         var (partition, stream, from) = (new PartitionId(decoder.ReadCount()), decoder.ReadStream(), decoder.ReadVarint());
-        return new EventsQuestion(partition, stream, from == 0 ? null : new StreamVersion(from - 1), (ReadDirection)decoder.ReadByte(),
+        return new EventsRpc(partition, stream, from == 0 ? null : new StreamVersion(from - 1), (ReadDirection)decoder.ReadByte(),
             decoder.ReadCount());
     }
 
@@ -35,7 +35,7 @@ internal sealed class EventsQuestion(PartitionId partition, StreamId stream, Str
         encoder.WriteVarint(most);
     }
 
-    public override async ValueTask<List<RecordedEvent>> AskAsync(IPartitionClient owner, CancellationToken cancellationToken)
+    public override async ValueTask<List<RecordedEvent>> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken)
     {
         var (events, bytes) = (new List<RecordedEvent>(), 0);
         await foreach (var recorded in owner.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
@@ -48,7 +48,7 @@ internal sealed class EventsQuestion(PartitionId partition, StreamId stream, Str
         return events;
     }
 
-    public override List<RecordedEvent> ReadAnswer(ref RecordDecoder decoder) => ReadPage(ref decoder, partition, stream);
+    public override List<RecordedEvent> ReadResponse(ref RecordDecoder decoder) => ReadPage(ref decoder, partition, stream);
 
     public static List<RecordedEvent> ReadPage(ref RecordDecoder decoder, PartitionId partition, StreamId stream)
     {
@@ -65,5 +65,5 @@ internal sealed class EventsQuestion(PartitionId partition, StreamId stream, Str
             SentEvent.Write(encoder, recorded);
     }
 
-    protected override void WriteAnswer(RecordEncoder encoder, List<RecordedEvent> answer) => WritePage(encoder, answer);
+    protected override void WriteResponse(RecordEncoder encoder, List<RecordedEvent> response) => WritePage(encoder, response);
 }

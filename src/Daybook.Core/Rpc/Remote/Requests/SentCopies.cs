@@ -4,7 +4,7 @@ using Daybook.Projections;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>The copies of tagged events in a feed's answer, each with its index among all events. They come last and only if there are
+/// <summary>The copies of tagged events in a feed's response, each with its index among all events. They come last and only if there are
 /// any: earlier releases neither write nor read them.</summary>
 internal static class SentCopies
 {

@@ -4,15 +4,15 @@ using Daybook.Core.Partition;
 namespace Daybook.Core.Rpc;
 
 /// <inheritdoc cref="IPartitionClient.InDoubtAsync"/>
-internal sealed class InDoubtQuestion(PartitionId partition, bool asksAgain) : Question<InDoubtReport>
+internal sealed class InDoubtRpc(PartitionId partition, bool asksAgain) : RpcRequest<InDoubtReport>
 {
     private const int LeastBytes = 3;
 
-    public override QuestionKind Kind => QuestionKind.InDoubt;
+    public override RpcKind Kind => RpcKind.InDoubt;
 
     public override PartitionId Partition => partition;
 
-    public static InDoubtQuestion Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadByte() != 0);
+    public static InDoubtRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadByte() != 0);
 
     public override void Write(RecordEncoder encoder)
     {
@@ -20,10 +20,10 @@ internal sealed class InDoubtQuestion(PartitionId partition, bool asksAgain) : Q
         encoder.WriteByte(asksAgain ? (byte)1 : (byte)0);
     }
 
-    public override ValueTask<InDoubtReport> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<InDoubtReport> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
         owner.InDoubtAsync(partition, asksAgain, cancellationToken);
 
-    public override InDoubtReport ReadAnswer(ref RecordDecoder decoder)
+    public override InDoubtReport ReadResponse(ref RecordDecoder decoder)
     {
         var prepared = new InDoubtTransaction[decoder.ReadCountOf(LeastBytes)];
         for (var i = 0; i < prepared.Length; i++)
@@ -39,18 +39,18 @@ internal sealed class InDoubtQuestion(PartitionId partition, bool asksAgain) : Q
         return new InDoubtReport(prepared, committed);
     }
 
-    protected override void WriteAnswer(RecordEncoder encoder, InDoubtReport answer)
+    protected override void WriteResponse(RecordEncoder encoder, InDoubtReport response)
     {
-        encoder.WriteVarint(answer.Prepared.Count);
-        foreach (var prepared in answer.Prepared)
+        encoder.WriteVarint(response.Prepared.Count);
+        foreach (var prepared in response.Prepared)
         {
             encoder.WriteTransaction(prepared.Id);
             encoder.WriteVarint(prepared.Streams.Count);
             foreach (var stream in prepared.Streams)
                 encoder.WriteText(stream);
         }
-        encoder.WriteVarint(answer.Committed.Count);
-        foreach (var committed in answer.Committed)
+        encoder.WriteVarint(response.Committed.Count);
+        foreach (var committed in response.Committed)
             encoder.WriteTransaction(committed);
     }
 }

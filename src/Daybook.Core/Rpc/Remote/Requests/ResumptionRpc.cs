@@ -3,16 +3,16 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Rpc;
 
 /// <inheritdoc cref="IPartitionClient.ResumeAsync"/>
-internal sealed class ResumptionQuestion(string projection, PartitionId partition, JournalOffset? skip) : Question<bool>
+internal sealed class ResumptionRpc(string projection, PartitionId partition, JournalOffset? skip) : RpcRequest<bool>
 {
-    public override QuestionKind Kind => QuestionKind.Resumption;
+    public override RpcKind Kind => RpcKind.Resumption;
 
     public override PartitionId Partition => partition;
 
-    public static ResumptionQuestion Read(ref RecordDecoder decoder)
+    public static ResumptionRpc Read(ref RecordDecoder decoder)
     {
         var (projection, partition, skip) = (decoder.ReadText(), new PartitionId(decoder.ReadCount()), decoder.ReadVarint());
-        return new ResumptionQuestion(projection, partition, skip == 0 ? null : new JournalOffset(skip - 1));
+        return new ResumptionRpc(projection, partition, skip == 0 ? null : new JournalOffset(skip - 1));
     }
 
     public override void Write(RecordEncoder encoder)
@@ -22,15 +22,15 @@ internal sealed class ResumptionQuestion(string projection, PartitionId partitio
         encoder.WriteVarint(skip is { } offset ? offset.Value + 1 : 0);
     }
 
-    public override async ValueTask<bool> AskAsync(IPartitionClient owner, CancellationToken cancellationToken)
+    public override async ValueTask<bool> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken)
     {
         await owner.ResumeAsync(projection, partition, skip, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
-    public override bool ReadAnswer(ref RecordDecoder decoder) => true;
+    public override bool ReadResponse(ref RecordDecoder decoder) => true;
 
-    protected override void WriteAnswer(RecordEncoder encoder, bool answer)
+    protected override void WriteResponse(RecordEncoder encoder, bool response)
     {
     }
 }

@@ -4,16 +4,16 @@ using Daybook.Projections;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>The next events of a partition, as soon as there are any. When none come for a while, the answer has no record.</summary>
+/// <summary>The next events of a partition, as soon as there are any. When none come for a while, the response has no record.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="from">The first record wanted.</param>
 /// <param name="most">About how many records are wanted. Fewer come when they are large.</param>
-internal sealed class FeedQuestion(PartitionId partition, JournalOffset from, int most) : Question<FeedBatch>
+internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int most) : RpcRequest<FeedBatch>
 {
     private const int MostRecords = 1000;
     private const int EnoughBytes = 1 << 20;
 
-    public override QuestionKind Kind => QuestionKind.Feed;
+    public override RpcKind Kind => RpcKind.Feed;
 
     public override PartitionId Partition => partition;
 
@@ -21,7 +21,7 @@ internal sealed class FeedQuestion(PartitionId partition, JournalOffset from, in
 
     public override bool Waits => true;
 
-    public static FeedQuestion Read(ref RecordDecoder decoder) =>
+    public static FeedRpc Read(ref RecordDecoder decoder) =>
         new(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint()), decoder.ReadCount());
 
     public override void Write(RecordEncoder encoder)
@@ -31,14 +31,14 @@ internal sealed class FeedQuestion(PartitionId partition, JournalOffset from, in
         encoder.WriteVarint(most);
     }
 
-    public override async ValueTask<FeedBatch> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override async ValueTask<FeedBatch> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
         Enough(await owner.ReadFeedAsync(partition, from, Math.Min(most, MostRecords), cancellationToken).ConfigureAwait(false));
 
-    public override async ValueTask PollAsync(LocalPartitionClient owner, RecordEncoder answer, CancellationToken waitLimit) =>
-        WriteAnswer(answer,
+    public override async ValueTask PollAsync(LocalPartitionClient owner, RecordEncoder response, CancellationToken waitLimit) =>
+        WriteResponse(response,
             Enough(await owner.PollFeedAsync(partition, from, Math.Min(most, MostRecords), waitLimit).ConfigureAwait(false)));
 
-    public override FeedBatch ReadAnswer(ref RecordDecoder decoder)
+    public override FeedBatch ReadResponse(ref RecordDecoder decoder)
     {
         var next = new JournalOffset(decoder.ReadVarint());
         var events = new RecordedEvent[decoder.ReadCountOf(SentEvent.LeastBytes)];
@@ -50,19 +50,19 @@ internal sealed class FeedQuestion(PartitionId partition, JournalOffset from, in
         return SentCopies.Read(ref decoder, partition, new FeedBatch(from, next, events));
     }
 
-    protected override void WriteAnswer(RecordEncoder encoder, FeedBatch answer)
+    protected override void WriteResponse(RecordEncoder encoder, FeedBatch response)
     {
-        encoder.WriteVarint(answer.Next.Value);
-        encoder.WriteVarint(answer.Events.Count);
-        foreach (var recorded in answer.Events)
+        encoder.WriteVarint(response.Next.Value);
+        encoder.WriteVarint(response.Events.Count);
+        foreach (var recorded in response.Events)
         {
             encoder.WriteText(recorded.Stream.Value);
             SentEvent.Write(encoder, recorded);
         }
-        SentCopies.Write(encoder, answer);
+        SentCopies.Write(encoder, response);
     }
 
-    /// <summary>The first records of a batch that is too large for one answer; records are never split.</summary>
+    /// <summary>The first records of a batch that is too large for one response; records are never split.</summary>
     private static FeedBatch Enough(FeedBatch batch)
     {
         var (events, bytes) = (batch.WithCopies ?? batch.Events, 0L);

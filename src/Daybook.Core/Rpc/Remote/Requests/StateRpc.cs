@@ -5,10 +5,10 @@ using Daybook.Core.Partition;
 namespace Daybook.Core.Rpc;
 
 /// <summary>The state of an aggregate. It travels in its stored form, and may arrive as a <see cref="ForeignState"/>.</summary>
-internal sealed class StateQuestion(PartitionId partition, StreamId stream, AggregateModel model, StreamVersion? at)
-    : Question<(StreamVersion Version, object? State)>
+internal sealed class StateRpc(PartitionId partition, StreamId stream, AggregateModel model, StreamVersion? at)
+    : RpcRequest<(StreamVersion Version, object? State)>
 {
-    public override QuestionKind Kind => QuestionKind.State;
+    public override RpcKind Kind => RpcKind.State;
 
     public override PartitionId Partition => partition;
 
@@ -16,10 +16,10 @@ internal sealed class StateQuestion(PartitionId partition, StreamId stream, Aggr
     public override bool MayBeSlow => at is not null;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no aggregate has such streams here.</exception>
-    public static StateQuestion Read(ref RecordDecoder decoder, BookModel model)
+    public static StateRpc Read(ref RecordDecoder decoder, BookModel model)
     {
         var (partition, stream, at) = (new PartitionId(decoder.ReadCount()), decoder.ReadStream(), decoder.ReadVarint());
-        return new StateQuestion(partition, stream, model.KnownAggregateOf(stream), at == 0 ? null : new StreamVersion(at - 1));
+        return new StateRpc(partition, stream, model.KnownAggregateOf(stream), at == 0 ? null : new StreamVersion(at - 1));
     }
 
     public override void Write(RecordEncoder encoder)
@@ -29,16 +29,16 @@ internal sealed class StateQuestion(PartitionId partition, StreamId stream, Aggr
         encoder.WriteVarint(at is { } version ? version.Value + 1 : 0);
     }
 
-    public override ValueTask<(StreamVersion Version, object? State)> AskAsync(IPartitionClient owner,
+    public override ValueTask<(StreamVersion Version, object? State)> ExecuteAsync(IPartitionClient owner,
         CancellationToken cancellationToken) =>
         owner.ReadStateAsync(stream, model, at, cancellationToken);
 
-    public override (StreamVersion Version, object? State) ReadAnswer(ref RecordDecoder decoder) =>
+    public override (StreamVersion Version, object? State) ReadResponse(ref RecordDecoder decoder) =>
         (new StreamVersion(decoder.ReadVarint()), model.Form.Open(SentState.Read(ref decoder, model)));
 
-    protected override void WriteAnswer(RecordEncoder encoder, (StreamVersion Version, object? State) answer)
+    protected override void WriteResponse(RecordEncoder encoder, (StreamVersion Version, object? State) response)
     {
-        encoder.WriteVarint(answer.Version.Value);
-        SentState.Write(encoder, model, model.Form.Keep(answer.State));
+        encoder.WriteVarint(response.Version.Value);
+        SentState.Write(encoder, model, model.Form.Keep(response.State));
     }
 }

@@ -3,7 +3,7 @@ using Daybook.Core.Log;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>The bytes of an event in an answer, without partition and stream.</summary>
+/// <summary>The bytes of an event in a response, without partition and stream.</summary>
 internal static class SentEvent
 {
     /// <summary>What one takes at least.</summary>

@@ -3,14 +3,14 @@ using Daybook.Core.Common;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>The record of a subscription. Any process with access to the records can answer; that of some partition is asked.</summary>
-internal sealed class SubscriptionQuestion(PartitionId partition, string name, RecordChange? change) : Question<CoordinationRecord?>
+/// <summary>The record of a subscription. Any process with access to the records can respond; that of some partition is asked.</summary>
+internal sealed class SubscriptionRpc(PartitionId partition, string name, RecordChange? change) : RpcRequest<CoordinationRecord?>
 {
-    public override QuestionKind Kind => QuestionKind.Subscription;
+    public override RpcKind Kind => RpcKind.Subscription;
 
     public override PartitionId Partition => partition;
 
-    public static SubscriptionQuestion Read(ref RecordDecoder decoder)
+    public static SubscriptionRpc Read(ref RecordDecoder decoder)
     {
         var (partition, name) = (new PartitionId(decoder.ReadCount()), decoder.ReadText());
         return new(partition, name, decoder.ReadByte() switch
@@ -32,19 +32,19 @@ internal sealed class SubscriptionQuestion(PartitionId partition, string name, R
             encoder.WriteInt64(version);
     }
 
-    public override ValueTask<CoordinationRecord?> AskAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<CoordinationRecord?> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
         owner.RecordAsync(name, change, cancellationToken);
 
-    public override CoordinationRecord? ReadAnswer(ref RecordDecoder decoder) =>
+    public override CoordinationRecord? ReadResponse(ref RecordDecoder decoder) =>
         decoder.ReadByte() == 0 ? null : new CoordinationRecord(decoder.ReadText(), decoder.ReadBytes().ToArray(), decoder.ReadInt64());
 
-    protected override void WriteAnswer(RecordEncoder encoder, CoordinationRecord? answer)
+    protected override void WriteResponse(RecordEncoder encoder, CoordinationRecord? response)
     {
-        encoder.WriteByte(answer is null ? (byte)0 : (byte)1);
-        if (answer is null)
+        encoder.WriteByte(response is null ? (byte)0 : (byte)1);
+        if (response is null)
             return;
-        encoder.WriteText(answer.Key);
-        encoder.WriteBytes(answer.Value.Span);
-        encoder.WriteInt64(answer.Version);
+        encoder.WriteText(response.Key);
+        encoder.WriteBytes(response.Value.Span);
+        encoder.WriteInt64(response.Version);
     }
 }

@@ -2,12 +2,12 @@ using Daybook.Core.Common;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>What stands before each question: the format, a ticket if it has one, the id of the book, the kind.</summary>
-internal static class QuestionFrame
+/// <summary>What stands before each request: the format, a ticket if it has one, the id of the book, the kind.</summary>
+internal static class RpcFrame
 {
     public const byte Format = 2;
 
-    /// <summary>The format of a question with a ticket. Unless its answer is an error, it begins with whether the work is done.</summary>
+    /// <summary>The format of a request with a ticket. Unless its response is an error, it begins with whether the work is done.</summary>
     public const byte TicketFormat = 3;
 
     private const int TicketBytes = 16;
@@ -16,7 +16,7 @@ internal static class QuestionFrame
     public static Guid? TicketOf(ReadOnlySpan<byte> frame) =>
         frame.Length > TicketBytes && frame[0] == TicketFormat ? new RecordDecoder(frame[1..]).ReadGuid() : null;
 
-    public static byte[] Of(Question question, Guid book, Guid? ticket = null)
+    public static byte[] Of(RpcRequest request, Guid book, Guid? ticket = null)
     {
         var encoder = EncoderPool.Take();
         try
@@ -25,8 +25,8 @@ internal static class QuestionFrame
             if (ticket is { } given)
                 encoder.WriteGuid(given);
             encoder.WriteGuid(book);
-            encoder.WriteByte((byte)question.Kind);
-            question.Write(encoder);
+            encoder.WriteByte((byte)request.Kind);
+            request.Write(encoder);
             return encoder.WrittenSpan.ToArray();
         }
         finally

@@ -3,15 +3,15 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Rpc;
 
 /// <summary>Whether a projection shows everything up to an event. Answered once it does.</summary>
-internal sealed class ProjectedQuestion(string projection, Position position) : Question<bool>
+internal sealed class ProjectedRpc(string projection, Position position) : RpcRequest<bool>
 {
-    public override QuestionKind Kind => QuestionKind.Projected;
+    public override RpcKind Kind => RpcKind.Projected;
 
     public override PartitionId Partition => position.Partition;
 
     public override bool Waits => true;
 
-    public static ProjectedQuestion Read(ref RecordDecoder decoder) => new(decoder.ReadText(), SentOutcome.ReadPosition(ref decoder));
+    public static ProjectedRpc Read(ref RecordDecoder decoder) => new(decoder.ReadText(), SentOutcome.ReadPosition(ref decoder));
 
     public override void Write(RecordEncoder encoder)
     {
@@ -20,15 +20,15 @@ internal sealed class ProjectedQuestion(string projection, Position position) : 
         encoder.WriteVarint(position.Offset.Value);
     }
 
-    public override async ValueTask<bool> AskAsync(IPartitionClient owner, CancellationToken cancellationToken)
+    public override async ValueTask<bool> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken)
     {
         await owner.ProjectedAsync(projection, position, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
-    public override bool ReadAnswer(ref RecordDecoder decoder) => true;
+    public override bool ReadResponse(ref RecordDecoder decoder) => true;
 
-    protected override void WriteAnswer(RecordEncoder encoder, bool answer)
+    protected override void WriteResponse(RecordEncoder encoder, bool response)
     {
     }
 }

@@ -1,0 +1,31 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Rpc;
+
+/// <inheritdoc cref="IPartitionClient.ReadHistoryAsync"/>
+internal sealed class HistoryRpc(PartitionId partition, StreamId stream, long from, long to) : RpcRequest<List<RecordedEvent>>
+{
+    public override RpcKind Kind => RpcKind.History;
+
+    public override PartitionId Partition => partition;
+
+    public override bool MayBeSlow => true;
+
+    public static HistoryRpc Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), decoder.ReadStream(), decoder.ReadVarint(), decoder.ReadVarint());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        encoder.WriteVarint(partition.Value);
+        encoder.WriteText(stream.Value);
+        encoder.WriteVarint(from);
+        encoder.WriteVarint(to);
+    }
+
+    public override ValueTask<List<RecordedEvent>> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.ReadHistoryAsync(stream, from, to, cancellationToken);
+
+    public override List<RecordedEvent> ReadResponse(ref RecordDecoder decoder) => EventsRpc.ReadPage(ref decoder, partition, stream);
+
+    protected override void WriteResponse(RecordEncoder encoder, List<RecordedEvent> response) => EventsRpc.WritePage(encoder, response);
+}

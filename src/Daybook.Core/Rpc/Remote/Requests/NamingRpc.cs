@@ -1,0 +1,30 @@
+using Daybook.Core.Common;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Rpc;
+
+/// <inheritdoc cref="IPartitionClient.NamingAsync"/>
+internal sealed class NamingRpc(PartitionId partition) : RpcRequest<BookNaming>
+{
+    private const byte NotChosen = byte.MaxValue;
+
+    public override RpcKind Kind => RpcKind.Naming;
+
+    public override PartitionId Partition => partition;
+
+    public static NamingRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
+
+    public override void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
+
+    public override ValueTask<BookNaming> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.NamingAsync(partition, cancellationToken);
+
+    public override BookNaming ReadResponse(ref RecordDecoder decoder) =>
+        new(decoder.ReadByte() is var chosen and not NotChosen ? (KeyNaming)chosen : null, decoder.ReadByte() != 0);
+
+    protected override void WriteResponse(RecordEncoder encoder, BookNaming response)
+    {
+        encoder.WriteByte((byte?)response.Chosen ?? NotChosen);
+        encoder.WriteByte(response.IsMixed ? (byte)1 : (byte)0);
+    }
+}

@@ -1,0 +1,27 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>What became of a command.</summary>
+internal sealed class OutcomeRpc(PartitionId partition, CommandId id) : RpcRequest<Outcome?>
+{
+    public override RpcKind Kind => RpcKind.Outcome;
+
+    public override PartitionId Partition => partition;
+
+    public static OutcomeRpc Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), new CommandId(decoder.ReadGuid()));
+
+    public override void Write(RecordEncoder encoder)
+    {
+        encoder.WriteVarint(partition.Value);
+        encoder.WriteGuid(id.Value);
+    }
+
+    public override ValueTask<Outcome?> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.OutcomeOfAsync(partition, id, cancellationToken);
+
+    public override Outcome? ReadResponse(ref RecordDecoder decoder) => SentOutcome.Read(ref decoder, id);
+
+    protected override void WriteResponse(RecordEncoder encoder, Outcome? response) => SentOutcome.Write(encoder, response);
+}

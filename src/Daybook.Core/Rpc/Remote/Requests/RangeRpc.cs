@@ -1,0 +1,28 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>Which records a partition has.</summary>
+internal sealed class RangeRpc(PartitionId partition) : RpcRequest<FeedRange>
+{
+    public override RpcKind Kind => RpcKind.Range;
+
+    public override PartitionId Partition => partition;
+
+    public static RangeRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
+
+    public override void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
+
+    public override ValueTask<FeedRange> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.RangeAsync(partition, cancellationToken);
+
+    public override FeedRange ReadResponse(ref RecordDecoder decoder) =>
+        new(new JournalOffset(decoder.ReadVarint()), new JournalOffset(decoder.ReadVarint()));
+
+    protected override void WriteResponse(RecordEncoder encoder, FeedRange response)
+    {
+        encoder.WriteVarint(response.Start.Value);
+        encoder.WriteVarint(response.End.Value);
+    }
+}

@@ -1,0 +1,29 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>How far a participant's journal must be read to see its part of a transaction.</summary>
+internal sealed class ResolutionRpc(PartitionId participant, TransactionId transaction) : RpcRequest<JournalOffset>
+{
+    public override RpcKind Kind => RpcKind.Resolution;
+
+    public override PartitionId Partition => participant;
+
+    public override bool Waits => true;
+
+    public static ResolutionRpc Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), decoder.ReadTransaction());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        encoder.WriteVarint(participant.Value);
+        encoder.WriteTransaction(transaction);
+    }
+
+    public override ValueTask<JournalOffset> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.ResolvedAsync(participant, transaction, cancellationToken);
+
+    public override JournalOffset ReadResponse(ref RecordDecoder decoder) => new(decoder.ReadVarint());
+
+    protected override void WriteResponse(RecordEncoder encoder, JournalOffset response) => encoder.WriteVarint(response.Value);
+}

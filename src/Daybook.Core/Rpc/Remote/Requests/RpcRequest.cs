@@ -1,0 +1,71 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>The kinds of requests; the numbers cross the network.</summary>
+internal enum RpcKind : byte
+{
+    Write = 1,
+    Outcome = 2,
+    Transaction = 3,
+    Resolution = 4,
+    State = 5,
+    Events = 6,
+    Projected = 7,
+    Truncation = 8,
+    Agreement = 9,
+    Range = 10,
+    Feed = 11,
+    Streams = 12,
+    Subscription = 13,
+    Status = 14,
+    Resumption = 15,
+    LockWaits = 16,
+    InDoubt = 17,
+    Naming = 18,
+    History = 19,
+}
+
+/// <summary>What one process asks of the owner of a partition in another. Each kind has its bytes and those of its response in one
+/// place.</summary>
+internal abstract class RpcRequest
+{
+    public abstract RpcKind Kind { get; }
+
+    /// <summary>The partition whose owner can respond.</summary>
+    public abstract PartitionId Partition { get; }
+
+    /// <summary>Whether the response comes only after something has happened, however long that takes:
+    /// it is asked again until then.</summary>
+    public virtual bool Waits => false;
+
+    /// <summary>Whether the work for the response may take longer than an attempt. It is then sent with a ticket, and the owner keeps
+    /// working between attempts (<see cref="SlowResponses"/>).</summary>
+    public virtual bool MayBeSlow => false;
+
+    public abstract void Write(RecordEncoder encoder);
+
+    /// <summary>Runs the request on the owner and writes the response.</summary>
+    public abstract ValueTask AnswerAsync(IPartitionClient owner, RecordEncoder response, CancellationToken cancellationToken);
+
+    /// <summary>Answers a request that <see cref="Waits"/>, until a token ends the wait. Override it where work follows the wait: work
+    /// that the token cancels starts from the beginning with each attempt.</summary>
+    public virtual ValueTask PollAsync(LocalPartitionClient owner, RecordEncoder response, CancellationToken waitLimit) =>
+        AnswerAsync(owner, response, waitLimit);
+}
+
+/// <summary>A request with the type of its response.</summary>
+internal abstract class RpcRequest<TResponse> : RpcRequest
+{
+    public abstract ValueTask<TResponse> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken);
+
+    public abstract TResponse ReadResponse(ref RecordDecoder decoder);
+
+    /// <summary>The response when no attempt brought one, but some may have had their effect: the error, unless it can be stated.</summary>
+    public virtual TResponse InDoubt(InDoubtException why) => throw why;
+
+    public sealed override async ValueTask AnswerAsync(IPartitionClient owner, RecordEncoder response, CancellationToken cancellationToken) =>
+        WriteResponse(response, await ExecuteAsync(owner, cancellationToken).ConfigureAwait(false));
+
+    protected abstract void WriteResponse(RecordEncoder encoder, TResponse response);
+}
