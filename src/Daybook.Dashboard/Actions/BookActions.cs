@@ -1,5 +1,7 @@
 using Daybook.Core.Model;
+using Daybook.Core.Operations;
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Dashboard.Books;
 using Daybook.Projections;
 
@@ -27,7 +29,7 @@ internal sealed class BookActions(ShownBook book, BookWatch watch)
     {
         var skip = asked.Skip is { } offset ? new JournalOffset(offset) : default(JournalOffset?);
         if (asked.Partition is { } partition)
-            await client.Partitions.ResumeAsync(asked.Projection, new PartitionId(partition), skip, cancellationToken)
+            await client.Partitions.QueryAsync(new ResumeQuery(asked.Projection, new PartitionId(partition), skip), cancellationToken)
                 .ConfigureAwait(false);
         else if (skip is null)
             await RetryAsync(asked.Projection, client, cancellationToken).ConfigureAwait(false);
@@ -47,7 +49,8 @@ internal sealed class BookActions(ShownBook book, BookWatch watch)
 
     public static async ValueTask<ActionResult> SettleAsync(Settlement asked, BookClient client, CancellationToken cancellationToken)
     {
-        await client.Partitions.InDoubtAsync(new PartitionId(asked.Partition), asksAgain: true, cancellationToken).ConfigureAwait(false);
+        await client.Partitions.QueryAsync(new InDoubtQuery(new PartitionId(asked.Partition), asksAgain: true), cancellationToken)
+                    .ConfigureAwait(false);
         return new ActionResult();
     }
 
@@ -85,7 +88,7 @@ internal sealed class BookActions(ShownBook book, BookWatch watch)
         {
             try
             {
-                await client.Partitions.ResumeAsync(projection, parked, null, cancellationToken).ConfigureAwait(false);
+                await client.Partitions.QueryAsync(new ResumeQuery(projection, parked, null), cancellationToken).ConfigureAwait(false);
             }
             catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
             {

@@ -1,4 +1,4 @@
-using Daybook.Core.Rpc;
+using Daybook.Core.Operations;
 using Daybook.Scheduling;
 
 namespace Daybook.Dashboard.Books;

@@ -53,7 +53,8 @@ internal sealed class OutcomeEndpoints(ShownBook book, BookWatch watch)
         {
             try
             {
-                answers[partition] = await client.Partitions.InDoubtAsync(partition, asksAgain: false, token).ConfigureAwait(false);
+                answers[partition] = await client.Partitions.QueryAsync(new InDoubtQuery(partition, asksAgain: false), token)
+                    .ConfigureAwait(false);
             }
             catch (DaybookException e) when (e.IsTransient)
             {

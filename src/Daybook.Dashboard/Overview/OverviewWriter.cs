@@ -1,5 +1,5 @@
-using Daybook.Core.Rpc;
 using Daybook.Dashboard.Books;
+using Daybook.Memory;
 using Daybook.Projections;
 
 namespace Daybook.Dashboard.Overview;
@@ -11,7 +11,7 @@ internal static class OverviewWriter
     private const int MeasuredSeconds = 10;
 
     public static OverviewReport Of(BookLook look, CommandRate[] seconds, IReadOnlyDictionary<string, CommandRate> commands) => new(
-        look.At, ProcessStatus.Here,
+        look.At, ProcessName.Here,
         [.. look.Troubles.Take(MostTroubles).Select(trouble => new Trouble(trouble.Key, $"{trouble.Value}"))], look.Troubles.Count,
         ProcessesOf(look), TotalsOf(look), ProjectionsOf(look),
         [.. look.Report.Projections.Where(status => IsHalted(look, status)).Take(MostTroubles).Select(HaltOf)],

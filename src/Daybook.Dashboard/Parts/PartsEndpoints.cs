@@ -1,5 +1,6 @@
 using Daybook.AspNetCore;
 using Daybook.Core.Consumers;
+using Daybook.Core.Operations;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Dashboard.Books;
@@ -86,6 +87,6 @@ internal sealed class PartsEndpoints(ShownBook book, BookWatch watch, RecentFail
         if (status.LockWaits == 0)
             return [];
         var client = await book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        return await client.Partitions.LockWaitsAsync(status.Partition, cancellationToken).ConfigureAwait(false);
+        return await client.Partitions.QueryAsync(new LockWaitsQuery(status.Partition), cancellationToken).ConfigureAwait(false);
     }
 }

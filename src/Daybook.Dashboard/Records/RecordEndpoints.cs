@@ -61,7 +61,7 @@ internal sealed class RecordEndpoints(ShownBook book)
         }
         using var late = new CancellationTokenSource(s_longestWait, book.Time);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
-        var batch = await new FeedRpc(id, new JournalOffset(offset), count).ExecuteAsync(client.Partitions, ending.Token)
+        var batch = await new FeedRpc(id, new JournalOffset(offset), count).ReadAsync(client.Partitions, ending.Token)
             .ConfigureAwait(false);
         return Page(batch.Events, ("next", batch.Next.Value));
     }

@@ -1,5 +1,6 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Core.Operations;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
@@ -36,12 +37,12 @@ public sealed class RequestFuzzTests
         await FuzzAsync(book, new EventsRpc(default, stream, null, ReadDirection.Forwards, 10), EventsRpc.Read);
         await FuzzAsync(book, new FeedRpc(default, default, 10), FeedRpc.Read);
         await FuzzAsync(book, new StreamsRpc(default, "", 0), StreamsRpc.Read);
-        await FuzzAsync(book, new StatusRpc(default), StatusRpc.Read);
+        await FuzzAsync(book, new StatusQuery(default), StatusQuery.Read);
         await FuzzAsync(book, new SubscriptionRpc(default, "name", new RecordChange("{}"u8.ToArray(), null)),
             SubscriptionRpc.Read);
         await FuzzAsync(book, new TransactionRpc(default), TransactionRpc.Read);
-        await FuzzAsync(book, new InDoubtRpc(default, false), InDoubtRpc.Read);
-        await FuzzAsync(book, new LockWaitsRpc(default), LockWaitsRpc.Read);
+        await FuzzAsync(book, new InDoubtQuery(default, false), InDoubtQuery.Read);
+        await FuzzAsync(book, new LockWaitsQuery(default), LockWaitsQuery.Read);
         await FuzzAsync(book, new RangeRpc(default), RangeRpc.Read);
         await FuzzAsync(book, new NamingRpc(default), NamingRpc.Read);
     }

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Daybook.Core.Common;
-using Daybook.Core.Rpc;
+using Daybook.Core.Operations;
 using Daybook.Projections;
 
 namespace Daybook.Core.Tests.Partitions;

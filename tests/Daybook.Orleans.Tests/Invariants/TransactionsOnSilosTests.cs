@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Orleans.Silo;
 using Daybook.Orleans.Tests.Partitions;
 using Daybook.Orleans.Tests.Silos;
@@ -113,13 +114,15 @@ public sealed class TransactionsOnSilosTests : TwoSilos
         var partitions = (await ((IConnectedBook)Book).ConnectedAsync(default)).Partitions;
         var participant = MemoryCluster.PartitionOf(Second[0]);
 
-        var prepared = Assert.Single((await partitions.InDoubtAsync(participant, asksAgain: false, default)).Prepared);
+        var prepared = Assert.Single((await partitions.QueryAsync(new InDoubtQuery(participant, asksAgain: false), default)).Prepared);
         Assert.Equal($"purse/{Second[0]}", Assert.Single(prepared.Streams));
-        Assert.Contains(prepared.Id, (await partitions.InDoubtAsync(prepared.Id.Coordinator, asksAgain: false, default)).Committed);
+        Assert.Contains(prepared.Id,
+            (await partitions.QueryAsync(new InDoubtQuery(prepared.Id.Coordinator, asksAgain: false), default)).Committed);
 
         Cluster.Messages.Copies = _ => 1;
-        await partitions.InDoubtAsync(participant, asksAgain: true, default);
-        await Wait.UntilAsync(async () => (await partitions.InDoubtAsync(participant, asksAgain: false, default)).Prepared.Count == 0,
+        await partitions.QueryAsync(new InDoubtQuery(participant, asksAgain: true), default);
+        await Wait.UntilAsync(
+            async () => (await partitions.QueryAsync(new InDoubtQuery(participant, asksAgain: false), default)).Prepared.Count == 0,
             "the payment is settled");
         Assert.Equal(Coins + 1, await CoinsInAsync(Second[0]));
     }

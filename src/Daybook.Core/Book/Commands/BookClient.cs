@@ -190,14 +190,14 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         await partitions.ReadStateAsync(stream, aggregate, null, cancellationToken).ConfigureAwait(false);
 
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken) =>
-        partitions.TruncateAsync(partition, before, cancellationToken);
+        partitions.QueryAsync(new TruncationQuery(partition, before), cancellationToken);
 
     /// <summary>Has all owners serve what the processes of the book have agreed on, or only find out whether they could serve what is
     /// proposed.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one cannot; the message has the reason.</exception>
     public Task AgreeAsync(bool considers, CancellationToken cancellationToken) => Task.WhenAll(
         Enumerable.Range(0, partitions.Map.Count)
-            .Select(i => partitions.AgreeAsync(new PartitionId(i), considers, cancellationToken).AsTask()));
+            .Select(i => partitions.QueryAsync(new AgreementQuery(new PartitionId(i), considers), cancellationToken).AsTask()));
 
     /// <summary>Waits until a projection shows everything up to an event.</summary>
     public ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken) =>

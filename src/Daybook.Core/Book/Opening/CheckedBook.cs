@@ -49,7 +49,8 @@ internal sealed record CheckedBook(
         foreach (var partition in All)
         {
             // A restored book may end in the middle of transactions, whose events appear when they are resolved.
-            foreach (var open in (await Partitions.InDoubtAsync(partition, false, cancellationToken).ConfigureAwait(false)).Prepared)
+            var doubts = await Partitions.QueryAsync(new InDoubtQuery(partition, false), cancellationToken).ConfigureAwait(false);
+            foreach (var open in doubts.Prepared)
                 await Partitions.ResolvedAsync(partition, open.Id, cancellationToken).ConfigureAwait(false);
             var range = await Partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false);
             for (var next = range.Start; next < range.End;)

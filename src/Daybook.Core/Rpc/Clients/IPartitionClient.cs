@@ -41,16 +41,6 @@ internal interface IPartitionClient : ISubscriptionRecords
     /// <summary>Waits until a projection shows everything up to an event.</summary>
     ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken);
 
-    /// <summary>Deletes the first records of a partition; see <see cref="IDaybook.TruncateAsync"/>.</summary>
-    ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken);
-
-    /// <summary>Has the process that is to own a partition serve what the processes of the book have agreed on.</summary>
-    /// <param name="partition">The partition. It may have no owner at the moment, since what was agreed on cannot serve.</param>
-    /// <param name="considers">Only finds out whether it could serve what is proposed.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot; the message has the reason.</exception>
-    ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken);
-
     /// <summary>How the book spells keys in the names of streams. Every process that may own a partition knows.</summary>
     ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken);
 
@@ -68,26 +58,9 @@ internal interface IPartitionClient : ISubscriptionRecords
     /// <param name="cancellationToken">Stops waiting.</param>
     ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken);
 
-    /// <summary>How the process is that has a partition, with all others that it has.</summary>
-    ValueTask<ProcessStatus> StatusAsync(PartitionId partition, CancellationToken cancellationToken);
-
-    /// <summary>The streams of a partition that most requests wait for.</summary>
-    ValueTask<IReadOnlyList<LockWait>> LockWaitsAsync(PartitionId partition, CancellationToken cancellationToken);
-
-    /// <summary>The transactions in doubt of a partition, and what it has decided about those of others.</summary>
-    /// <param name="partition">The partition.</param>
-    /// <param name="asksAgain">Whether it also asks their coordinators for the end now. That changes nothing but the time: it asks at
-    /// intervals anyway.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    ValueTask<InDoubtReport> InDoubtAsync(PartitionId partition, bool asksAgain, CancellationToken cancellationToken);
-
-    /// <summary>Sets a parked projection going again, at the event that it is parked at or after it.</summary>
-    /// <param name="projection">Its name.</param>
-    /// <param name="partition">Where it is parked.</param>
-    /// <param name="skip">The offset of the event to leave out; null to try it again.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="DaybookException">As for <see cref="IProjections.Retry"/> and <see cref="IProjections.Skip"/>.</exception>
-    ValueTask ResumeAsync(string projection, PartitionId partition, JournalOffset? skip, CancellationToken cancellationToken);
+    /// <summary>Runs an operator's query or action on the owner of its partition.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such partition.</exception>
+    ValueTask<TResponse> QueryAsync<TResponse>(OwnerQuery<TResponse> query, CancellationToken cancellationToken);
 
     /// <summary>The events of a stream that were durable when the read began.</summary>
     IAsyncEnumerable<RecordedEvent> ReadEventsAsync(StreamId stream, StreamVersion? from, ReadDirection direction,

@@ -24,6 +24,14 @@ internal sealed class LocalPartitionClient(
 
     public PartitionMap Map => router.Map;
 
+    public PartitionRouter Router => router;
+
+    public IProjections Projections => projections;
+
+    public JournalTruncation Truncation => truncation;
+
+    public BookAgreement Agreement => agreement;
+
     public ValueTask<Outcome> SendAsync(WriteRequest request) =>
         TrailingTimers.Concern(request) ? TrailingTimers.SendAsync(request, this, PostAsync) : PostAsync(request);
 
@@ -136,34 +144,26 @@ internal sealed class LocalPartitionClient(
     public ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken) =>
         projections.WaitForAsync(projection, position, cancellationToken);
 
-    public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken) =>
-        truncation.RunAsync(partition, before, cancellationToken);
-
-    public ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken) =>
-        agreement.ReachAsync(considers, cancellationToken);
-
     public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
         records.RecordAsync(name, change, cancellationToken);
 
-    public ValueTask<ProcessStatus> StatusAsync(PartitionId partition, CancellationToken cancellationToken) => router.Closing.HasBegun
-        ? throw BookClosing.Error()
-        : new(new ProcessStatus(ProcessStatus.Here, [.. router.Status().Where(status => status.IsOwned || status.Error is not null)],
-            projections.Status));
-
-    public ValueTask<IReadOnlyList<LockWait>> LockWaitsAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(partition, new LockWaitsRequest(), cancellationToken);
-
-    public ValueTask<InDoubtReport> InDoubtAsync(PartitionId partition, bool asksAgain, CancellationToken cancellationToken) =>
-        AskAsync(partition, new InDoubtRequest(asksAgain), cancellationToken);
-
-    public ValueTask ResumeAsync(string projection, PartitionId partition, JournalOffset? skip, CancellationToken cancellationToken)
+    public ValueTask<TResponse> QueryAsync<TResponse>(OwnerQuery<TResponse> query, CancellationToken cancellationToken)
     {
-        if (skip is { } offset)
-            projections.Skip(projection, new Position(partition, offset));
-        else
-            projections.Retry(projection, partition);
-        return ValueTask.CompletedTask;
+        RequestCheck.Partition(query.Partition, Map.Count);
+        return query.ExecuteAsync(this, cancellationToken);
     }
+
+    /// <summary>Posts a request to the owner of a partition, and waits for its response.</summary>
+    public ValueTask<TResponse> AskAsync<TResponse>(PartitionId partition, Request<TResponse> request,
+        CancellationToken cancellationToken) =>
+        router.Closing.EndsAsync(
+            (asked, token) =>
+            {
+                asked.Enter(admission);
+                router.Post(partition, asked);
+                return asked.AnswerAsync(token);
+            },
+            request, cancellationToken);
 
     /// <summary>Takes no further requests, lets those under way end for a limited time, and ends all waits.</summary>
     public async Task CloseAsync(TimeSpan atMost)
@@ -178,16 +178,6 @@ internal sealed class LocalPartitionClient(
         router.Post(Map.Of(request.First.Stream), request);
         return request.Task;
     }
-
-    private ValueTask<TResponse> AskAsync<TResponse>(PartitionId partition, Request<TResponse> request, CancellationToken cancellationToken) =>
-        router.Closing.EndsAsync(
-            (asked, token) =>
-            {
-                asked.Enter(admission);
-                router.Post(partition, asked);
-                return asked.AnswerAsync(token);
-            },
-            request, cancellationToken);
 
     private async ValueTask<(PartitionOwner Owner, StreamView View)> LookAsync(ReadRequest request, CancellationToken cancellationToken)
     {

@@ -129,19 +129,16 @@ internal sealed class PartitionServer(
         RpcKind.State => StateRpc.Read(ref decoder, model),
         RpcKind.Events => EventsRpc.Read(ref decoder),
         RpcKind.Projected => ProjectedRpc.Read(ref decoder),
-        RpcKind.Truncation => TruncationRpc.Read(ref decoder),
-        RpcKind.Agreement => AgreementRpc.Read(ref decoder),
+        RpcKind.Truncation => TruncationQuery.Read(ref decoder),
+        RpcKind.Agreement => AgreementQuery.Read(ref decoder),
         RpcKind.Range => RangeRpc.Read(ref decoder),
         RpcKind.Feed => FeedRpc.Read(ref decoder),
         RpcKind.Streams => StreamsRpc.Read(ref decoder),
         RpcKind.Subscription => SubscriptionRpc.Read(ref decoder),
-        RpcKind.Status => StatusRpc.Read(ref decoder),
-        RpcKind.Resumption => ResumptionRpc.Read(ref decoder),
-        RpcKind.LockWaits => LockWaitsRpc.Read(ref decoder),
-        RpcKind.InDoubt => InDoubtRpc.Read(ref decoder),
+        RpcKind.InDoubt => InDoubtQuery.Read(ref decoder),
         RpcKind.Naming => NamingRpc.Read(ref decoder),
         RpcKind.History => HistoryRpc.Read(ref decoder),
-        _ => throw Damaged($"its kind is {(byte)kind}"),
+        _ => OwnerQueries.Read(kind, ref decoder) ?? throw Damaged($"its kind is {(byte)kind}"),
     };
 
     private static DaybookException Damaged(string what) =>

@@ -74,15 +74,6 @@ internal sealed class RemotePartitions(
         await AskAsync(new ProjectedRpc(projection, position), cancellationToken).ConfigureAwait(false);
     }
 
-    public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
-    {
-        RequestCheck.Partition(partition, Map.Count);
-        return AskAsync(new TruncationRpc(partition, before), cancellationToken);
-    }
-
-    public async ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken) =>
-        await AskAsync(new AgreementRpc(partition, considers), cancellationToken).ConfigureAwait(false);
-
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
         AskAsync(new NamingRpc(partition), cancellationToken);
 
@@ -99,19 +90,10 @@ internal sealed class RemotePartitions(
     public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
         AskAsync(new SubscriptionRpc(Map.Of(new StreamId(name)), name, change), cancellationToken);
 
-    public ValueTask<ProcessStatus> StatusAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(new StatusRpc(partition), cancellationToken);
-
-    public ValueTask<IReadOnlyList<LockWait>> LockWaitsAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(new LockWaitsRpc(partition), cancellationToken);
-
-    public ValueTask<InDoubtReport> InDoubtAsync(PartitionId partition, bool asksAgain, CancellationToken cancellationToken) =>
-        AskAsync(new InDoubtRpc(partition, asksAgain), cancellationToken);
-
-    public async ValueTask ResumeAsync(string projection, PartitionId partition, JournalOffset? skip, CancellationToken cancellationToken)
+    public ValueTask<TResponse> QueryAsync<TResponse>(OwnerQuery<TResponse> query, CancellationToken cancellationToken)
     {
-        RequestCheck.Partition(partition, Map.Count);
-        await AskAsync(new ResumptionRpc(projection, partition, skip), cancellationToken).ConfigureAwait(false);
+        RequestCheck.Partition(query.Partition, Map.Count);
+        return AskAsync(query, cancellationToken);
     }
 
     /// <summary>Reads page by page. A long stream may have grown meanwhile: it is read up to where it ended after the first page.</summary>

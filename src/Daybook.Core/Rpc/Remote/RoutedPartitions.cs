@@ -66,12 +66,6 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
         }).ConfigureAwait(false);
     }
 
-    public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
-    {
-        RequestCheck.Partition(partition, Map.Count);
-        return AskAsync(partition, client => client.TruncateAsync(partition, before, cancellationToken));
-    }
-
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
         here.NamingAsync(partition, cancellationToken);
 
@@ -88,20 +82,13 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
     public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
         here.RecordAsync(name, change, cancellationToken);
 
-    public ValueTask<ProcessStatus> StatusAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        (router.Owns(partition) ? (IPartitionClient)here : elsewhere).StatusAsync(partition, cancellationToken);
-
-    public ValueTask<IReadOnlyList<LockWait>> LockWaitsAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(partition, client => client.LockWaitsAsync(partition, cancellationToken));
-
-    public ValueTask<InDoubtReport> InDoubtAsync(PartitionId partition, bool asksAgain, CancellationToken cancellationToken) =>
-        AskAsync(partition, client => client.InDoubtAsync(partition, asksAgain, cancellationToken));
-
-    public ValueTask ResumeAsync(string projection, PartitionId partition, JournalOffset? skip, CancellationToken cancellationToken) =>
-        (router.Owns(partition) ? (IPartitionClient)here : elsewhere).ResumeAsync(projection, partition, skip, cancellationToken);
-
-    public ValueTask AgreeAsync(PartitionId partition, bool considers, CancellationToken cancellationToken) =>
-        (router.Owns(partition) ? (IPartitionClient)here : elsewhere).AgreeAsync(partition, considers, cancellationToken);
+    public ValueTask<TResponse> QueryAsync<TResponse>(OwnerQuery<TResponse> query, CancellationToken cancellationToken)
+    {
+        RequestCheck.Partition(query.Partition, Map.Count);
+        return !query.FollowsOwner && router.Owns(query.Partition)
+            ? here.QueryAsync(query, cancellationToken)
+            : AskAsync(query.Partition, client => client.QueryAsync(query, cancellationToken));
+    }
 
     public IAsyncEnumerable<RecordedEvent> ReadEventsAsync(
         StreamId stream, StreamVersion? from, ReadDirection direction, CancellationToken cancellationToken) =>

@@ -35,7 +35,7 @@ internal sealed class EventsRpc(PartitionId partition, StreamId stream, StreamVe
         encoder.WriteVarint(most);
     }
 
-    public override async ValueTask<List<RecordedEvent>> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken)
+    public override async ValueTask<List<RecordedEvent>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         var (events, bytes) = (new List<RecordedEvent>(), 0);
         await foreach (var recorded in owner.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))

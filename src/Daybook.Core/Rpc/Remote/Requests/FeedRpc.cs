@@ -31,8 +31,12 @@ internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int mos
         encoder.WriteVarint(most);
     }
 
-    public override async ValueTask<FeedBatch> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
-        Enough(await owner.ReadFeedAsync(partition, from, Math.Min(most, MostRecords), cancellationToken).ConfigureAwait(false));
+    public override ValueTask<FeedBatch> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        ReadAsync(owner, cancellationToken);
+
+    /// <summary>Reads a batch that fits in one response.</summary>
+    public async ValueTask<FeedBatch> ReadAsync(IPartitionClient partitions, CancellationToken cancellationToken) =>
+        Enough(await partitions.ReadFeedAsync(partition, from, Math.Min(most, MostRecords), cancellationToken).ConfigureAwait(false));
 
     public override async ValueTask PollAsync(LocalPartitionClient owner, RecordEncoder response, CancellationToken waitLimit) =>
         WriteResponse(response,

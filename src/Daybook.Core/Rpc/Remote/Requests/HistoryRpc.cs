@@ -22,7 +22,7 @@ internal sealed class HistoryRpc(PartitionId partition, StreamId stream, long fr
         encoder.WriteVarint(to);
     }
 
-    public override ValueTask<List<RecordedEvent>> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<List<RecordedEvent>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.ReadHistoryAsync(stream, from, to, cancellationToken);
 
     public override List<RecordedEvent> ReadResponse(ref RecordDecoder decoder) => EventsRpc.ReadPage(ref decoder, partition, stream);

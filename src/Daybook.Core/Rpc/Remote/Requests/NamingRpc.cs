@@ -16,7 +16,7 @@ internal sealed class NamingRpc(PartitionId partition) : RpcRequest<BookNaming>
 
     public override void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
 
-    public override ValueTask<BookNaming> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<BookNaming> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.NamingAsync(partition, cancellationToken);
 
     public override BookNaming ReadResponse(ref RecordDecoder decoder) =>

@@ -18,7 +18,7 @@ internal sealed class OutcomeRpc(PartitionId partition, CommandId id) : RpcReque
         encoder.WriteGuid(id.Value);
     }
 
-    public override ValueTask<Outcome?> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<Outcome?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.OutcomeOfAsync(partition, id, cancellationToken);
 
     public override Outcome? ReadResponse(ref RecordDecoder decoder) => SentOutcome.Read(ref decoder, id);

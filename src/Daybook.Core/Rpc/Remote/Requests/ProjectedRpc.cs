@@ -20,7 +20,7 @@ internal sealed class ProjectedRpc(string projection, Position position) : RpcRe
         encoder.WriteVarint(position.Offset.Value);
     }
 
-    public override async ValueTask<bool> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken)
+    public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         await owner.ProjectedAsync(projection, position, cancellationToken).ConfigureAwait(false);
         return true;

@@ -14,7 +14,7 @@ internal sealed class RangeRpc(PartitionId partition) : RpcRequest<FeedRange>
 
     public override void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
 
-    public override ValueTask<FeedRange> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<FeedRange> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.RangeAsync(partition, cancellationToken);
 
     public override FeedRange ReadResponse(ref RecordDecoder decoder) =>

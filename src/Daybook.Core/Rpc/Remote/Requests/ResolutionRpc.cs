@@ -20,7 +20,7 @@ internal sealed class ResolutionRpc(PartitionId participant, TransactionId trans
         encoder.WriteTransaction(transaction);
     }
 
-    public override ValueTask<JournalOffset> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<JournalOffset> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.ResolvedAsync(participant, transaction, cancellationToken);
 
     public override JournalOffset ReadResponse(ref RecordDecoder decoder) => new(decoder.ReadVarint());

@@ -2,7 +2,8 @@ using Daybook.Core.Common;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>The kinds of requests; the numbers cross the network.</summary>
+/// <summary>The kinds of requests; the numbers cross the network. 14 to 16, and 64 and above, belong to <see cref="OwnerQueries"/>.
+/// </summary>
 internal enum RpcKind : byte
 {
     Write = 1,
@@ -18,9 +19,6 @@ internal enum RpcKind : byte
     Feed = 11,
     Streams = 12,
     Subscription = 13,
-    Status = 14,
-    Resumption = 15,
-    LockWaits = 16,
     InDoubt = 17,
     Naming = 18,
     History = 19,
@@ -46,7 +44,7 @@ internal abstract class RpcRequest
     public abstract void Write(RecordEncoder encoder);
 
     /// <summary>Runs the request on the owner and writes the response.</summary>
-    public abstract ValueTask AnswerAsync(IPartitionClient owner, RecordEncoder response, CancellationToken cancellationToken);
+    public abstract ValueTask AnswerAsync(LocalPartitionClient owner, RecordEncoder response, CancellationToken cancellationToken);
 
     /// <summary>Answers a request that <see cref="Waits"/>, until a token ends the wait. Override it where work follows the wait: work
     /// that the token cancels starts from the beginning with each attempt.</summary>
@@ -57,14 +55,15 @@ internal abstract class RpcRequest
 /// <summary>A request with the type of its response.</summary>
 internal abstract class RpcRequest<TResponse> : RpcRequest
 {
-    public abstract ValueTask<TResponse> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken);
+    public abstract ValueTask<TResponse> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken);
 
     public abstract TResponse ReadResponse(ref RecordDecoder decoder);
 
     /// <summary>The response when no attempt brought one, but some may have had their effect: the error, unless it can be stated.</summary>
     public virtual TResponse InDoubt(InDoubtException why) => throw why;
 
-    public sealed override async ValueTask AnswerAsync(IPartitionClient owner, RecordEncoder response, CancellationToken cancellationToken) =>
+    public sealed override async ValueTask AnswerAsync(
+        LocalPartitionClient owner, RecordEncoder response, CancellationToken cancellationToken) =>
         WriteResponse(response, await ExecuteAsync(owner, cancellationToken).ConfigureAwait(false));
 
     protected abstract void WriteResponse(RecordEncoder encoder, TResponse response);

@@ -29,7 +29,7 @@ internal sealed class StateRpc(PartitionId partition, StreamId stream, Aggregate
         encoder.WriteVarint(at is { } version ? version.Value + 1 : 0);
     }
 
-    public override ValueTask<(StreamVersion Version, object? State)> ExecuteAsync(IPartitionClient owner,
+    public override ValueTask<(StreamVersion Version, object? State)> ExecuteAsync(LocalPartitionClient owner,
         CancellationToken cancellationToken) =>
         owner.ReadStateAsync(stream, model, at, cancellationToken);
 

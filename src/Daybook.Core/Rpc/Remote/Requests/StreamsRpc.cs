@@ -26,7 +26,7 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, int from)
         encoder.WriteVarint(from);
     }
 
-    public override ValueTask<StreamPage> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<StreamPage> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.ListStreamsAsync(partition, prefix, from, cancellationToken);
 
     public override StreamPage ReadResponse(ref RecordDecoder decoder)

@@ -32,7 +32,7 @@ internal sealed class SubscriptionRpc(PartitionId partition, string name, Record
             encoder.WriteInt64(version);
     }
 
-    public override ValueTask<CoordinationRecord?> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<CoordinationRecord?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.RecordAsync(name, change, cancellationToken);
 
     public override CoordinationRecord? ReadResponse(ref RecordDecoder decoder) =>

@@ -17,7 +17,7 @@ internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTran
         encoder.WriteVarint(position.Offset.Value);
     }
 
-    public override ValueTask<DecidedTransaction?> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
+    public override ValueTask<DecidedTransaction?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.TransactionAtAsync(position, cancellationToken);
 
     public override DecidedTransaction? ReadResponse(ref RecordDecoder decoder)

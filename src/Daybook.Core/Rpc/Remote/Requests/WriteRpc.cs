@@ -41,7 +41,8 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
             WriteSpellings(encoder, request.All is { } all ? all[..request.Named] : [request.First]);
     }
 
-    public override ValueTask<Outcome> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) => owner.SendAsync(request);
+    public override ValueTask<Outcome> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.SendAsync(request);
 
     public override Outcome ReadResponse(ref RecordDecoder decoder)
     {

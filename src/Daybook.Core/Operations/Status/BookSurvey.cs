@@ -1,6 +1,7 @@
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 
-namespace Daybook.Core.Rpc;
+namespace Daybook.Core.Operations;
 
 /// <summary>How a book is, over all of its processes.</summary>
 /// <param name="Partitions">Every partition, in order. <see cref="PartitionStatus.OwnedBy"/> names the process of each that is owned,
@@ -51,7 +52,7 @@ internal sealed class BookSurvey(IPartitionClient partitions, TimeProvider time)
     {
         try
         {
-            return await partitions.StatusAsync(partition, cancellationToken).ConfigureAwait(false);
+            return await partitions.QueryAsync(new StatusQuery(partition), cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is DaybookException { Code: not ErrorCode.Closed } or OperationCanceledException)
         {

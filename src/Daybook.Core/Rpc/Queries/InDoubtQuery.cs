@@ -3,25 +3,23 @@ using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
-/// <inheritdoc cref="IPartitionClient.InDoubtAsync"/>
-internal sealed class InDoubtRpc(PartitionId partition, bool asksAgain) : RpcRequest<InDoubtReport>
+/// <summary>The transactions that a partition has prepared, and those that it has committed as their coordinator.</summary>
+/// <param name="partition">The partition.</param>
+/// <param name="asksAgain">Whether the partition also asks their coordinators for the outcome now, instead of at its next retry.</param>
+internal sealed class InDoubtQuery(PartitionId partition, bool asksAgain) : OwnerQuery<InDoubtReport>(RpcKind.InDoubt, partition)
 {
     private const int LeastBytes = 3;
 
-    public override RpcKind Kind => RpcKind.InDoubt;
-
-    public override PartitionId Partition => partition;
-
-    public static InDoubtRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadByte() != 0);
+    public static InDoubtQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()), decoder.ReadByte() != 0);
 
     public override void Write(RecordEncoder encoder)
     {
-        encoder.WriteVarint(partition.Value);
+        base.Write(encoder);
         encoder.WriteByte(asksAgain ? (byte)1 : (byte)0);
     }
 
-    public override ValueTask<InDoubtReport> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.InDoubtAsync(partition, asksAgain, cancellationToken);
+    public override ValueTask<InDoubtReport> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.AskAsync(Partition, new InDoubtRequest(asksAgain), cancellationToken);
 
     public override InDoubtReport ReadResponse(ref RecordDecoder decoder)
     {

@@ -1,23 +1,20 @@
 using Daybook.Core.Common;
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 
-namespace Daybook.Core.Rpc;
+namespace Daybook.Core.Operations;
 
-/// <inheritdoc cref="IPartitionClient.LockWaitsAsync"/>
-internal sealed class LockWaitsRpc(PartitionId partition) : RpcRequest<IReadOnlyList<LockWait>>
+/// <summary>The streams of a partition that most requests wait for.</summary>
+internal sealed class LockWaitsQuery(PartitionId partition) : OwnerQuery<IReadOnlyList<LockWait>>(Number, partition)
 {
     private const int LeastBytes = 4;
 
-    public override RpcKind Kind => RpcKind.LockWaits;
+    public const RpcKind Number = (RpcKind)16;
 
-    public override PartitionId Partition => partition;
+    public static LockWaitsQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
-    public static LockWaitsRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
-
-    public override void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
-
-    public override ValueTask<IReadOnlyList<LockWait>> ExecuteAsync(IPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.LockWaitsAsync(partition, cancellationToken);
+    public override ValueTask<IReadOnlyList<LockWait>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.AskAsync(Partition, new LockWaitsRequest(), cancellationToken);
 
     public override IReadOnlyList<LockWait> ReadResponse(ref RecordDecoder decoder)
     {

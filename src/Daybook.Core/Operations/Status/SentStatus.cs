@@ -1,7 +1,8 @@
 using Daybook.Core.Common;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 
-namespace Daybook.Core.Rpc;
+namespace Daybook.Core.Operations;
 
 /// <summary>The bytes of a <see cref="ProcessStatus"/>. What is well takes a few:
 /// a process may have thousands of partitions with several projections each.</summary>
