@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Core.Partition;
 
 namespace Daybook.Cli.Books;
 

@@ -4,7 +4,6 @@ using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
-using Daybook.Tiering.Backups;
 
 namespace Daybook.Cli.Views;
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -86,12 +87,14 @@ internal sealed class SimulatedWorld
     }
 
     /// <summary>Checks what must hold of the journals when nothing is sent any more.</summary>
-    public Task CheckJournalsAsync()
+    public async Task CheckJournalsAsync()
     {
         var ledgers = Ledgers.For(Scheduler);
         if (_builder.Tiers is { } tiers)
             ledgers = tiers(ledgers, _records, null, Scheduler, Scheduler.Time, NullLoggerFactory.Instance);
-        return new JournalCheck(Scheduler, ledgers, _records, Partitions).RunAsync();
+        if (await JournalCheck.FindViolationAsync(ledgers, _records, Partitions, Scheduler, Scheduler.Time).ConfigureAwait(false)
+            is { } violation)
+            throw new SimulationException($"invariant: {violation}");
     }
 
     /// <summary>The first numbers of neighbouring seeds would be alike.</summary>

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 using Daybook.Tiering.Copies;

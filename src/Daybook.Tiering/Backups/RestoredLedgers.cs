@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Ledgers;
 
 namespace Daybook.Tiering.Backups;

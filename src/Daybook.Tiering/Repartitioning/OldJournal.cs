@@ -1,7 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
-using Daybook.Tiering.Backups;
 
 namespace Daybook.Tiering.Repartitioning;
 
@@ -91,14 +90,7 @@ internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator,
     {
         if (await ReadAsync(end, cancellationToken).ConfigureAwait(false) is not { } entry)
             return false;
-        (Entry, Next) = (entry, entry.Frame.Next);
-        for (var record = entry.Records; record.MoveNext();)
-        {
-            if (CausalCut.TimeOf(record) is not { } time)
-                continue;
-            Time = time;
-            break;
-        }
+        (Entry, Next, Time) = (entry, entry.Frame.Next, entry.FirstTime() ?? Time);
         return true;
     }
 
@@ -166,7 +158,7 @@ internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator,
     {
         var count = 0;
         for (var record = entry.Records; record.MoveNext();)
-            count += record.Kind is RecordKind.Events or RecordKind.Decision or RecordKind.Rejected or RecordKind.Conflict ? 1 : 0;
+            count += record.Read().HasOutcome ? 1 : 0;
         return count;
     }
 }

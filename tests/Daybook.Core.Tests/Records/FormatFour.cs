@@ -24,7 +24,7 @@ internal static class FormatFour
         entry.Complete();
         entry.Begin(RecordKind.Decision);
         DecisionRecord.Write(entry.Encoder, FormatThree.Transaction, [new PartitionId(1)],
-            Header with { Participants = FormatThree.Participants }, 2, groups: 0);
+            FormatThree.WithParticipants(Header), 2, groups: 0);
         entry.Complete();
         entry.Seal(new Epoch(7));
         var fixture = new JournalFixture();

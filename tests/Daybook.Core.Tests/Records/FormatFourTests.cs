@@ -12,14 +12,13 @@ public sealed class FormatFourTests
         var record = new RecordCursor(_entry);
         while (record.MoveNext())
         {
-            var accepted = Assert.IsType<Outcome.Accepted>(OutcomeReader.Read(record, default, out var fingerprint));
+            var accepted = Assert.IsType<Outcome.Accepted>(record.Read().Outcome(default));
             var result = Assert.IsType<EventData>(accepted.Result);
-            Assert.Equal((FormatFour.Result.Type, FormatFour.Header.Fingerprint), (result.Type, fingerprint));
+            Assert.Equal((FormatFour.Result.Type, FormatFour.Header.Fingerprint), (result.Type, record.Read().Command.Fingerprint));
             Assert.Equal(FormatFour.Result.Data.ToArray(), result.Data.ToArray());
         }
         Assert.Equal(RecordKind.Decision, record.Kind);
         var command = DecisionRecord.Read(record.Body).Own.Command;
-        Assert.Equal(FormatThree.Participants, command.Participants());
         Assert.Equal("ada", command.Metadata().Headers!["user"]);
     }
 

@@ -12,8 +12,6 @@ internal static class FormatThree
     public static readonly TransactionId Transaction = new(new PartitionId(0), new Epoch(7), 5);
     public static readonly string[] Tags = ["course:physics", "student:ada"];
     public static readonly Dictionary<string, string> Custom = new() { ["user"] = "ada", ["source"] = "web" };
-    public static readonly ParticipantEpoch[] Participants = [new(new PartitionId(1), new Epoch(9)),
-        new(new PartitionId(300), new Epoch(2))];
     private static readonly CommandHeader s_header =
         new(TwoPartitions.Id(1), new DateTime(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc).Ticks, new CommandOptions { Tenant = "tenant" },
             0x1122334455667788);
@@ -28,17 +26,36 @@ internal static class FormatThree
         WriteGroup(entry.Encoder);
         entry.Complete();
         entry.Begin(RecordKind.Prepared);
-        PreparedRecord.Write(entry.Encoder, Transaction, s_custom with { Participants = Participants }, groups: 1);
+        PreparedRecord.Write(entry.Encoder, Transaction, WithParticipants(s_custom), groups: 1);
         WriteGroup(entry.Encoder);
         entry.Complete();
         entry.Begin(RecordKind.Staged);
-        StagedRecord.Write(entry.Encoder, Transaction, s_header with { Participants = Participants }, 2, groups: 1);
+        entry.Encoder.WriteTransaction(Transaction);
+        EventsRecord.Write(entry.Encoder, WithParticipants(s_header), 2, groups: 1);
         WriteGroup(entry.Encoder);
         entry.Complete();
         entry.Seal(new Epoch(7));
         var fixture = new JournalFixture();
         fixture.Add("journal of partition 0, ledger 1", [entry.Bytes.ToArray()]);
         return fixture;
+    }
+
+    /// <summary>A header with the reserved block of participants and their epochs, which the engine only skips.</summary>
+    public static RecordedCommand WithParticipants(CommandHeader header)
+    {
+        const int FieldsAt = 24;
+        using var encoder = new RecordEncoder();
+        (header with { Result = null }).Write(encoder);
+        var block = encoder.BeginLength();
+        foreach (var number in new[] { 1, 9, 300, 2 })
+            encoder.WriteVarint(number);
+        encoder.EndLength(block);
+        if (header.Result is EventData result)
+            CommandAttributes.Write(encoder, result);
+        var bytes = encoder.WrittenSpan.ToArray();
+        bytes[FieldsAt] |= (byte)(header.Result is null ? HeaderFields.Participants : HeaderFields.Participants | HeaderFields.Attributes);
+        var decoder = new RecordDecoder(bytes);
+        return RecordedCommand.Read(ref decoder);
     }
 
     private static void WriteGroup(RecordEncoder encoder)

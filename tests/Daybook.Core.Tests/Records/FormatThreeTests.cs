@@ -10,26 +10,19 @@ public sealed class FormatThreeTests
     private readonly JournalEntry _entry = Opened(JournalFixture.Read(FormatThree.File).Entries[0].Bytes);
 
     [Fact]
-    public void Headers_of_the_application_and_participants_are_read()
+    public void Headers_of_the_application_are_read_and_reserved_participants_are_skipped()
     {
         var record = _entry.Records;
         record.MoveNext();
         var events = EventsRecord.Read(record.Body);
         Assert.Equal(FormatThree.Custom, events.Command.Metadata().Headers);
-        Assert.Empty(events.Command.Participants());
         Assert.Equal("tenant", events.Command.Metadata().Tenant);
 
         record.MoveNext();
         var prepared = PreparedRecord.Read(record.Body);
         Assert.Equal((FormatThree.Transaction, 0x1122334455667788ul), (prepared.Transaction, prepared.Command.Fingerprint));
         Assert.Equal(FormatThree.Custom, prepared.Command.Metadata().Headers);
-        Assert.Equal(FormatThree.Participants, prepared.Command.Participants());
-
-        record.MoveNext();
-        var staged = StagedRecord.Read(record.Body);
-        Assert.Equal((FormatThree.Transaction, 2), (staged.Transaction, staged.Own.ResultVersion));
-        Assert.Null(staged.Own.Command.Metadata().Headers);
-        Assert.Equal(FormatThree.Participants, staged.Own.Command.Participants());
+        Assert.Equal(1, prepared.Groups.Left);
     }
 
     [Fact]
@@ -66,7 +59,6 @@ public sealed class FormatThreeTests
         var header = new CommandHeader(default, 0, CommandOptions.None, 0);
         ExpectDamage(e => EventsRecord.Write(e, header, 1, Most), body => EventsRecord.Read(body));
         ExpectDamage(e => PreparedRecord.Write(e, default, header, Most), body => PreparedRecord.Read(body));
-        ExpectDamage(e => StagedRecord.Write(e, default, header, 1, Most), body => StagedRecord.Read(body));
         ExpectDamage(e => WriteCount(e, default(TransactionId)), body => DecisionRecord.Read(body));
         ExpectDamage(e => WriteCount(e, default(TransactionId)), body => RecoveryDecidedRecord.Read(body));
         ExpectDamage(e => WriteCount(e, default(TransactionId), Location.None), body => RecoveryPreparedRecord.Read(body));

@@ -113,7 +113,7 @@ public sealed class RecordFuzzTests
     private static async Task ReadAsync(JournalEntry entry, RecordKind kind, int place)
     {
         if (kind is RecordKind.Events or RecordKind.Decision or RecordKind.Rejected or RecordKind.Conflict)
-            OutcomeReader.Read(entry.RecordAt(place), default, out _);
+            entry.RecordAt(place).Read().Outcome(default);
         if (kind == RecordKind.Resolved)
             return;
         var reader = new RecordReader(new JournalReader(new MemoryLedgerStore(), "journals/0", new JournalManifest()));

@@ -9,28 +9,14 @@ internal static class RecordParts
 {
     public static void ReadAll(JournalEntry entry)
     {
-        var record = entry.Records;
-        while (record.MoveNext())
+        for (var cursor = entry.Records; cursor.MoveNext();)
         {
-            switch (record.Kind)
-            {
-                case RecordKind.Events:
-                    Read(entry, record, EventsRecord.Read(record.Body));
-                    break;
-                case RecordKind.Decision:
-                    Read(entry, record, DecisionRecord.Read(record.Body).Own);
-                    break;
-                case RecordKind.Staged:
-                    Read(entry, record, StagedRecord.Read(record.Body).Own);
-                    break;
-                case RecordKind.Prepared:
-                    var prepared = PreparedRecord.Read(record.Body);
-                    Read(prepared.Command);
-                    Attributes(entry, record, prepared.Groups);
-                    break;
-                default:
-                    break;
-            }
+            var record = cursor.Read();
+            if (record.Time is null)
+                continue;
+            record.Command.Metadata();
+            record.Command.Result();
+            Attributes(entry, cursor, record.Groups);
         }
     }
 
@@ -49,18 +35,5 @@ internal static class RecordParts
             }
         }
         return attributes;
-    }
-
-    private static void Read(JournalEntry entry, RecordCursor record, EventsRecord events)
-    {
-        Read(events.Command);
-        Attributes(entry, record, events.Groups);
-    }
-
-    private static void Read(RecordedCommand command)
-    {
-        command.Metadata();
-        command.Participants();
-        command.Result();
     }
 }

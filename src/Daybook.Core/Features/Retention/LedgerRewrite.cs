@@ -61,7 +61,7 @@ internal sealed class LedgerRewrite(Journal journal, IReadOnlyDictionary<string,
         Span<char> buffer = stackalloc char[StreamId.MaxLength];
         for (var record = entry.Records; record.MoveNext();)
         {
-            for (var groups = EventGroups.Of(record); groups.Left > 0;)
+            for (var groups = record.Read().Groups; groups.Left > 0;)
             {
                 var group = groups.Next();
                 var name = buffer[..StreamTable.Decode(group.Stream, buffer)];

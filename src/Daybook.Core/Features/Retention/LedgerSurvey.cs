@@ -22,7 +22,7 @@ internal sealed class LedgerSurvey(RetentionRules rules)
         Span<char> buffer = stackalloc char[StreamId.MaxLength];
         for (var record = entry.Records; record.MoveNext();)
         {
-            for (var groups = EventGroups.Of(record); groups.Left > 0;)
+            for (var groups = record.Read().Groups; groups.Left > 0;)
             {
                 var group = groups.Next();
                 var name = buffer[..StreamTable.Decode(group.Stream, buffer)];
@@ -30,7 +30,7 @@ internal sealed class LedgerSurvey(RetentionRules rules)
                     continue;
                 names.TryGetValue(name, out var known);
                 names[name] = new SurveyedStream(known.Name ?? name.ToString(), policy, Math.Max(known.Last, group.LastVersion));
-                _newest = Math.Max(_newest, TimeOf(record));
+                _newest = Math.Max(_newest, record.Read().Command.Time.Ticks);
             }
         }
     }
@@ -49,13 +49,6 @@ internal sealed class LedgerSurvey(RetentionRules rules)
         }
         return true;
     }
-
-    private static long TimeOf(RecordCursor record) => record.Kind switch
-    {
-        RecordKind.Decision => DecisionRecord.Read(record.Body).Own.Command.Time.Ticks,
-        RecordKind.Prepared => PreparedRecord.Read(record.Body).Command.Time.Ticks,
-        _ => EventsRecord.Read(record.Body).Command.Time.Ticks,
-    };
 }
 
 /// <summary>A stream in a ledger.</summary>

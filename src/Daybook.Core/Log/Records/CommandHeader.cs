@@ -9,9 +9,6 @@ namespace Daybook.Core.Log;
 /// <param name="Fingerprint">Of the command, to refuse another one under its id; 0 for none.</param>
 internal readonly record struct CommandHeader(CommandId CommandId, long TimeTicks, CommandOptions Options, ulong Fingerprint)
 {
-    /// <summary>Who else prepares the command's transaction; null where that is not recorded. Format 3.</summary>
-    public IReadOnlyList<ParticipantEpoch>? Participants { get; init; }
-
     /// <summary>What the handler returned beside its events, an <see cref="EventData"/>; null for nothing. Format 4.</summary>
     public object? Result { get; init; }
 
@@ -44,7 +41,6 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
             | (Options.TraceParent is null ? HeaderFields.None : HeaderFields.Trace)
             | (Fingerprint == 0 ? HeaderFields.None : HeaderFields.Fingerprint)
             | (Options.Headers is null ? HeaderFields.None : HeaderFields.Custom)
-            | (Participants is null ? HeaderFields.None : HeaderFields.Participants)
             | (Result is null ? HeaderFields.None : HeaderFields.Attributes);
         encoder.WriteByte((byte)fields);
         if (Fingerprint != 0)
@@ -57,8 +53,6 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
         WriteOptional(encoder, Options.TraceParent);
         if (Options.Headers is not null)
             CustomHeaders.Write(encoder, Options.Headers);
-        if (Participants is not null)
-            ParticipantEpoch.Write(encoder, Participants);
         if (Result is EventData result)
             CommandAttributes.Write(encoder, result);
     }
@@ -81,6 +75,8 @@ internal enum HeaderFields : byte
     Trace = 8,
     Fingerprint = 16,
     Custom = 32,
+
+    /// <summary>Reserved for a commit in one round: never written, and skipped when read.</summary>
     Participants = 64,
     Attributes = 128,
 

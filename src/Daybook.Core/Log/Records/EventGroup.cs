@@ -86,15 +86,6 @@ internal ref struct EventGroups
     /// <summary>How many have not been read yet.</summary>
     public int Left { get; private set; }
 
-    /// <summary>Those of any record of a journal, also of one that was only prepared.</summary>
-    public static EventGroups Of(RecordCursor record) => record.Kind switch
-    {
-        RecordKind.Events => EventsRecord.Read(record.Body).Groups,
-        RecordKind.Decision => DecisionRecord.Read(record.Body).Own.Groups,
-        RecordKind.Prepared => PreparedRecord.Read(record.Body).Groups,
-        _ => default,
-    };
-
     public static EventGroups Read(scoped ref RecordDecoder decoder) => new(decoder.ReadCountOf(LeastGroupBytes), decoder);
 
     /// <summary>Reads the next; only while there are any <see cref="Left"/>.</summary>

@@ -19,6 +19,26 @@ internal readonly record struct JournalEntry(LedgerId Ledger, uint Entry, EntryF
         return places;
     }
 
+    /// <summary>When its first command was decided; null if it has none.</summary>
+    public DateTimeOffset? FirstTime()
+    {
+        for (var cursor = Records; cursor.MoveNext();)
+        {
+            if (cursor.Read().Time is { } time)
+                return time;
+        }
+        return null;
+    }
+
+    /// <summary>The record at an offset within the entry.</summary>
+    public JournalRecord RecordAt(JournalOffset offset)
+    {
+        var cursor = Records;
+        for (var at = Frame.First; at <= offset; at = at.Plus(1))
+            cursor.MoveNext();
+        return cursor.Read();
+    }
+
     /// <summary>At the record of a known place.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/> when none stands there.</exception>
     public RecordCursor RecordAt(int place)

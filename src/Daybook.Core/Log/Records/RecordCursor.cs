@@ -20,6 +20,9 @@ internal ref struct RecordCursor(ReadOnlySpan<byte> entry)
     /// <summary>The current record after its kind.</summary>
     public ReadOnlySpan<byte> Body { get; private set; }
 
+    /// <summary>Decodes the current record.</summary>
+    public readonly JournalRecord Read() => new(Kind, Body);
+
     public bool MoveNext()
     {
         if (_next == _entry.Length)

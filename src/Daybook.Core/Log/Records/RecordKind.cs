@@ -28,8 +28,7 @@ internal enum RecordKind : byte
     /// <summary>The folded state of one stream, so that loading it need not start at its first event.</summary>
     Snapshot = 8,
 
-    /// <summary>The coordinator's part of a transaction that is committed once every participant has prepared.
-    /// Nothing writes it yet.</summary>
+    /// <summary>Reserved for a commit in one round. Nothing writes it, and a replay reports it as a newer format.</summary>
     Staged = 9,
 
     /// <summary>In a recovery point: remembered commands, oldest first.</summary>

@@ -61,10 +61,6 @@ internal readonly ref struct RecordedCommand
         };
     }
 
-    /// <summary>Who else prepares the command's transaction; none where that is not recorded.</summary>
-    public List<ParticipantEpoch> Participants() =>
-        Has(HeaderFields.Participants) ? ParticipantEpoch.Read(Block(HeaderFields.Participants)) : [];
-
     /// <summary>What the handler returned beside its events; null for nothing.</summary>
     public EventData? Result() => Has(HeaderFields.Attributes) ? CommandAttributes.Result(Block(HeaderFields.Attributes)) : null;
 

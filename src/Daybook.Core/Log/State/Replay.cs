@@ -23,7 +23,7 @@ internal sealed class Replay(PartitionState state)
             if (offset >= from && cursor.Kind == RecordKind.Events)
                 Apply(EventsRecord.Read(cursor.Body), at);
             else if (offset >= from)
-                Apply(cursor.Kind, cursor.Body, at);
+                Apply(cursor, at);
             offset = offset.Plus(1);
         }
         _updates.Apply();
@@ -33,78 +33,79 @@ internal sealed class Replay(PartitionState state)
                 $"states {entry.Frame.Count}.");
     }
 
-    /// <summary>Applies any record but <see cref="RecordKind.Events"/>. Most are of that kind, and the variables of all others would slow
-    /// them down.</summary>
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private void Apply(RecordKind kind, ReadOnlySpan<byte> body, Location at)
-    {
-        switch (kind)
-        {
-            case RecordKind.Rejected:
-                state.Commands.Add(RejectedRecord.Read(body).Command.Id, at);
-                break;
-            case RecordKind.Conflict:
-                state.Commands.Add(ConflictRecord.Read(body).Command.Id, at);
-                break;
-            case RecordKind.Prepared:
-                Apply(PreparedRecord.Read(body), at);
-                break;
-            case RecordKind.Decision:
-                var decision = DecisionRecord.Read(body);
-                state.Decided[decision.Transaction] = decision.Participants.ToArray();
-                Apply(decision.Own, at);
-                break;
-            case RecordKind.Resolved:
-                Apply(ResolvedRecord.Read(body), at);
-                break;
-            case RecordKind.End:
-                state.Decided.Remove(EndRecord.Read(body).Transaction);
-                break;
-            case RecordKind.Snapshot:
-                var snapshot = SnapshotRecord.Read(body);
-                var head = state.Streams.GetOrAdd(snapshot.Stream);
-                (head.SnapshotVersion, head.Snapshot) = (snapshot.Version, at);
-                break;
-            case RecordKind.Staged:
-                throw new DaybookException(ErrorCode.NewerFormat,
-                    $"Transaction {StagedRecord.Read(body).Transaction} in ledger {at.Ledger} was staged for a commit in one round, " +
-                    "which this version does not know.");
-            default:
-                throw new DaybookException(ErrorCode.Corrupted,
-                    $"A journal record of the unknown kind {(int)kind} stands in ledger {at.Ledger}.");
-        }
-    }
-
+    /// <summary>The fast path: most records are commands of one partition.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Apply(in EventsRecord events, Location at)
     {
         state.Commands.Add(events.Command.Id, at);
-        for (var groups = events.Groups; groups.Left > 0;)
+        Advance(events.Groups, at);
+    }
+
+    /// <summary>Applies any record. It is not inlined, because its variables would slow the fast path down.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void Apply(in RecordCursor cursor, Location at)
+    {
+        var record = cursor.Read();
+        record.ThrowIfUnknown(at.Ledger);
+        if (record.HasOutcome)
+            state.Commands.Add(record.Command.Id, at);
+        if (record.IsAccepted)
+            Advance(record.Groups, at);
+        if (record.IsSnapshot)
+            Keep(record.Snapshot, at);
+        switch (record.Step)
+        {
+            case TransactionStep.Prepared:
+                state.Prepared[record.Transaction] = new PreparedTransaction(record.Transaction, at, WritesOf(record.Groups));
+                break;
+            case TransactionStep.Decided:
+                state.Decided[record.Transaction] = record.Participants.ToArray();
+                break;
+            case TransactionStep.Committed:
+                Commit(record.Transaction, at);
+                break;
+            case TransactionStep.Aborted:
+                state.Prepared.Remove(record.Transaction);
+                break;
+            case TransactionStep.Ended:
+                state.Decided.Remove(record.Transaction);
+                break;
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Advance(EventGroups groups, Location at)
+    {
+        while (groups.Left > 0)
         {
             var group = groups.Next();
             _updates.Add(group.Stream, group.LastVersion, at);
         }
     }
 
-    private void Apply(in PreparedRecord prepared, Location at)
+    private void Keep(SnapshotRecord snapshot, Location at)
     {
-        var groups = prepared.Groups;
+        var head = state.Streams.GetOrAdd(snapshot.Stream);
+        (head.SnapshotVersion, head.Snapshot) = (snapshot.Version, at);
+    }
+
+    /// <summary>Advances the streams of a prepared transaction. Readers find its events through the committing record.</summary>
+    private void Commit(TransactionId transaction, Location at)
+    {
+        if (!state.Prepared.Remove(transaction, out var prepared))
+            return;
+        foreach (var write in prepared.Writes)
+            state.Streams.GetOrAdd(write.Stream.Value).Advance(write.LastVersion, at);
+    }
+
+    private static StreamWrite[] WritesOf(EventGroups groups)
+    {
         var writes = new StreamWrite[groups.Left];
         for (var i = 0; i < writes.Length; i++)
         {
             var group = groups.Next();
             writes[i] = StreamWrite.Recorded(RecordDecoder.StreamOf(group.Stream), group.LastVersion);
         }
-        state.Prepared[prepared.Transaction] = new PreparedTransaction(prepared.Transaction, at, writes);
-    }
-
-    /// <summary>Lets go of a prepared transaction; a commit moves its streams on,
-    /// and they are found through the resolving record.</summary>
-    private void Apply(ResolvedRecord resolved, Location at)
-    {
-        if (!state.Prepared.Remove(resolved.Transaction, out var prepared) || !resolved.Committed)
-            return;
-        foreach (var write in prepared.Writes)
-            state.Streams.GetOrAdd(write.Stream.Value).Advance(write.LastVersion, at);
+        return writes;
     }
 }

@@ -31,22 +31,21 @@ internal sealed class RecordReader(JournalReader journal)
     }
 
     /// <summary>All events that a record makes visible, by stream; none for records that hold no events.</summary>
-    public async ValueTask<StreamSlice[]> SlicesAsync(
-        JournalEntry entry, Location at, JournalOffset offset, CancellationToken cancellationToken)
+    public ValueTask<StreamSlice[]> SlicesAsync(JournalEntry entry, Location at, JournalOffset offset, CancellationToken cancellationToken)
     {
-        if (Resolution(entry.RecordAt(at.Byte)) is not { } resolved)
-            return VisibleSlices(entry, at.Byte, offset);
-        if (!resolved.Committed)
-            return [];
-        var prepared = await EntryAsync(resolved.PreparedAt, cancellationToken).ConfigureAwait(false);
-        return PreparedSlices(prepared, resolved.PreparedAt.Byte, offset);
+        var cursor = entry.RecordAt(at.Byte);
+        var record = cursor.Read();
+        return record.Step == TransactionStep.Committed
+            ? PreparedSlicesAsync(record.PreparedAt, offset, cancellationToken)
+            : new(record.IsAccepted ? Slices(entry.Data[cursor.BodyStart..], record, offset) : []);
     }
 
     /// <summary>A snapshot's bytes, and the shape of the state that was written.</summary>
     public async ValueTask<StoredSnapshot> ReadSnapshotAsync(Location at, CancellationToken cancellationToken)
     {
         var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
-        return Snapshot(entry.RecordAt(at.Byte));
+        var snapshot = entry.RecordAt(at.Byte).Read().Snapshot;
+        return new StoredSnapshot(snapshot.Fingerprint, snapshot.State.ToArray());
     }
 
     /// <summary>The outcome in a command's record.</summary>
@@ -58,8 +57,9 @@ internal sealed class RecordReader(JournalReader journal)
         CancellationToken cancellationToken)
     {
         var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
-        return (OutcomeReader.Read(entry.RecordAt(at.Byte), new Position(partition, OffsetOf(entry, at)), out _),
-            OutcomeReader.HeaderOf(entry.RecordAt(at.Byte)));
+        var record = entry.RecordAt(at.Byte).Read();
+        return (record.Outcome(new Position(partition, OffsetOf(entry, at))),
+            CommandHeader.Of(record.Command.Metadata(), record.Command.Fingerprint));
     }
 
     private async ValueTask<JournalEntry> EntryAsync(Location at, CancellationToken cancellationToken)
@@ -100,54 +100,33 @@ internal sealed class RecordReader(JournalReader journal)
         var ordinal = _places.Places.BinarySearch(at.Byte);
         return ordinal >= 0
             ? entry.Frame.First.Plus(ordinal)
-            : throw new DaybookException(ErrorCode.Corrupted, $"No journal record stands at {at}.");
+            : throw new DaybookException(ErrorCode.Corrupted, $"No journal record at {at}.");
     }
 
-    private static ResolvedRecord? Resolution(RecordCursor record) =>
-        record.Kind == RecordKind.Resolved ? ResolvedRecord.Read(record.Body) : null;
-
-    private static StreamSlice[] VisibleSlices(JournalEntry entry, int place, JournalOffset offset)
+    private async ValueTask<StreamSlice[]> PreparedSlicesAsync(Location at, JournalOffset offset, CancellationToken cancellationToken)
     {
-        var record = entry.RecordAt(place);
-        return record.Kind switch
-        {
-            RecordKind.Events => Slices(entry, record, EventsRecord.Read(record.Body), offset),
-            RecordKind.Decision => Slices(entry, record, DecisionRecord.Read(record.Body).Own, offset),
-            _ => [],
-        };
+        var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
+        var cursor = entry.RecordAt(at.Byte);
+        var record = cursor.Read();
+        return record.Step == TransactionStep.Prepared
+            ? Slices(entry.Data[cursor.BodyStart..], record, offset)
+            : throw new DaybookException(ErrorCode.Corrupted,
+                $"A transaction points to byte {at.Byte} of entry {entry.Entry}, where nothing was prepared.");
     }
 
-    private static StreamSlice[] PreparedSlices(JournalEntry entry, int place, JournalOffset offset)
+    private static StreamSlice[] Slices(ReadOnlyMemory<byte> body, in JournalRecord record, JournalOffset offset)
     {
-        var record = entry.RecordAt(place);
-        if (record.Kind != RecordKind.Prepared)
-            throw new DaybookException(ErrorCode.Corrupted,
-                $"A transaction points to byte {place} of entry {entry.Entry}, where nothing was prepared.");
-        var prepared = PreparedRecord.Read(record.Body);
-        return Slices(entry, record, prepared.Groups, prepared.Command.Metadata(), offset);
-    }
-
-    private static StreamSlice[] Slices(JournalEntry entry, RecordCursor record, in EventsRecord events, JournalOffset offset) =>
-        Slices(entry, record, events.Groups, events.Command.Metadata(), offset);
-
-    private static StreamSlice[] Slices(JournalEntry entry, RecordCursor record, EventGroups groups, EventMetadata metadata,
-        JournalOffset offset)
-    {
+        var groups = record.Groups;
+        var metadata = record.Command.Metadata();
         var slices = new StreamSlice[groups.Left];
         for (var i = 0; i < slices.Length; i++)
         {
             var group = groups.Next();
-            var events = group.HasExpired ? default : entry.Data.Slice(record.BodyStart + group.EventsStart, group.Events.Length);
+            var events = group.HasExpired ? default : body.Slice(group.EventsStart, group.Events.Length);
             slices[i] = new StreamSlice(RecordDecoder.StreamOf(group.Stream), group.FirstVersion, group.Count, group.Previous, offset,
                 metadata, events);
         }
         return slices;
-    }
-
-    private static StoredSnapshot Snapshot(RecordCursor record)
-    {
-        var snapshot = SnapshotRecord.Read(record.Body);
-        return new StoredSnapshot(snapshot.Fingerprint, snapshot.State.ToArray());
     }
 }
 

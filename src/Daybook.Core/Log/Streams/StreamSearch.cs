@@ -88,7 +88,7 @@ internal sealed class StreamSearch(JournalReader journal, string stream)
     {
         for (var record = entry.Records; record.MoveNext();)
         {
-            for (var groups = EventGroups.Of(record); groups.Left > 0;) // also what was only prepared names the record before it
+            for (var groups = record.Read().Groups; groups.Left > 0;) // also what was only prepared names the record before it
             {
                 var group = groups.Next();
                 if (group.Stream.SequenceEqual(_stream))

@@ -1,7 +1,6 @@
 using Daybook.Core.Common;
-using Daybook.Core.Log;
 
-namespace Daybook.Tiering.Backups;
+namespace Daybook.Core.Log;
 
 /// <summary>Where a ledger ends of which only a part is taken.</summary>
 /// <param name="Entries">How many entries it keeps whole.</param>
@@ -27,6 +26,20 @@ internal static class JournalCut
         await foreach (var entry in journal.ReadAsync(from, end, cancellationToken).ConfigureAwait(false))
             last = entry.Frame.Next <= end ? new LedgerEnd(entry.Entry + 1L, default) : new LedgerEnd(entry.Entry, Head(entry, end));
         return (manifest with { Ledgers = kept }, last);
+    }
+
+    /// <summary>Ends a journal at an offset in its past, and drops a recovery point that shows later records.</summary>
+    /// <returns>Null if an owner could not start from what is left, because events were deleted later.</returns>
+    public static async ValueTask<(JournalManifest Manifest, LedgerEnd Last)?> TryRewindAsync(JournalReader journal, JournalOffset end,
+        CancellationToken cancellationToken)
+    {
+        if (end < journal.Manifest.States || !await ExpiredStates.AreKeptAsync(journal, end, cancellationToken).ConfigureAwait(false))
+            return null;
+        var (manifest, last) = await EndAsync(journal, end, cancellationToken).ConfigureAwait(false);
+        if (manifest.RecoveryPoint is { } point && point.Offset <= end
+            && await HoldsAsync(manifest, last, journal, point.Ledger, cancellationToken).ConfigureAwait(false))
+            return (manifest, last);
+        return manifest.Start.Value == 0 ? (manifest with { RecoveryPoint = null }, last) : null;
     }
 
     /// <summary>Whether a recovery point shows nothing but what a journal keeps; otherwise it would bring back what was cut off.</summary>

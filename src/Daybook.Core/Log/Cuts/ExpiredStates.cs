@@ -1,7 +1,6 @@
 using System.Text;
-using Daybook.Core.Log;
 
-namespace Daybook.Tiering.Backups;
+namespace Daybook.Core.Log;
 
 /// <summary>Looks for the snapshots that stand for expired events. They may have been written long after the events.</summary>
 internal static class ExpiredStates
@@ -21,16 +20,16 @@ internal static class ExpiredStates
     private static void Read(JournalEntry entry, JournalOffset end, Dictionary<string, long> missing)
     {
         var offset = entry.Frame.First;
-        for (var record = entry.Records; record.MoveNext() && offset < end; offset = offset.Plus(1))
+        for (var cursor = entry.Records; cursor.MoveNext() && offset < end; offset = offset.Plus(1))
         {
-            for (var groups = EventGroups.Of(record); groups.Left > 0;)
+            var record = cursor.Read();
+            for (var groups = record.Groups; groups.Left > 0;)
             {
                 if (groups.Next() is { HasExpired: true } group)
                     missing[Encoding.UTF8.GetString(group.Stream)] = group.LastVersion;
             }
-            if (record.Kind == RecordKind.Snapshot && SnapshotRecord.Read(record.Body) is var snapshot
-                && Encoding.UTF8.GetString(snapshot.Stream) is var stream && missing.TryGetValue(stream, out var last)
-                && snapshot.Version >= last)
+            if (record.IsSnapshot && Encoding.UTF8.GetString(record.Snapshot.Stream) is var stream
+                && missing.TryGetValue(stream, out var last) && record.Snapshot.Version >= last)
                 missing.Remove(stream);
         }
     }

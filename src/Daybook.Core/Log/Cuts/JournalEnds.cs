@@ -1,9 +1,8 @@
 using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 
-namespace Daybook.Tiering.Backups;
+namespace Daybook.Core.Log;
 
 /// <summary>A journal, and how far it was durable when somebody looked.</summary>
 /// <param name="Manifest">Its manifest; without ledgers for a partition that never had an owner.</param>
@@ -58,15 +57,16 @@ internal sealed class JournalEnds(
         await HearAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         var last = await MeasureAsync(cancellationToken).ConfigureAwait(false);
         var journals = new JournalReader[partitions];
-        var (near, cut) = (new IReadOnlyList<NearRecord>[partitions], new JournalOffset[partitions]);
+        var (near, cut) = (new IReadOnlyList<CutRecord>[partitions], new JournalOffset[partitions]);
         for (var i = 0; i < partitions; i++)
         {
             if (!last[i].Manifest.HasAllOf(first[i].Manifest))
                 throw new DaybookException(ErrorCode.Truncated,
                     $"Events of partition {i} were deleted again and again while it was backed up. Try again later.");
             journals[i] = new JournalReader(ledgers, JournalIdentity.KeyOf(new PartitionId(i)), last[i].Manifest);
-            near[i] = await NearRecord.ReadAsync(journals[i], first[i].Next, last[i].Next, cancellationToken).ConfigureAwait(false);
-            cut[i] = CausalCut.PlaceAt(near[i], least[i].Next, most[i].Next, moment);
+            near[i] = await CutRecord.ReadAsync(journals[i], first[i].Next, last[i].Next, cancellationToken)
+                .ToListAsync(cancellationToken).ConfigureAwait(false);
+            cut[i] = CausalCut.OffsetAt(near[i], least[i].Next, most[i].Next, moment);
         }
         CausalCut.Close(cut, near);
         return (moment, journals, cut);

@@ -1,6 +1,4 @@
-using Daybook.Core.Log;
-
-namespace Daybook.Core.Partition;
+namespace Daybook.Core.Log;
 
 /// <summary>Rebuilds a partition's state: from its recovery point and the records since, or from all records (invariant J6). It needs no
 /// ownership, and may stop at the end of what is known and go on later.</summary>

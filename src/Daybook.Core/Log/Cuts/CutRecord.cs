@@ -1,0 +1,43 @@
+using System.Runtime.CompilerServices;
+
+namespace Daybook.Core.Log;
+
+/// <summary>What a cut needs to know about a record.</summary>
+/// <param name="Offset">Its offset.</param>
+/// <param name="Time">When its command was decided; null if it has none.</param>
+/// <param name="Step">Its role in a transaction.</param>
+internal readonly record struct CutRecord(JournalOffset Offset, DateTimeOffset? Time, (TransactionId Id, TransactionStep Kind) Step)
+{
+    /// <summary>The step whose records, in whichever journals, were all durable before this one was written; null for none.
+    /// A cut that includes this record must include them.</summary>
+    public (TransactionId Id, TransactionStep Kind)? Needs => Step.Kind switch
+    {
+        TransactionStep.Decided => (Step.Id, TransactionStep.Prepared),
+        TransactionStep.Committed => (Step.Id, TransactionStep.Decided),
+        TransactionStep.Ended => (Step.Id, TransactionStep.Committed),
+        _ => null,
+    };
+
+    /// <summary>The records that a journal still has from one offset to before another.</summary>
+    public static async IAsyncEnumerable<CutRecord> ReadAsync(JournalReader journal, JournalOffset from, JournalOffset end,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        from = from < journal.Manifest.Start ? journal.Manifest.Start : from;
+        await foreach (var entry in journal.ReadAsync(from, end, cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var record in In(entry).Where(record => record.Offset >= from && record.Offset < end))
+                yield return record;
+        }
+    }
+
+    public static List<CutRecord> In(JournalEntry entry)
+    {
+        var records = new List<CutRecord>();
+        for (var cursor = entry.Records; cursor.MoveNext();)
+        {
+            var record = cursor.Read();
+            records.Add(new CutRecord(entry.Frame.First.Plus(records.Count), record.Time, (record.Transaction, record.Step)));
+        }
+        return records;
+    }
+}

@@ -1,0 +1,94 @@
+using Daybook.Coordination;
+using Daybook.Ledgers;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Log;
+
+/// <summary>Verifies stored journals: their checksums, their recovery points, and that their transactions have ended.</summary>
+internal static class JournalCheck
+{
+    private const int CommandWindow = 250_000;
+    private const int Attempts = 60;
+
+    /// <summary>Reads every entry of a ledger, and verifies its frame if the ledger belongs to a journal.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
+    public static async ValueTask VerifyLedgerAsync(ILedgerStore ledgers, LedgerId ledger, CancellationToken cancellationToken)
+    {
+        var reader = await ledgers.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
+        var isOfJournal = LedgerOrigin.TryRead(reader.Metadata.Span) is { Purpose: not LedgerPurpose.Plugin };
+        await foreach (var entry in reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
+        {
+            if (isOfJournal)
+                JournalReader.Verified(ledger, entry);
+        }
+    }
+
+    /// <summary>
+    /// Takes each partition over, as another process would, until all its transactions have ended (invariants T1, T7). Also checks that
+    /// a replay from its recovery point gives the same state as a replay of all records (J6). For a book that gets no more commands.
+    /// </summary>
+    /// <param name="ledgers">The book's ledgers.</param>
+    /// <param name="coordinator">Its records.</param>
+    /// <param name="partitions">The number of its partitions.</param>
+    /// <param name="scheduler">Runs the takeovers.</param>
+    /// <param name="time">Measures the pauses between them.</param>
+    /// <returns>The first violation; null if there is none.</returns>
+    public static async Task<string?> FindViolationAsync(
+        ILedgerStore ledgers, ICoordinator coordinator, int partitions, Scheduler scheduler, TimeProvider time)
+    {
+        var book = await BookIdentity.EstablishAsync(coordinator, scheduler.NewRandom(), CancellationToken.None).ConfigureAwait(false);
+        for (var partition = 0; partition < partitions; partition++)
+        {
+            var identity = new JournalIdentity(book, partitions, new PartitionId(partition));
+            for (var attempt = 1; await InspectAsync(new JournalTakeover(ledgers, coordinator, identity, scheduler), identity.Partition)
+                .ConfigureAwait(false) is var (problem, isTransient); attempt++)
+            {
+                if (!isTransient || attempt == Attempts)
+                    return problem;
+                await Task.Delay(TimeSpan.FromSeconds(1), time).ConfigureAwait(false);
+            }
+        }
+        return null;
+    }
+
+    private static async Task<(string Problem, bool IsTransient)?> InspectAsync(JournalTakeover takeover, PartitionId partition)
+    {
+        try
+        {
+            var journal = await takeover.RunAsync(new Epoch(1), CancellationToken.None).ConfigureAwait(false);
+            await using var ending = journal.ConfigureAwait(false);
+            var recovery = new PartitionRecovery(CommandWindow, warning => throw warning);
+            var state = await recovery.RunAsync(journal.Reader, journal.RecoveredNext, CancellationToken.None).ConfigureAwait(false);
+            if (journal.Manifest.Start == default && await CompareAsync(journal, state).ConfigureAwait(false) is { } difference)
+                return (difference, false);
+            return state.Prepared.Count + state.Decided.Count == 0 ? null
+                : ($"partition {partition} still has prepared {string.Join(", ", state.Prepared.Keys)} and " +
+                    $"decided {string.Join(", ", state.Decided.Keys)}", true);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.StaleEpoch)
+        {
+            return (e.Message, true);
+        }
+    }
+
+    private static async Task<string?> CompareAsync(Journal journal, PartitionState recovered)
+    {
+        var whole = new PartitionState(CommandWindow);
+        var replay = new Replay(whole);
+        await foreach (var entry in journal.ReadAsync(default, journal.RecoveredNext, CancellationToken.None).ConfigureAwait(false))
+            replay.Apply(entry, default);
+        var (one, other) = (Describe(recovered), Describe(whole));
+        return one.SequenceEqual(other) ? null
+            : "a recovery point and the records after it do not give what all records give. Only the first have " +
+                $"{string.Join("; ", one.Except(other))}. Only the second have {string.Join("; ", other.Except(one))}.";
+    }
+
+    private static string[] Describe(PartitionState state) =>
+    [
+        .. state.Streams.All.Where(head => head.Version > 0).OrderBy(head => head.Name, StringComparer.Ordinal)
+            .Select(head => $"{head.Name} {head.Version} at {head.Last}, snapshot {head.SnapshotVersion} at {head.Snapshot}"),
+        .. state.Commands.InOrder().Select(command => $"{command.Key} at {command.Value}"),
+        .. state.Prepared.Values.Select(prepared => $"prepared {prepared.Id} at {prepared.At}"),
+        .. state.Decided.Keys.Select(decided => $"decided {decided}"),
+    ];
+}
