@@ -25,7 +25,8 @@ public class PersonalDataBenchmarks
     public async Task SetupAsync()
     {
         var keys = new SubjectKeyRing(new MemorySubjectKeyStore());
-        var model = new BookModelBuilder { Keys = keys };
+        var model = ModelFactory.NewBuilder();
+        model.Feature<PersonalDataFeature>().Keys = keys;
         model.AddEvent(typeof(Moved));
         model.AddEvent(typeof(MovedPrivately));
         _codec = model.Build().Codec;

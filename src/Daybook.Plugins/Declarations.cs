@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Projections;
 
@@ -15,7 +16,7 @@ internal static class Declarations
         Check("reaction", manifest.Reactions, [.. names[true].Select(name => name[ProjectionId.ReactionPrefix.Length..])]);
         if (manifest is { Commands: null, Events: null })
             return;
-        var model = new BookModelBuilder();
+        var model = ModelFactory.NewBuilder();
         foreach (var registration in registrations.All)
             registration(model);
         Check("command", manifest.Commands, [.. model.Commands.Select(CommandFingerprint.NameOf)]);

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -78,7 +79,7 @@ internal sealed class LoadedPlugin : IReadModelSource
             return;
         foreach (var projection in _registrations.Projections.Classes)
             _ = new InjectedClass(projection, Services).Make(null);
-        var codec = BookModelBuilder.Build([.. _host.Builder.Registrations, Register]).Codec;
+        var codec = ModelFactory.Build([.. _host.Builder.Registrations, Register]).Codec;
         _projections = _host.Book.NewProjections(_host.PlanOf(_registrations.Projections, new PluginDecoder(codec), Services));
     });
 

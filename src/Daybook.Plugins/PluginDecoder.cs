@@ -10,7 +10,7 @@ internal sealed class PluginDecoder(EventCodec codec) : IEventDecoder
     public object Decode(RecordedEvent recorded) => codec.IsKnown(recorded.Type) ? codec.Read(recorded.Type, recorded.Data.Span) : recorded;
 
     public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) =>
-        codec.Personal.PrepareAsync(events, cancellationToken);
+        codec.Transform.PrepareAsync(events, cancellationToken);
 
     public bool Ignores(RecordedEvent recorded) => codec.IsIgnored(recorded.Type);
 }

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 
 namespace Daybook.Plugins;
@@ -48,7 +49,7 @@ internal sealed record PluginSet(IReadOnlyList<LoadedPlugin> Loaded, IReadOnlyDi
     {
         foreach (var plugin in Loaded)
             CheckRequired(plugin.Package, []);
-        var model = BookModelBuilder.Build(
+        var model = ModelFactory.Build(
             [.. program.Registrations, .. Loaded.Select(plugin => (Action<BookModelBuilder>)plugin.Register)]);
         var names = model.Commands.GroupBy(command => CommandNames.FullNameOf(command.CommandType));
         if (names.FirstOrDefault(same => same.Count() > 1) is { } twice)

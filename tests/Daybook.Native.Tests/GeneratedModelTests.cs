@@ -1,4 +1,5 @@
 using System.Text;
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 using Daybook.Generated;
@@ -83,8 +84,8 @@ public sealed class GeneratedModelTests
     public void Engine_s_own_types_are_described_as_reflection_finds_them()
     {
         var json = new JsonEventSerializer().Options;
-        var known = BookTypes.Examined();
-        foreach (var type in typeof(BookTypes).Assembly.GetTypes().Where(known.Has))
+        var known = ModelFactory.NewBuilder().Types;
+        foreach (var type in typeof(BookModel).Assembly.GetTypes().Where(known.Has))
             Assert.Equal(RoundTrip.Of(type, json, isExact: true).IsIdentity, known.IsIdentity(type));
     }
 
@@ -95,7 +96,7 @@ public sealed class GeneratedModelTests
 
     private static ExaminedTypes Examined()
     {
-        var builder = new BookModelBuilder();
+        var builder = ModelFactory.NewBuilder();
         Register<ShopModel>(new ModelRegistration(builder));
         return builder.Types;
     }

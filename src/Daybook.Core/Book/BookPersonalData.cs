@@ -53,9 +53,9 @@ internal sealed class BookPersonalData(Book book, CurrentModel models, Partition
         var aggregates = new HashSet<StreamId> { subject };
         await foreach (var read in book.Streams.ReadAllAsync(cancellationToken: cancellationToken).ConfigureAwait(false))
         {
-            if (PersonalEvents.IsAbout(subject.Value, read.Recorded))
+            if (SealedBody.IsAbout(subject.Value, read.Recorded.Data.Span))
                 yield return new PersonalEvent(read.Recorded, state);
-            else if (models.Now.Codec.PlainSubjectsOf(read.Recorded).Contains(subject.Value))
+            else if (models.Now.Codec.Personal.PlainSubjectsOf(read.Recorded).Contains(subject.Value))
                 yield return new PersonalEvent(read.Recorded, PersonalDataState.Plain);
             else
                 continue;

@@ -1,3 +1,5 @@
+using Daybook.Core.Features;
+
 namespace Daybook;
 
 /// <summary>Compares a book with its store of subject keys.</summary>

@@ -17,7 +17,7 @@ public static class SubjectKeysExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(store);
         var keys = new SubjectKeyRing(wrappedBy is null ? store : new WrappedSubjectKeys(store, wrappedBy));
-        return builder.Register(model => model.Keys = keys);
+        return builder.Register(model => model.Feature<PersonalDataFeature>().Keys = keys);
     }
 
     /// <summary>Lets a book open although its key store has none of its keys: after they were lost for good, or for a copy that must not
@@ -34,6 +34,6 @@ public static class SubjectKeysExtensions
     internal static DaybookBuilder UseSubjectKeysByDefault(this DaybookBuilder builder, ISubjectKeyStore store)
     {
         var keys = new SubjectKeyRing(store);
-        return builder.Register(model => model.Keys ??= keys);
+        return builder.Register(model => model.Feature<PersonalDataFeature>().Keys ??= keys);
     }
 }

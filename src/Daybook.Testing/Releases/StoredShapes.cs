@@ -1,4 +1,3 @@
-using Daybook.Core.Features;
 using Daybook.Core.Model;
 
 namespace Daybook.Testing.Releases;
@@ -31,9 +30,7 @@ internal sealed class StoredShapes(BookModel model, ShapePlan plan)
         if (plan.Accepted.Contains(type.Name))
             return null;
         // The event may be older than the book's first record of shapes.
-        var body = recorded.Data.Span;
-        if (SealedBody.Is(body))
-            body = model.Codec.Personal.Open(type.Name, model.Codec.TypeOf(new EventData(recorded.Type, recorded.Data))!, body);
+        var body = model.Codec.Transform.Open(model.Codec.TypeOf(new EventData(recorded.Type, recorded.Data))!, recorded.Data.Span);
         return BodyCheck.IsSuspect(type.Shape, body) && BodyCheck.Loss(type.Shape, body) is { } loss ? type.Explain(loss) : null;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 
 namespace Daybook.Testing.Scenarios;
@@ -29,7 +30,7 @@ internal static class ScenarioResult
         {
             await foreach (var e in run.ReadAsync(stream, new StreamVersion(given + 1), ReadDirection.Forwards))
                 lines.Add(EventText.Line(stream, e.Version.Value, e.Type,
-                    (await run.Book.Model.Codec.RevealAsync(e, CancellationToken.None)).Span));
+                    (await run.Book.Model.Codec.Personal.RevealAsync(e, CancellationToken.None)).Span));
         }
         return lines;
     }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using System.Text.Json;
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 using Daybook.Core.Tests.Engine;
@@ -42,12 +43,12 @@ public sealed class ModelChangeTests
             model.AddHandlers(typeof(LateHandler))];
         await using var book = await new DaybookBuilder().UseMemory().OpenAsync();
         book.Client.Models.MayChange = isExpected;
-        book.Adopt(BookModelBuilder.Build(first));
+        book.Adopt(ModelFactory.Build(first));
         await book.Send(new Open("a", 1000));
 
         var late = book.Send(new LateChange(() =>
         {
-            book.Adopt(BookModelBuilder.Build(
+            book.Adopt(ModelFactory.Build(
                 [.. first, model => model.AddHandlers(typeof(NoteHandler)), model => model.AddEvent(typeof(Noted))]));
             Task.Run(async () => Assert.IsType<Outcome.Accepted>(await book.Send(new Note("a")))).Wait();
         })).AsTask();
@@ -78,7 +79,7 @@ public sealed class ModelChangeTests
         command.GetType()
             .Name, JsonSerializer.SerializeToUtf8Bytes(command, command.GetType()), Books.NewId(), null, CancellationToken.None));
 
-    private static BookModel ModelOf(Type handlers) => BookModelBuilder.Build([model => model.AddHandlers(handlers)]);
+    private static BookModel ModelOf(Type handlers) => ModelFactory.Build([model => model.AddHandlers(handlers)]);
 
     /// <summary>Has something happen between the choice of its handler and its arrival.</summary>
     public sealed class LateChange(Action meanwhile)

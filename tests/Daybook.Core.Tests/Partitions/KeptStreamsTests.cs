@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
@@ -30,7 +31,7 @@ public sealed class KeptStreamsTests
 
     private static BookModel Model()
     {
-        var builder = new BookModelBuilder();
+        var builder = ModelFactory.NewBuilder();
         builder.AddHandler(typeof(WalletHandlers).GetMethod(nameof(WalletHandlers.Handle), [typeof(Open), typeof(Wallet)])!);
         return builder.Build();
     }

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
@@ -83,7 +84,7 @@ public sealed class StateCacheTests
     [Fact]
     public void State_that_a_command_has_locked_stays_with_its_model()
     {
-        BookModel first = Model(), other = BookModelBuilder.Build([]);
+        BookModel first = Model(), other = ModelFactory.Build([]);
         var cache = new StateCache(3);
         var hot = cache.Put(_heads[0], first.Aggregate(typeof(Wallet)), new Wallet(1, 2), isKnown: true);
         hot.Lock = this;
@@ -97,5 +98,5 @@ public sealed class StateCacheTests
     }
 
     private static BookModel Model(params Action<BookModelBuilder>[] more) =>
-        BookModelBuilder.Build([model => model.AddHandlers(typeof(WalletHandlers)), .. more]);
+        ModelFactory.Build([model => model.AddHandlers(typeof(WalletHandlers)), .. more]);
 }

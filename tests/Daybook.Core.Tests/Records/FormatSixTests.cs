@@ -1,9 +1,11 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Servers;
+
 using static Daybook.Core.Tests.Records.FormatSix;
 
 namespace Daybook.Core.Tests.Records;

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
@@ -21,7 +22,7 @@ internal sealed class TwoPartitions
 
     public TwoPartitions()
     {
-        var builder = new BookModelBuilder();
+        var builder = ModelFactory.NewBuilder();
         foreach (var handler in typeof(WalletHandlers).GetMethods(BindingFlags.Public | BindingFlags.Static | BindingFlags.DeclaredOnly))
             builder.AddHandler(handler);
         _model = builder.Build();

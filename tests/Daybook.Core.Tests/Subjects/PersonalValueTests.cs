@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Serialization;
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Shapes;

@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
@@ -110,7 +111,7 @@ public sealed class MessageCodecTests
         frame.Length < 8 ? frame : [.. frame[..4], .. BitConverter.GetBytes(Crc32C.Compute(frame.AsSpan(8))), .. frame[8..]];
 
     private static AggregateModel ModelOf(Type handlers) =>
-        BookModelBuilder.Build([model => model.AddHandlers(handlers)]).Aggregates.Single();
+        ModelFactory.Build([model => model.AddHandlers(handlers)]).Aggregates.Single();
 
     private void Refused(byte[] bytes) =>
         Assert.Contains(Assert.Throws<DaybookException>(() => _codec.Read(bytes)).Code,
@@ -149,7 +150,7 @@ public sealed class MessageCodecTests
 
     private static BookModel Model()
     {
-        var builder = new BookModelBuilder();
+        var builder = ModelFactory.NewBuilder();
         foreach (var method in typeof(WalletHandlers).GetMethods().Where(method => method.Name == "Handle"))
             builder.AddHandler(method);
         return builder.Build();

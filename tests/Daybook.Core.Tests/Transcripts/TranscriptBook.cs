@@ -1,4 +1,5 @@
 using System.Reflection;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
@@ -125,7 +126,7 @@ internal sealed class TranscriptBook(PartitionLimits limits, bool isOrdered)
 
     private static BookModel MakeModel()
     {
-        var builder = new BookModelBuilder();
+        var builder = ModelFactory.NewBuilder();
         foreach (var handler in typeof(AccountHandlers).GetMethods(BindingFlags.Public | BindingFlags.Static | BindingFlags.DeclaredOnly))
             builder.AddHandler(handler);
         return builder.Build();

@@ -1,4 +1,5 @@
 using System.Text;
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
@@ -88,7 +89,7 @@ public sealed class KeyNamingTests
         await _book.WriteAsPreviewAsync(book => book.Send(new Add<string>("counter", 1)).AsTask());
         var builder = _book.Builder();
         await using var book = await builder.OpenAsync();
-        book.Adopt(BookModelBuilder.Build(builder.Registrations));
+        book.Adopt(ModelFactory.Build(builder.Registrations));
         await book.Send(new AddToAll([.. Enumerable.Range(1, TargetIndex.Few + 1).Select(i => i * 1.0m)]));
         await book.Send(new Count("counter", 2.0m));
         Assert.Equal(("cell/2.0", 101), await ReadAsync(book, 2.0m));

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Daybook.Core.Features;
-using Daybook.Core.Model;
 using Daybook.Embedded;
 
 namespace Daybook.Tiering.Tests.Repartitioning;

@@ -1,5 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Core.Common;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Embedded.Tests.Truncation;
@@ -13,7 +14,7 @@ internal sealed class AgedBook
 {
     public const string Key = "journals/0";
 
-    private static readonly BookModel s_model = BookModelBuilder.Build([model => model.AddHandlers(typeof(JarHandlers))]);
+    private static readonly BookModel s_model = ModelFactory.Build([model => model.AddHandlers(typeof(JarHandlers))]);
 
     public static StreamId Stream { get; } = s_model.Aggregate(typeof(Jar)).StreamOf("a");
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 using Daybook.Coordination;
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Ledgers;
 using Daybook.Memory;
@@ -20,7 +21,7 @@ namespace Daybook;
 /// </summary>
 public sealed partial class DaybookBuilder : IStorageBuilder
 {
-    private readonly BookModelBuilder _model = new();
+    private readonly BookModelBuilder _model = ModelFactory.NewBuilder();
     private readonly List<Action<BookModelBuilder>> _registrations = [];
     private ProjectionRegistrations _projections = new();
     private readonly DaybookOptions _options = new();

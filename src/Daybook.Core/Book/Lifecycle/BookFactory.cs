@@ -101,7 +101,7 @@ internal static partial class BookFactory
         if (plan.Seams.ObservedAs is { } name)
             parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status));
         book.PersonalData = new BookPersonalData(book, plan.Models, router, plan.Scheduler, time);
-        if (!plan.Models.First.Codec.Personal.IsEmpty || plan.Models.MayChange)
+        if (plan.Models.First.Codec.Transforms || plan.Models.MayChange)
             FollowForgotten(plan.Models.First.Codec.Personal.Keys, router, parts, plan.Scheduler, time);
         plan.Made(book);
         book.Start(new BookStart(storage, models.Opening, router, services.Ownership, projections, readiness, agreement)

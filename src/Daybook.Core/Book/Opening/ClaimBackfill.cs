@@ -123,7 +123,7 @@ internal sealed class ClaimBackfill(CheckedBook book)
         var events = book.Partitions.ReadEventsAsync(conflict.Aggregate, null, ReadDirection.Backwards, cancellationToken);
         if (await events.FirstOrDefaultAsync(e => SealedBody.Is(e.Data.Span), cancellationToken).ConfigureAwait(false) is not { } latest)
             return false;
-        await _model.Codec.Personal.PrepareAsync(latest, cancellationToken).ConfigureAwait(false);
+        await _model.Codec.Transform.PrepareAsync(latest, cancellationToken).ConfigureAwait(false);
         return SealedBody.Read(latest.Data.Span, out _)
             .Exists(part => _model.Codec.Personal.Keys!.Find(part.Subject)?.ForgottenAt is not null);
     }

@@ -53,7 +53,7 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
     {
         try
         {
-            return PersonalEvents.PartsOf(recorded.Type, recorded.Data.Span);
+            return SealedPart.In(recorded.Type, recorded.Data.Span);
         }
         catch (DaybookException)
         {
@@ -65,10 +65,10 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
     {
         var keys = (await store.FindAsync(_untried.ConvertAll(part => part.Subject), cancellationToken).ConfigureAwait(false))
             .ToDictionary(key => key.Subject, StringComparer.Ordinal);
-        foreach (var (subject, type, data) in _untried)
+        foreach (var part in _untried)
         {
-            var key = keys.GetValueOrDefault(subject);
-            var isRight = key is { ForgottenAt: null } && PersonalEvents.Opens(key, type, data);
+            var (subject, key) = (part.Subject, keys.GetValueOrDefault(part.Subject));
+            var isRight = key is { ForgottenAt: null } && part.TryDecrypt(key) is not null;
             if (isRight && string.CompareOrdinal(subject, _lastRight?.Subject) > 0)
                 _lastRight = key;
             if (key is null ? !isForgotten(subject) : key.ForgottenAt is null && !isRight)

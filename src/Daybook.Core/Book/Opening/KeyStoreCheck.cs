@@ -32,7 +32,7 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
     /// <summary>Why the book must not be used with this store; null if it may, or if that is not known yet.</summary>
     public DaybookException? Refusal => _refusal;
 
-    private bool IsNeeded => !book.Models.Now.Codec.Personal.IsEmpty;
+    private bool IsNeeded => book.Models.Now.Codec.Transforms;
 
     /// <summary>Runs the check, or joins the run in progress. After a failure, the next call runs it again.</summary>
     public Task RunAsync()

@@ -73,7 +73,7 @@ internal sealed partial class OpeningChecks : IAsyncDisposable
     }
 
     private (string? Unique, bool HasPersonalData) CodeNow() =>
-        (UniqueCheck.BuildOf(_book.Models.Now), !_book.Models.Now.Codec.Personal.IsEmpty);
+        (UniqueCheck.BuildOf(_book.Models.Now), _book.Models.Now.Codec.Transforms);
 
     private async Task<bool> TryAsync(int attempt)
     {

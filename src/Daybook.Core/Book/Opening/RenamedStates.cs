@@ -50,7 +50,7 @@ internal static class RenamedStates
                 // An event with tags belongs to other aggregates too.
                 await foreach (var recorded in events.Where(e => e.Tags is null or [] && state.Codec.IsKnown(e.Type)).ConfigureAwait(false))
                 {
-                    await state.Codec.Personal.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
+                    await state.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
                     if (state.Knows(state.Codec.Read(recorded.Type, recorded.Data.Span).GetType()))
                         return recorded;
                 }

@@ -13,9 +13,9 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedact
     }
 
     public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) =>
-        models.Now.Codec.Personal.PrepareAsync(events, cancellationToken);
+        models.Now.Codec.Transform.PrepareAsync(events, cancellationToken);
 
-    public string Redact(RecordedEvent? recorded, string text) => models.Now.Codec.Personal.Redact(recorded, text);
+    public string Redact(RecordedEvent? recorded, string text) => models.Now.Codec.Transform.Redact(recorded, text);
 
     public bool Ignores(RecordedEvent recorded) => models.Now.Codec.IsIgnored(recorded.Type);
 

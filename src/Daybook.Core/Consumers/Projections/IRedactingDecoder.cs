@@ -3,7 +3,7 @@ namespace Daybook.Projections;
 /// <summary>A decoder that knows the personal data of events.</summary>
 internal interface IRedactingDecoder
 {
-    /// <inheritdoc cref="Core.Features.PersonalEvents.Redact"/>
+    /// <inheritdoc cref="Core.Model.IValueTransform.Redact"/>
     string Redact(RecordedEvent? recorded, string text);
 }
 

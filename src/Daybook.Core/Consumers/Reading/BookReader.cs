@@ -57,7 +57,7 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         while (await merged.NextAsync(cancellationToken).ConfigureAwait(false) is { } next)
         {
             var events = selection.CountedIn(next.Batch);
-            await models.Now.Codec.Personal.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
+            await models.Now.Codec.Transform.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
             var after = new ReadPlace(next.Batch.Next);
             yield return new EventBatch(Select(events, next.Partition, selection, position), after);
             position = position.With(next.Partition, after);
@@ -115,8 +115,8 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         }
     }
 
-    /// <inheritdoc cref="Features.PersonalEvents.Redact"/>
-    public string Redact(RecordedEvent recorded, string text) => models.Now.Codec.Personal.Redact(recorded, text);
+    /// <inheritdoc cref="Model.IValueTransform.Redact"/>
+    public string Redact(RecordedEvent recorded, string text) => models.Now.Codec.Transform.Redact(recorded, text);
 
     private object Decode(RecordedEvent recorded) => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
 }

@@ -1,4 +1,3 @@
-using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
 

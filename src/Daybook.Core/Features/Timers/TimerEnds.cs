@@ -1,5 +1,4 @@
 using System.Globalization;
-using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
 

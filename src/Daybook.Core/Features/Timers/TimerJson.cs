@@ -2,6 +2,9 @@ using System.Text.Json.Serialization;
 
 namespace Daybook.Core.Features;
 
-/// <summary>How the documents of timers are written in programs without reflection.</summary>
+/// <summary>Serializes the events and documents of timers in programs without reflection.</summary>
+[JsonSerializable(typeof(CommandScheduled))]
+[JsonSerializable(typeof(CancelledCommand))]
+[JsonSerializable(typeof(TimersEnded))]
 [JsonSerializable(typeof(TimerRow))]
 internal sealed partial class TimerJson : JsonSerializerContext;

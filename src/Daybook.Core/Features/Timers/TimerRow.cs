@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
 

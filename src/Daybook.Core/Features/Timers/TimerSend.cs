@@ -1,5 +1,3 @@
-using Daybook.Core.Model;
-
 namespace Daybook.Core.Features;
 
 /// <summary>A due timer from its first attempt until its end is recorded. <see cref="TimerSends"/> changes it, under its lock.</summary>

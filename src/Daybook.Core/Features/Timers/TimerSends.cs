@@ -1,4 +1,3 @@
-using Daybook.Core.Model;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Features;

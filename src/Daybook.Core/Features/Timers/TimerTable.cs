@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Projections;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;

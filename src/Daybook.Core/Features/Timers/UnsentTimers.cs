@@ -38,7 +38,7 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
             if (isMarked == false)
                 return;
             // The only other events of that stream are erasures of personal data.
-            if (owner.Journal.Manifest.Start.Value > 0 && (isMarked ?? Codec.Personal.IsEmpty))
+            if (owner.Journal.Manifest.Start.Value > 0 && (isMarked ?? !Codec.Transforms))
                 logger.TimersUnknown(owner.Id, "the records that may have set them were truncated");
             await FollowAsync(owner, closing).ConfigureAwait(false);
         }

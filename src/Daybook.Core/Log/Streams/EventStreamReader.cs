@@ -90,7 +90,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         {
             if (recorded.Version.Value > version)
                 break;
-            await model.Codec.Personal.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
+            await model.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
             state = Fold(model, state, recorded, watch);
         }
         return state;

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
-using Daybook.Core.Features;
 using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Model;
@@ -24,6 +23,15 @@ internal sealed class BookModelBuilder
     private readonly List<IJsonTypeInfoResolver> _json = [];
     private readonly List<InjectedClass> _behaviors = [];
     private readonly Preparations _preparations = new();
+    private readonly IModelFeature[] _features;
+
+    /// <param name="features">Contribute to the model, in this order.</param>
+    public BookModelBuilder(params IModelFeature[] features)
+    {
+        _features = features;
+        foreach (var feature in features)
+            feature.Describe(Types);
+    }
 
     public IEventSerializer? Serializer { get; set; }
 
@@ -42,6 +50,14 @@ internal sealed class BookModelBuilder
 
     /// <summary>The names of the event types.</summary>
     public IEnumerable<string> Events => _events.Keys;
+
+    /// <summary>The event types by their stored names.</summary>
+    public IReadOnlyDictionary<string, Type> EventTypes => _events;
+
+    public IReadOnlyCollection<AggregateModel> Aggregates => _aggregates.Values;
+
+    /// <summary>The handlers.</summary>
+    public IReadOnlyCollection<CommandBinding> Bindings => _commands.Values;
 
     /// <summary>The source-generated contexts.</summary>
     public IReadOnlyList<IJsonTypeInfoResolver> Json => _json;
@@ -73,8 +89,9 @@ internal sealed class BookModelBuilder
     /// <inheritdoc cref="ModelShapes.IsTrial"/>
     public bool IsTrial { get; set; }
 
-    /// <summary>The keys under which personal data are encrypted; null in a book that keeps none.</summary>
-    public SubjectKeyRing? Keys { get; set; }
+    /// <summary>One of its features, to change its settings.</summary>
+    public T Feature<T>()
+        where T : IModelFeature => _features.OfType<T>().First();
 
     /// <summary>Adds a behaviour after those that were added before.</summary>
     public void AddBehavior([DynamicallyAccessedMembers(InjectedClass.Needed)] Type behavior, bool isScoped = false)
@@ -184,11 +201,11 @@ internal sealed class BookModelBuilder
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The events named '{both}' are ignored, but '{_events[both]}' is registered for them. Remove the type, or the call of " +
                 "Ignore.");
-        Serializer ??= new JsonEventSerializer([.. _json, BookJson.Default]);
+        Serializer ??= new JsonEventSerializer([.. _json, BookJson.Default, .. _features.Select(feature => feature.Json)]);
         if (TypeReflection.IsSupported)
             AddTaggedStates();
-        foreach (var type in BookTypes.Always)
-            AddEvent(type);
+        foreach (var feature in _features)
+            feature.AddTypes(this);
         var values = _aggregates.Keys.Select(Types.UniqueOf).OfType<UniqueProperties>().SelectMany(properties => properties.Values)
             .ToArray();
         foreach (var type in values.Length == 0 ? [] : s_ofValues)
@@ -200,6 +217,8 @@ internal sealed class BookModelBuilder
             forms.Check(Types.Without(_events.Values), Types.Without(_aggregates.Keys),
                 Types.Without(results.Select(result => result.Type)));
         var codec = CodecOf(forms);
+        foreach (var feature in _features)
+            feature.Compile(this, codec);
         var tags = TagsOf(codec);
         foreach (var aggregate in _aggregates.Values)
             aggregate.Complete(forms.OfState(aggregate.StateType), codec, tags, Types.UniqueOf(aggregate.StateType));
@@ -213,28 +232,20 @@ internal sealed class BookModelBuilder
         Warnings.AddLeftOut(_commands.ContainsKey);
         var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes).Compile(_events, _aggregates.Values, _commands.Values)
             with { HasTimers = HasTimers, IsTrial = IsTrial };
-        return new(_commands, _aggregates, values, codec, shapes, ChecksFolds) { Behaviors = [.. _behaviors], Warnings = Warnings };
+        return new(_commands, _aggregates, values, codec, shapes, ChecksFolds)
+        {
+            Behaviors = [.. _behaviors], Warnings = Warnings, Features = _features,
+        };
     }
 
     private EventCodec CodecOf(StoredForms forms)
     {
         var types = _events.Select(e => new EventType(e.Key, e.Value, forms.IsIdentity(e.Value), !_unchanging.Contains(e.Value)));
-        var personal = TypeReflection.IsSupported
-            ? new PersonalCompiler(Serializer!).Compile(_events.Where(e => !Types.Has(e.Value)), Types.Without(_aggregates.Keys))
-            : [];
-        foreach (var aggregate in _aggregates.Values)
-            (aggregate.HoldsPersonalData, aggregate.HasTimers) = (personal.Any(type => aggregate.Knows(ReadAs(type.Type))), HasTimers);
-        return new EventCodec(Serializer!, [.. types], _upcasts, _ignored)
-        {
-            Versions = EventVersions.Of(_upcastTypes),
-            Personal = TypeReflection.IsSupported
-                ? PersonalValueCompiler.Join(personal, _commands.Values, Serializer!, Keys)
-                : new([], Keys),
-            Schedule = HasTimers ? new Scheduling(_commands).Store : Scheduling.Refuse,
-        };
+        return new EventCodec(Serializer!, [.. types], _upcasts, _ignored) { Versions = EventVersions.Of(_upcastTypes) };
     }
 
-    private Type ReadAs(Type type)
+    /// <summary>The type that events of a type have after all upcasts.</summary>
+    public Type ReadAs(Type type)
     {
         while (_upcastTypes.TryGetValue(type, out var next) && next != type)
             type = next;
@@ -273,15 +284,5 @@ internal sealed class BookModelBuilder
             }
         }
         return readers.Count == 0 ? null : new EventTags(readers, codec);
-    }
-
-    /// <summary>Makes a model of registrations.</summary>
-    /// <exception cref="DaybookException">One is wrong, or they do not fit together; the message names type, member or method.</exception>
-    public static BookModel Build(IEnumerable<Action<BookModelBuilder>> registrations)
-    {
-        var builder = new BookModelBuilder();
-        foreach (var registration in registrations)
-            registration(builder);
-        return builder.Build();
     }
 }

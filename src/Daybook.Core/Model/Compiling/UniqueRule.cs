@@ -1,3 +1,5 @@
+using Daybook.Core.Features;
+
 namespace Daybook.Core.Model;
 
 /// <summary>A <see cref="UniqueAttribute"/> property. Each of its values has a <em>claim</em>: a stream that names the aggregate that took

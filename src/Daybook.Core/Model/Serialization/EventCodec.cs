@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Collections.Frozen;
 using System.Text;
 using Daybook.Core.Common;
-using Daybook.Core.Features;
 using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Model;
@@ -20,16 +19,22 @@ internal sealed class EventCodec(
 
     public IEventSerializer Serializer => serializer;
 
-    /// <summary>Makes the event that is stored of a scheduled command.</summary>
-    public required Func<ScheduledCommand, CommandScheduled> Schedule { get; init; }
+    /// <summary>Makes the event that is stored for a scheduled command. Set by a feature while the model is built.</summary>
+    public Func<ScheduledCommand, object> Schedule { get; set; } = null!;
 
-    /// <summary>Encrypts and decrypts personal data.</summary>
-    public PersonalEvents Personal { get; init; } = new([], null);
+    /// <summary>Transforms stored values. Set by a feature while the model is built.</summary>
+    public IValueTransform Transform { get; set => (field, Transforms) = (value, value.IsActive); } = null!;
+
+    /// <summary>Whether <see cref="Transform"/> changes any value that is written. If not, writing never calls it.</summary>
+    public bool Transforms { get; private set; }
 
     /// <summary>Which stored names are versions of one event.</summary>
     public EventVersions Versions { get; init; } = EventVersions.None;
 
     public bool IsKnown(string type) => _byName.ContainsKey(type);
+
+    /// <summary>The stored name of a registered type.</summary>
+    public string NameOf(Type type) => _byType[type].Name;
 
     /// <summary>Whether events of a stored name are skipped by states and projections, as no code knows them any more.</summary>
     public bool IsIgnored(string type) => ignored.Contains(type);
@@ -112,51 +117,20 @@ internal sealed class EventCodec(
         return new EventData(type.Name, body.WrittenMemory);
     }
 
-    /// <summary>Encrypts the personal data of an event that was taken; one without any stays as it is.</summary>
-    /// <param name="written">The event, or its stored form.</param>
-    /// <param name="stream">The stream that it is written to.</param>
-    /// <exception cref="KeysNeededException">A key is not loaded.</exception>
-    /// <exception cref="ForgottenSubjectException">The event has data about somebody who was forgotten.</exception>
-    public object Seal(object written, StreamId stream)
-    {
-        if (Personal.IsEmpty)
-            return written;
-        if (written is TaggedEvent tagged)
-            return tagged with { Event = Seal(tagged.Event, stream) };
-        if ((written is EventData raw ? TypeOf(raw) : written.GetType()) is not { } type || !Personal.Has(type))
-            return written;
-        var value = written is EventData stored ? Open(stored) : written;
-        var encoded = Encode(value);
-        return encoded with { Data = Personal.Seal(value, encoded.Data, stream) };
-    }
+    /// <inheritdoc cref="IValueTransform.Seal"/>
+    public object Seal(object @event, StreamId stream) => !Transforms ? @event
+        : @event is TaggedEvent tagged ? tagged with { Event = Seal(tagged.Event, stream) } : Transform.Seal(@event, stream);
 
     /// <inheritdoc cref="Seal(object, StreamId)"/>
     public ReadOnlySpan<EventData> Seal(ReadOnlySpan<EventData> events, StreamId stream)
     {
-        if (Personal.IsEmpty)
+        if (!Transforms)
             return events;
         var written = new EventData[events.Length];
         for (var i = 0; i < written.Length; i++)
             written[i] = events[i].ContentType is null ? (EventData)Seal(events[i], stream) : events[i];
         return written;
     }
-
-    /// <summary>The body of a recorded event as the serializer wrote it, before personal data were encrypted.</summary>
-    public async ValueTask<ReadOnlyMemory<byte>> RevealAsync(RecordedEvent recorded, CancellationToken cancellationToken)
-    {
-        if (Personal.Values is not null && _byName.GetValueOrDefault(recorded.Type) == typeof(CommandScheduled))
-            return await SealedCommands.RevealAsync(this, recorded, cancellationToken).ConfigureAwait(false);
-        if (!SealedBody.Is(recorded.Data.Span) || !IsKnown(recorded.Type))
-            return recorded.Data;
-        await Personal.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
-        return Encode(Open(new EventData(recorded.Type, recorded.Data))).Data;
-    }
-
-    /// <summary>The subjects of whom a recorded event has data that everybody can read.</summary>
-    public IReadOnlyCollection<string> PlainSubjectsOf(RecordedEvent recorded) =>
-        _byName.TryGetValue(recorded.Type, out var type) && Personal.Has(type)
-        ? Personal.PlainSubjects(Deserialize(type, recorded.Data.Span), recorded.Data.Span, recorded.Stream)
-        : [];
 
     /// <summary>Ready-made events, as a group holds them. The buffer goes back to the <see cref="EncoderPool"/>.</summary>
     public static RecordEncoder Encode(ReadOnlySpan<EventData> events)
@@ -219,8 +193,9 @@ internal sealed class EventCodec(
     private HashSet<(string, Type)> Named(Func<Type, bool> which) =>
         [.. _byName.Where(named => which(named.Value)).Select(named => (named.Key, named.Value))];
 
-    private object Deserialize(Type type, ReadOnlySpan<byte> data) =>
-        serializer.Deserialize(type, SealedBody.Is(data) ? Personal.Open(_byType[type].Name, type, data) : data)
+    /// <summary>Reads a stored body, without upcasts.</summary>
+    public object Deserialize(Type type, ReadOnlySpan<byte> data) =>
+        serializer.Deserialize(type, Transform.Open(type, data))
         ?? throw new DaybookException(ErrorCode.Corrupted, $"The serializer returned null for an event of type '{type}'.");
 
     private object ReadBack(Type type, ReadOnlySpan<byte> data, string how)

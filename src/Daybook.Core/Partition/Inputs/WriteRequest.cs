@@ -117,5 +117,5 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     };
 
     private CommandOptions RecordedOptions() =>
-        Command is { } command && First.Model.Codec.Personal.Values is { } values ? values.ToRecord(command, Options) : Options;
+        Command is { } command && First.Model.Codec is { Transforms: true } codec ? codec.Transform.ToRecord(command, Options) : Options;
 }

@@ -47,8 +47,7 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, Partiti
         {
             var reading = new RecordReader(journal).ReadCommandAsync(partition, lookup.Record, ended);
             var (outcome, header) = await reading.AsTask().WaitAsync(ended).ConfigureAwait(false);
-            if (services.Models.Now.Codec.Personal.Values is { } personal)
-                outcome = await personal.OpenAsync(outcome, ended).ConfigureAwait(false);
+            outcome = await services.Models.Now.Codec.Transform.OpenAsync(outcome, ended).ConfigureAwait(false);
             return RecordAnswers.For(lookup.Request, outcome, header, services.Models.Now);
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)

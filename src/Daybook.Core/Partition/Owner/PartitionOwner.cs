@@ -235,7 +235,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     {
         if (_output.Replies.Count == 0)
             return;
-        if (!_services.Models.Now.Codec.Personal.IsEmpty)
+        if (_services.Models.Now.Codec.Transforms)
             BeginAgain();
         var replies = CollectionsMarshal.AsSpan(_output.Replies);
         foreach (ref var reply in replies)

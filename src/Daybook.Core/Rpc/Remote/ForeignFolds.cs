@@ -75,7 +75,7 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
                 throw new DaybookException(ErrorCode.Truncated, $"Events of stream '{stream}' after version {folded} were deleted.");
             foreach (var recorded in page)
             {
-                await model.Codec.Personal.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
+                await model.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
                 state = EventStreamReader.Fold(model, state, recorded, watch);
             }
 

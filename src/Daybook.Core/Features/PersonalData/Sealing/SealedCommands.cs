@@ -1,7 +1,7 @@
 using System.Buffers;
-using Daybook.Core.Features;
+using Daybook.Core.Model;
 
-namespace Daybook.Core.Model;
+namespace Daybook.Core.Features;
 
 /// <summary>Decrypts the commands of timers.</summary>
 internal static class SealedCommands

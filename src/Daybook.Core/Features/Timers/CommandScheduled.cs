@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace Daybook.Core.Model;
+namespace Daybook.Core.Features;
 
 /// <summary>What is stored of a <see cref="ScheduledCommand"/>.</summary>
 /// <param name="Name">The name of the timer in its aggregate.</param>

@@ -14,6 +14,10 @@ internal static class SealedBody
 
     public static bool Is(ReadOnlySpan<byte> body) => body.StartsWith(Start);
 
+    /// <summary>Whether a body has encrypted members about a subject.</summary>
+    public static bool IsAbout(string subject, ReadOnlySpan<byte> body) =>
+        Is(body) && Read(body, out _).Exists(found => found.Subject == subject);
+
     /// <summary>Where the first such object begins inside other JSON; -1 if there is none.</summary>
     public static int IndexIn(ReadOnlySpan<byte> json) => json.IndexOf(Start);
 
@@ -71,9 +75,3 @@ internal static class SealedBody
         }
     }
 }
-
-/// <summary>The encrypted members of a value that are about one subject.</summary>
-/// <param name="Subject">The subject.</param>
-/// <param name="Type">The name that is authenticated with them.</param>
-/// <param name="Data">The members, encrypted.</param>
-internal readonly record struct SealedPart(string Subject, string Type, byte[] Data);

@@ -20,7 +20,7 @@ internal sealed class PersonalValues(
     private static readonly PersonalType s_whole = new(typeof(Whole), Name, [new("$value", [], 0)], [null]);
 
     private readonly FrozenDictionary<Type, PersonalType> _types = types.ToFrozenDictionary(type => type.Type);
-    private readonly PersonalEvents _bodies = new([], keys);
+    private readonly MemberCipher _cipher = new(keys);
 
     /// <summary>Stands for a whole value whose subject was forgotten before it could be stored.</summary>
     public static byte[] ErasedWhole { get; } = """{"$personal":{},"$whole":true}"""u8.ToArray();
@@ -65,7 +65,7 @@ internal sealed class PersonalValues(
     {
         try
         {
-            return _bodies.Seal(s_whole, new Whole(), (byte[])[.. WholeStart, .. json, (byte)'}'], subject).ToArray();
+            return _cipher.Seal(s_whole, new Whole(), (byte[])[.. WholeStart, .. json, (byte)'}'], subject).ToArray();
         }
         catch (ForgottenSubjectException)
         {
@@ -86,7 +86,7 @@ internal sealed class PersonalValues(
             .ConfigureAwait(false);
         var isWhole = IsSealedWhole(stored.Span);
         var type = isWhole ? null : Commands.Values.Concat(_types.Values).FirstOrDefault(each => isType(each.Type));
-        var opened = _bodies.Open(Name, type, stored.Span);
+        var opened = _cipher.Open(Name, type, stored.Span);
         return !isWhole ? opened.ToArray() : opened.StartsWith(WholeStart) ? opened[WholeStart.Length..^1].ToArray() : null;
     }
 
@@ -139,7 +139,7 @@ internal sealed class PersonalValues(
     {
         try
         {
-            return _bodies.Seal(type, value, json, subject).ToArray();
+            return _cipher.Seal(type, value, json, subject).ToArray();
         }
         catch (ForgottenSubjectException)
         {

@@ -1,8 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Daybook.Core.Model;
 
-namespace Daybook.Core.Model;
+namespace Daybook.Core.Features;
 
 /// <summary>Finds marks of personal data where they have no effect. Nothing else would show that the data are stored for everybody to
 /// read.</summary>

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using Daybook.Core.Model;
 
-namespace Daybook.Core.Model;
+namespace Daybook.Core.Features;
 
 /// <summary>Timers have sent their commands, or were found cancelled or replaced at their time.
 /// Stands in a stream of the partition's own.</summary>

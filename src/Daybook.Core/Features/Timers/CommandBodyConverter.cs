@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Daybook.Core.Model;
+namespace Daybook.Core.Features;
 
 /// <summary>Writes a command inside of JSON as what it is, for people to read; as base64 if another serializer has written it.</summary>
 internal sealed class CommandBodyConverter : JsonConverter<byte[]>

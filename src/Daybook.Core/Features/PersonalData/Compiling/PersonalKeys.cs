@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
-using Daybook.Core.Features;
+using Daybook.Core.Model;
 
-namespace Daybook.Core.Model;
+namespace Daybook.Core.Features;
 
 /// <summary>Finds members that are marked as personal and are also the key of an aggregate. A key is part of a stream's name, which is
 /// never encrypted.</summary>

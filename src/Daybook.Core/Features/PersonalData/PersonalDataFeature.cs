@@ -1,0 +1,43 @@
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Adds personal data to a model: finds the marked members, and installs the transform that encrypts them.</summary>
+internal sealed class PersonalDataFeature : IModelFeature
+{
+    /// <summary>The keys under which personal data is encrypted; null in a book without a key store.</summary>
+    public SubjectKeyRing? Keys { get; set; }
+
+    /// <summary>Whether the book may open although the key store has none of its keys.</summary>
+    public bool AllowsMissingKeys { get; set; }
+
+    public IJsonTypeInfoResolver Json => PersonalDataJson.Default;
+
+    public void Describe(ExaminedTypes types) => types.Add(typeof(DataSubjectForgotten), isIdentity: true);
+
+    /// <summary>The event is always known, so that streams stay readable after the last mark is removed.</summary>
+    public void AddTypes(BookModelBuilder model) => model.AddEvent(typeof(DataSubjectForgotten));
+
+    public void Compile(BookModelBuilder model, EventCodec codec)
+    {
+        var personal = TypeReflection.IsSupported ? new PersonalCompiler(codec, Keys).Compile(model) : new PersonalEvents(codec, [], Keys);
+        foreach (var aggregate in model.Aggregates)
+            aggregate.HoldsPersonalData = personal.Types.Any(type => aggregate.Knows(model.ReadAs(type.Type)));
+        codec.Transform = personal;
+    }
+}
+
+/// <summary>Gives other features access to personal data.</summary>
+internal static class PersonalDataExtensions
+{
+    extension(EventCodec codec)
+    {
+        /// <summary>The transform that <see cref="PersonalDataFeature"/> has installed.</summary>
+        public PersonalEvents Personal => (PersonalEvents)codec.Transform;
+    }
+}
+
+[JsonSerializable(typeof(DataSubjectForgotten))]
+internal sealed partial class PersonalDataJson : JsonSerializerContext;

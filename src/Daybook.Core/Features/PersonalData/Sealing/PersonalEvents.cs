@@ -1,0 +1,112 @@
+using System.Collections.Frozen;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Encrypts the personal members of events before they are recorded, and decrypts them when events are read.</summary>
+/// <param name="codec">The codec whose transform it is.</param>
+/// <param name="types">The event types that have any.</param>
+/// <param name="keys">The keys of their subjects; null in a book without a key store.</param>
+internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType> types, SubjectKeyRing? keys) : IValueTransform
+{
+    private readonly FrozenDictionary<Type, PersonalType> _types = types.ToFrozenDictionary(type => type.Type);
+    private readonly MemberCipher _cipher = new(keys);
+
+    public SubjectKeyRing? Keys => keys;
+
+    public IReadOnlyCollection<PersonalType> Types => _types.Values;
+
+    /// <summary>Protects the personal data that is stored outside events; null in a book that has none.</summary>
+    public PersonalValues? Values { get; init; }
+
+    /// <summary>The marked members that cannot be protected.</summary>
+    public IReadOnlyList<ExposedMember> Exposed { get; init; } = [];
+
+    public bool IsActive => _types.Count > 0 || Values is not null;
+
+    /// <summary>Refuses a book that could not write its events.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: events have personal data,
+    /// and there is no place for keys.</exception>
+    public void CheckKeys()
+    {
+        if (IsActive && keys is null)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Events of type '{Types.First().Type}' have personal data, and the book has no store for the keys of data subjects; " +
+                "choose one with UseSubjectKeys.");
+    }
+
+    /// <exception cref="KeysNeededException">A key is not loaded.</exception>
+    /// <exception cref="ForgottenSubjectException">The event has data about somebody who was forgotten.</exception>
+    public object Seal(object @event, StreamId stream)
+    {
+        if ((@event is EventData raw ? codec.TypeOf(raw) : @event.GetType()) is not { } type || !_types.TryGetValue(type, out var personal))
+            return @event;
+        var value = @event is EventData stored ? codec.Open(stored) : @event;
+        var encoded = codec.Encode(value);
+        return encoded with { Data = _cipher.Seal(personal, value, encoded.Data, stream) };
+    }
+
+    public ReadOnlySpan<byte> Open(Type type, ReadOnlySpan<byte> body) =>
+        SealedBody.Is(body) ? _cipher.Open(codec.NameOf(type), _types.GetValueOrDefault(type), body) : body;
+
+    public ValueTask<Outcome> OpenAsync(Outcome recorded, CancellationToken cancellationToken) =>
+        Values?.OpenAsync(recorded, cancellationToken) ?? new(recorded);
+
+    public CommandOptions ToRecord(object command, CommandOptions options) => Values?.ToRecord(command, options) ?? options;
+
+    /// <summary>The body of a recorded event as the serializer wrote it, before personal data was encrypted.</summary>
+    public async ValueTask<ReadOnlyMemory<byte>> RevealAsync(RecordedEvent recorded, CancellationToken cancellationToken)
+    {
+        if (Values is not null && recorded.Type == EngineEvents.Scheduled)
+            return await SealedCommands.RevealAsync(codec, recorded, cancellationToken).ConfigureAwait(false);
+        if (!SealedBody.Is(recorded.Data.Span) || !codec.IsKnown(recorded.Type))
+            return recorded.Data;
+        await PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
+        return codec.Encode(codec.Open(new EventData(recorded.Type, recorded.Data))).Data;
+    }
+
+    /// <summary>The subjects about whom a recorded event has personal data that is not encrypted.</summary>
+    public List<string> PlainSubjectsOf(RecordedEvent recorded) =>
+        codec.TypeOf(new EventData(recorded.Type, recorded.Data)) is { } type && _types.TryGetValue(type, out var personal)
+            ? MemberCipher.PlainSubjects(personal, codec.Deserialize(type, recorded.Data.Span), recorded.Data.Span, recorded.Stream)
+            : [];
+
+    /// <summary>The text in the encrypted members of an event, as far as their keys are loaded.</summary>
+    public IEnumerable<string> TextsOf(EventData stored) =>
+        from part in SealedPart.In(stored.Type, stored.Data.Span)
+        let members = keys?.Find(part.Subject) is { Key.IsEmpty: false } key ? part.TryDecrypt(key) : null
+        where members is not null
+        from text in JsonTexts.In([(byte)'{', .. members, (byte)'}'])
+        select text;
+
+    public string Redact(RecordedEvent? recorded, string text)
+    {
+        try
+        {
+            return recorded is null || !IsActive ? text : JsonTexts.Redact(text, TextsOf(new EventData(recorded.Type, recorded.Data)));
+        }
+        catch (DaybookException)
+        {
+            return text; // the event is damaged, so nobody has read its data
+        }
+    }
+
+    public ValueTask PrepareAsync(RecordedEvent recorded, CancellationToken cancellationToken) =>
+        SealedBody.Is(recorded.Data.Span) ? PrepareAsync([recorded], cancellationToken) : ValueTask.CompletedTask;
+
+    public ValueTask PrepareAsync(IEnumerable<RecordedEvent> events, CancellationToken cancellationToken)
+    {
+        HashSet<string>? needed = null;
+        foreach (var recorded in events)
+        {
+            if (!SealedBody.Is(recorded.Data.Span))
+                continue;
+            foreach (var (subject, _) in SealedBody.Read(recorded.Data.Span, out _))
+            {
+                if (keys?.Find(subject) is not { IsThere: true })
+                    (needed ??= new(StringComparer.Ordinal)).Add(subject);
+            }
+        }
+        return needed is null || keys is null ? ValueTask.CompletedTask : keys.LoadAsync(needed, cancellationToken);
+    }
+}
