@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
-using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Servers;
 

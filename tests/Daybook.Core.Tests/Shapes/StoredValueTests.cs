@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json.Serialization.Metadata;
 using Daybook.Core.Features;
-using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Upgrading;

@@ -1,5 +1,4 @@
 using Daybook.Core.Features;
-using Daybook.Core.Model;
 using Daybook.Core.Tests.Projections;
 
 namespace Daybook.Core.Tests.Timers;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Consumers;
-using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -42,7 +41,7 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
             RequestCheck.Events(events.Span, maxRecordBytes);
             return partitions.SendAsync(AppendRequest.For(models.Now, stream, expected, events.Span, id, given));
         }
-        catch (KeysNeededException needed)
+        catch (LoadNeededException needed)
         {
             return AppendAsync(needed, stream, expected, events, id, options, cancellationToken);
         }
@@ -64,11 +63,11 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
 
     /// <summary>Appends once the keys of data subjects are loaded.</summary>
     private async ValueTask<Outcome> AppendAsync(
-        KeysNeededException needed, StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id,
+        LoadNeededException needed, StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id,
         CommandOptions? options,
         CancellationToken cancellationToken)
     {
-        await KeysNeededException.LoadAsync([needed], cancellationToken).ConfigureAwait(false);
+        await LoadNeededException.LoadAsync([needed], cancellationToken).ConfigureAwait(false);
         return await AppendPlainAsync(stream, expected, events, id, options, cancellationToken).ConfigureAwait(false);
     }
 

@@ -97,9 +97,9 @@ internal sealed class ClaimBackfill(CheckedBook book)
             {
                 return rule.ClaimOf(aggregate, value).Stream;
             }
-            catch (KeysNeededException needed)
+            catch (LoadNeededException needed)
             {
-                await KeysNeededException.LoadAsync([needed], cancellationToken).ConfigureAwait(false);
+                await LoadNeededException.LoadAsync([needed], cancellationToken).ConfigureAwait(false);
             }
         }
     }

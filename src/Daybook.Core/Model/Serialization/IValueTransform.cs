@@ -1,6 +1,8 @@
 namespace Daybook.Core.Model;
 
 /// <summary>The point at which a feature transforms serialized values on their way to and from the journal, as encryption does.</summary>
+/// <remarks>The synchronous methods may throw <see cref="LoadNeededException"/>, and <see cref="Seal"/> also
+/// <see cref="ValueRejectedException"/>.</remarks>
 internal interface IValueTransform
 {
     /// <summary>Whether it changes any value that this model writes. Reads always use it, since another release may have written.</summary>
@@ -11,8 +13,21 @@ internal interface IValueTransform
     /// <param name="stream">The stream that it is written to.</param>
     object Seal(object @event, StreamId stream);
 
+    /// <summary>Transforms the commands that a decision schedules in one stream, once its other events are sealed.</summary>
+    /// <param name="events">The events as they are written; changed in place.</param>
+    /// <param name="scheduled">The commands, each with the index of its event.</param>
+    /// <param name="stream">The stream.</param>
+    void SealCommands(ArraySegment<object> events, List<(int Index, object Command)> scheduled, StreamId stream);
+
+    /// <returns>The <see cref="EventData"/> to record for the result, or the text to record for the detail of a rejection; null to record
+    /// the outcome as it is.</returns>
+    object? SealOutcome(in DecidedCommand decided);
+
     /// <summary>A stored body as the serializer can read it. Call <c>PrepareAsync</c> first.</summary>
     ReadOnlySpan<byte> Open(Type type, ReadOnlySpan<byte> body);
+
+    /// <summary>Whether stored JSON is a transformed value, or has one inside.</summary>
+    bool IsSealed(ReadOnlySpan<byte> json, bool orInside = false);
 
     /// <summary>A recorded outcome as its sender received it.</summary>
     ValueTask<Outcome> OpenAsync(Outcome recorded, CancellationToken cancellationToken);
@@ -28,4 +43,25 @@ internal interface IValueTransform
 
     /// <summary>Removes the protected content of an event from a message about it, so that the message can be stored.</summary>
     string Redact(RecordedEvent? recorded, string text);
+}
+
+/// <summary>A command with its decision, before the outcome is recorded.</summary>
+internal readonly ref struct DecidedCommand
+{
+    /// <summary>Null for an append.</summary>
+    public required object? Command { get; init; }
+
+    public required Decision Decision { get; init; }
+
+    /// <summary>The serialized result, if there is one.</summary>
+    public required EventData? Result { get; init; }
+
+    /// <summary>The events of all streams, as they are written.</summary>
+    public required IEnumerable<object> Events { get; init; }
+
+    /// <summary>The aggregates that it was decided on, starting with the command's own.</summary>
+    public required ReadOnlySpan<Target> Targets { get; init; }
+
+    /// <summary>Their states before the decision.</summary>
+    public required ReadOnlySpan<StreamState> States { get; init; }
 }

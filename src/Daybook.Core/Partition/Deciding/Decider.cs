@@ -1,5 +1,4 @@
 using Daybook.Core.Common;
-using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -67,7 +66,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     public List<StreamWrite>? Ask(
         WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, out Decision decision)
     {
-        var hasPersonalData = context.Model.Codec.Personal.Values is not null;
+        var hasPersonalData = context.Model.Codec.Transforms;
         request.Sealed = hasPersonalData ? WriteRequest.Undecided : null;
         if (request.NeedsState && Absent(targets, states) is { } absent)
         {
@@ -83,7 +82,11 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
             if (!decision.IsRejected && writes is null)
                 decision = _plan.Refusal ?? decision;
             else if (hasPersonalData)
-                request.Sealed = PersonalOutcomes.Seal(context.Model.Codec, request, decision, targets, states, writes);
+                request.Sealed = context.Model.Codec.Transform.SealOutcome(new()
+                {
+                    Command = request.Command, Decision = decision, Result = (EventData?)request.Result, Targets = targets, States = states,
+                    Events = writes?.SelectMany(static write => write.Events) ?? [],
+                });
             return writes;
         }
         finally

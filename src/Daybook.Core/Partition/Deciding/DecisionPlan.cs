@@ -1,4 +1,3 @@
-using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Modeling;
@@ -53,9 +52,9 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
         {
             return MakeWrites(decision, targets, named, states);
         }
-        catch (ForgottenSubjectException e)
+        catch (ValueRejectedException e)
         {
-            _forgotten = Decision.Reject("forgotten", e.Message);
+            _forgotten = e.Rejection;
             return null;
         }
     }
@@ -134,31 +133,18 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
     {
         var (state, version) = before;
         var isKnown = version == 0 || state is not null;
-        List<(int Place, object Command, CommandScheduled Stored)>? timers = null;
+        List<(int Index, object Command)>? timers = null;
         for (var i = 0; i < events.Count; i++)
         {
             var emitted = Taken(target.Model.Codec, events[i]);
             Fold(target, ref state, isKnown, (events[i] as TaggedEvent)?.Event ?? events[i], emitted.Read, emitted.ChangesState);
-            if (events[i] is ScheduledCommand timer && target.Model.Codec.Personal.Values is not null)
-                (timers ??= []).Add((i, timer.Command, (CommandScheduled)emitted.Read));
+            if (events[i] is ScheduledCommand timer && target.Model.Codec.Transforms)
+                (timers ??= []).Add((i, timer.Command));
             events[i] = target.Model.Codec.Seal(emitted.Written, target.Stream);
         }
         if (timers is not null)
-            Seal(target, events, timers);
+            target.Model.Codec.Transform.SealCommands(events, timers, target.Stream);
         return new StreamWrite(target.Stream, target.Model, version + events.Count, events, state, isKnown);
-    }
-
-    /// <summary>Encrypts the personal members of scheduled commands. The other events show whom and what they are about.</summary>
-    private static void Seal(Target target, ArraySegment<object> events, List<(int Place, object Command, CommandScheduled Stored)> timers)
-    {
-        var (codec, personal) = (target.Model.Codec, PersonalOutcomes.SealedEvents(events).ToArray());
-        var subject = PersonalOutcomes.SubjectOf(personal, target.Stream);
-        var texts = personal.SelectMany(codec.Personal.TextsOf).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        foreach (var (place, command, stored) in timers)
-        {
-            if (codec.Personal.Values!.SealTimer(command, stored.Body, subject, texts) is var body && body != stored.Body)
-                events[place] = codec.Encode(stored with { Body = body });
-        }
     }
 
     /// <summary>Folds an event into a state if that is known.</summary>

@@ -83,7 +83,7 @@ internal sealed class PartitionContext(Ownership ownership, PartitionState state
     /// <summary>Raises the format of the open entry, and of later recovery points, if it has personal data outside events.</summary>
     public void MarkPersonalForms()
     {
-        if (!Model.Codec.Transforms || !PersonalForms.AreIn(Batches.Open.Entry.Bytes.Span))
+        if (!Model.Codec.Transforms || !new SealedForms(Model.Codec.Transform).AreIn(Batches.Open.Entry.Bytes.Span))
             return;
         Batches.Open.Entry.Encoder.Require(EntryFrame.PersonalFormat);
         State.NoteFormat(EntryFrame.PersonalFormat);

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using Daybook.Coordination;
-using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -251,10 +250,10 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     /// <summary>Takes up anew what was refused for keys of data subjects that were not loaded. They are loaded beside the turns.</summary>
     private void BeginAgain()
     {
-        var refused = _output.Replies.FindAll(static reply => reply.Answer is KeysNeededException);
+        var refused = _output.Replies.FindAll(static reply => reply.Answer is LoadNeededException);
         if (refused.Count == 0)
             return;
-        _output.Replies.RemoveAll(static reply => reply.Answer is KeysNeededException);
+        _output.Replies.RemoveAll(static reply => reply.Answer is LoadNeededException);
         _ = Progress.EndAfterAsync(BeginAgainAsync(refused), refused);
     }
 
@@ -263,7 +262,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         await _services.Scheduler.YieldAsync().ConfigureAwait(false);
         try
         {
-            await KeysNeededException.LoadAsync(refused.ConvertAll(static reply => (KeysNeededException)reply.Answer!),
+            await LoadNeededException.LoadAsync(refused.ConvertAll(static reply => (LoadNeededException)reply.Answer!),
                 _ended.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (!_ended.IsCancellationRequested)

@@ -46,6 +46,26 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
         return encoded with { Data = _cipher.Seal(personal, value, encoded.Data, stream) };
     }
 
+    /// <remarks>The other events show whom the commands are about, and which text is personal.</remarks>
+    public void SealCommands(ArraySegment<object> events, List<(int Index, object Command)> scheduled, StreamId stream)
+    {
+        if (Values is null)
+            return;
+        var personal = PersonalOutcomes.SealedEvents(events).ToArray();
+        var subject = PersonalOutcomes.SubjectOf(personal, stream);
+        var texts = personal.SelectMany(TextsOf).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        foreach (var (index, command) in scheduled)
+        {
+            var stored = (CommandScheduled)codec.Open((EventData)events[index]);
+            if (Values.SealTimer(command, stored.Body, subject, texts) is var body && body != stored.Body)
+                events[index] = codec.Encode(stored with { Body = body });
+        }
+    }
+
+    public object? SealOutcome(in DecidedCommand decided) => PersonalOutcomes.Seal(this, decided);
+
+    public bool IsSealed(ReadOnlySpan<byte> json, bool orInside = false) => orInside ? SealedBody.IndexIn(json) >= 0 : SealedBody.Is(json);
+
     public ReadOnlySpan<byte> Open(Type type, ReadOnlySpan<byte> body) =>
         SealedBody.Is(body) ? _cipher.Open(codec.NameOf(type), _types.GetValueOrDefault(type), body) : body;
 

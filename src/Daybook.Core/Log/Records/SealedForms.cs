@@ -1,23 +1,21 @@
 using System.Buffers;
 using System.Text;
 using Daybook.Core.Common;
-using Daybook.Core.Features;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 
-namespace Daybook.Core.Partition;
+namespace Daybook.Core.Log;
 
 /// <summary>
 /// Finds what needs <see cref="EntryFrame.PersonalFormat"/>: an encrypted result, detail of a rejection or command of a timer, and a claim
 /// that is named by a hash. It reads the finished records, because a participant gets its events only as bytes.
 /// </summary>
-internal static class PersonalForms
+internal readonly struct SealedForms(IValueTransform transform)
 {
     private const int HashLength = 32;
 
     private static readonly SearchValues<byte> s_hex = SearchValues.Create("0123456789abcdef"u8);
 
-    public static bool AreIn(ReadOnlySpan<byte> entry)
+    public bool AreIn(ReadOnlySpan<byte> entry)
     {
         for (var record = new RecordCursor(entry); record.MoveNext();)
         {
@@ -27,20 +25,21 @@ internal static class PersonalForms
         return false;
     }
 
-    private static bool AreInRecord(RecordCursor record) => record.Kind switch
+    private bool AreInRecord(RecordCursor record) => record.Kind switch
     {
         RecordKind.Events => AreInEvents(EventsRecord.Read(record.Body)),
         RecordKind.Decision => AreInEvents(DecisionRecord.Read(record.Body).Own),
         RecordKind.Prepared => AreInGroups(PreparedRecord.Read(record.Body).Groups),
-        RecordKind.Rejected => RejectedRecord.Read(record.Body).Outcome().Detail is { } text && SealedBody.Is(Encoding.UTF8.GetBytes(text)),
+        RecordKind.Rejected => RejectedRecord.Read(record.Body).Outcome().Detail is { } text
+            && transform.IsSealed(Encoding.UTF8.GetBytes(text)),
         RecordKind.Snapshot => IsHashedClaim(SnapshotRecord.Read(record.Body).Stream),
         _ => false,
     };
 
-    private static bool AreInEvents(EventsRecord events) =>
-        (events.Command.Result() is { } result && SealedBody.Is(result.Data.Span)) || AreInGroups(events.Groups);
+    private bool AreInEvents(EventsRecord events) =>
+        (events.Command.Result() is { } result && transform.IsSealed(result.Data.Span)) || AreInGroups(events.Groups);
 
-    private static bool AreInGroups(EventGroups groups)
+    private bool AreInGroups(EventGroups groups)
     {
         while (groups.Left > 0)
         {
@@ -54,13 +53,13 @@ internal static class PersonalForms
     private static bool IsHashedClaim(ReadOnlySpan<byte> stream) =>
         stream.Length > HashLength && stream[..^HashLength].EndsWith("/#"u8) && !stream[^HashLength..].ContainsAnyExcept(s_hex);
 
-    private static bool HasEncryptedTimer(ReadOnlySpan<byte> events)
+    private bool HasEncryptedTimer(ReadOnlySpan<byte> events)
     {
         for (var decoder = new RecordDecoder(events); !decoder.AtEnd;)
         {
             var stored = StoredEvent.Read(ref decoder);
             if ((Ascii.Equals(stored.Type, EngineEvents.Scheduled) || Ascii.Equals(stored.Type, EngineEvents.Ended))
-                && SealedBody.IndexIn(events.Slice(stored.BodyStart, stored.BodyLength)) >= 0)
+                && transform.IsSealed(events.Slice(stored.BodyStart, stored.BodyLength), orInside: true))
                 return true;
         }
         return false;

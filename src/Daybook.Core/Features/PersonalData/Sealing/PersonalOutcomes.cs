@@ -1,10 +1,8 @@
 using System.Buffers;
 using System.Text;
-using Daybook.Core.Features;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 
-namespace Daybook.Core.Partition;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// Keeps personal data out of the record of a command's outcome. The marked members of a result are encrypted like those of an event. A
@@ -12,29 +10,27 @@ namespace Daybook.Core.Partition;
 /// </summary>
 internal static class PersonalOutcomes
 {
-    /// <returns>The <see cref="EventData"/> to record for the result, or the text to record for the detail; null to record the outcome
-    /// as it is.</returns>
-    /// <exception cref="KeysNeededException">A key is not loaded.</exception>
-    public static object? Seal(EventCodec codec, WriteRequest request, Decision decision, ReadOnlySpan<Target> targets,
-        ReadOnlySpan<StreamState> states, List<StreamWrite>? writes)
+    /// <inheritdoc cref="IValueTransform.SealOutcome"/>
+    public static object? Seal(PersonalEvents personal, in DecidedCommand decided)
     {
-        var result = decision.IsRejected ? null : (EventData?)request.Result;
-        if (codec.Personal.Values is not { } values || (result is null && decision.Detail is null))
+        var (decision, first) = (decided.Decision, decided.Targets[0]);
+        var result = decision.IsRejected ? null : decided.Result;
+        if (personal.Values is not { } values || (result is null && decision.Detail is null))
             return null;
-        var events = SealedEvents(writes?.SelectMany(write => write.Events) ?? []).ToArray();
+        var events = SealedEvents(decided.Events).ToArray();
         var json = result?.Data ?? JsonTexts.Quote(decision.Detail!);
         var texts = JsonTexts.In(json.Span);
         var isWhole = result is { } declared && values.Wholes.Contains(declared.Type);
         var isMarked = result is not null && decision.Result is { } value && values.Has(value.GetType());
         // A result of an order may quote its customer, who is the one that gets forgotten.
-        var quoted = (isWhole || isMarked) && events.Length == 0 && !request.First.Model.HoldsPersonalData
-            ? QuotedAggregate(texts, targets, states) : null;
-        var subject = quoted ?? SubjectOf(events, request.First.Stream);
+        var quoted = (isWhole || isMarked) && events.Length == 0 && !first.Model.HoldsPersonalData
+            ? QuotedAggregate(texts, decided.Targets, decided.States) : null;
+        var subject = quoted ?? SubjectOf(events, first.Stream);
         if (isMarked && !isWhole)
             return result!.Value with { Data = values.Seal(decision.Result!, json, subject) };
         var isPersonal = isWhole
-            || JsonTexts.Quotes(texts, values.TextsOf(request.Command).Concat(events.SelectMany(codec.Personal.TextsOf)));
-        if ((isPersonal ? subject : QuotedAggregate(texts, targets, states)) is not { } about)
+            || JsonTexts.Quotes(texts, values.TextsOf(decided.Command).Concat(events.SelectMany(personal.TextsOf)));
+        if ((isPersonal ? subject : QuotedAggregate(texts, decided.Targets, decided.States)) is not { } about)
             return null;
         // The state of a forgotten subject has no personal data left, so a quote from it can stay readable.
         if ((values.SealWhole(json.Span, about) ?? (isPersonal ? PersonalValues.ErasedWhole : null)) is not { } stored)
