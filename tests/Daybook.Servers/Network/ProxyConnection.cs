@@ -107,6 +107,7 @@ internal sealed class ProxyConnection(Socket client, Socket server, DirectionFau
                 Cut();
         }
         await faults.Open.WaitAsync(_cut.Token);
+        _cut.Token.ThrowIfCancellationRequested(); // a cut ends the reader too, and must arrive as a reset
         ShutDown(to);
     }
 }
