@@ -17,7 +17,6 @@ internal sealed class Output(Stream stream, DirtyOutputs dirty, Scheduler schedu
     private readonly Signal _drained = new(scheduler);
     private byte[] _filling = [];
     private byte[] _sent = [];
-    private Task _sending = Task.CompletedTask;
     private int _filled;
     private bool _isSending;
     private bool _isClosed;
@@ -34,6 +33,15 @@ internal sealed class Output(Stream stream, DirtyOutputs dirty, Scheduler schedu
         {
             lock (Mutex)
                 return !_isClosed && _filled + _reading > FullAt;
+        }
+    }
+
+    private bool IsSent
+    {
+        get
+        {
+            lock (Mutex)
+                return _isClosed || !_isSending;
         }
     }
 
@@ -71,14 +79,14 @@ internal sealed class Output(Stream stream, DirtyOutputs dirty, Scheduler schedu
                 return;
             _isSending = true;
         }
-        _sending = SendAsync();
+        _ = SendAsync();
     }
 
     /// <summary>Completes when the collected answers have been sent.</summary>
     public Task SentAsync()
     {
         Flush();
-        return _sending;
+        return _drained.WaitForAsync(() => IsSent, CancellationToken.None).AsTask();
     }
 
     /// <summary>Drops unsent answers, and all later ones.</summary>
@@ -132,6 +140,7 @@ internal sealed class Output(Stream stream, DirtyOutputs dirty, Scheduler schedu
                 await stream.WriteAsync(bytes).ConfigureAwait(false);
                 _drained.Raise();
             }
+            _drained.Raise();
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
