@@ -155,7 +155,7 @@ public sealed class ExpiryTests : IAsyncLifetime
         Assert.All(journal.Manifest.Ledgers, ledger => Assert.Equal(ledger != journal.Manifest.Ledgers[^1], ledger.Rewritten is not null));
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task K6_feed_of_another_process_reads_on_when_ledgers_are_replaced()
     {
         await _book.OpenAsync();
@@ -230,7 +230,7 @@ public sealed class ExpiryTests : IAsyncLifetime
         await _book.ExpectAllAsync();
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task K8_manifests_that_were_lost_are_put_together_from_rewritten_ledgers_too()
     {
         _book.RecoveryPointEvery = int.MaxValue; // a closed book may still delete one that it had begun

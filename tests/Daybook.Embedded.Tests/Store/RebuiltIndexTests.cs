@@ -18,7 +18,7 @@ public sealed class RebuiltIndexTests
     [InlineData(false)]
     public async Task S4_index_rebuilt_from_the_log_equals_the_one_before_the_crash(bool killed)
     {
-        for (var seed = 0; seed < Tier.Size(2, soak: 20); seed++)
+        for (var seed = 0; seed < Tier.Size(1, soak: 20); seed++)
         {
             var files = new SimulatedFileSystem(seed);
             var store = EmbeddedLedgerStore.Open(Folder, s_options, files);

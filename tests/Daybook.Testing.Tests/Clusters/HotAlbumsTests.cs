@@ -19,7 +19,7 @@ public sealed class HotAlbumsTests
 
     public HotAlbumsTests() => (_failures, _tiers) = (_under.Throw, new ProcessTiers(_under));
 
-    [Fact]
+    [Fact, Soak]
     public void K6_K7_memory_of_failing_processes_keeps_to_its_budget_and_what_is_hot_stays_in_it() =>
         SimulatedCluster.Explore(Seeds, Register, RunAsync, new ClusterSettings { FaultEvery = TimeSpan.FromSeconds(1) });
 

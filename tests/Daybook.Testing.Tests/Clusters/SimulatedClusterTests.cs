@@ -87,7 +87,7 @@ public sealed class SimulatedClusterTests
     }
 
     /// <summary>As the exporter of an application does whose tests run beside.</summary>
-    [Fact]
+    [Fact, Soak]
     public void Metrics_may_be_collected_while_a_cluster_runs()
     {
         using var listener = new MeterListener { InstrumentPublished = (instrument, all) => all.EnableMeasurementEvents(instrument) };

@@ -52,7 +52,7 @@ public sealed class BackupTests : IDisposable
             var coordinator = new PacedCoordinator(
                 book.Storage.Value!.Coordinator,
                 key => key.StartsWith("journals/", StringComparison.Ordinal) ? load.PourAsync(20) : Task.CompletedTask);
-            for (var backup = 0; backup < 10; backup++)
+            for (var backup = 0; backup < Tier.Size(4, soak: 10); backup++)
             {
                 var clock = new ShiftedTime(backup % 2 == 0 ? 1 : -1);
                 names.Add((await new BookBackup(book.Storage.Value.Ledgers, coordinator, book.HeadOf, book.Scheduler,
@@ -66,7 +66,7 @@ public sealed class BackupTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task What_followed_from_an_answer_is_not_there_without_it()
     {
         var (names, stop) = (new List<string>(), false);
@@ -193,7 +193,7 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(JarBooks.Jars * 101, await JarBooks.SumAsync(_books.Book("restored")));
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Ledger_that_has_grown_shares_what_an_earlier_backup_copied()
     {
         var names = new List<string>();

@@ -112,7 +112,7 @@ public sealed class EarlierStateTests : IDisposable
 
     public static TheoryData<int> Looks => Tier.Range(3, 6, sample: [4]);
 
-    [Theory]
+    [Theory, Soak]
     [MemberData(nameof(Looks))]
     public async Task Backup_during_which_a_book_is_truncated_has_all_states(int look)
     {

@@ -130,7 +130,7 @@ public sealed class PromotedPartsTests : IDisposable
         await Wait.UntilAsync(() => Taste.Tasted >= JarBooks.Jars, "the promoted book had reacted to every jar");
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Book_that_is_promoted_while_a_journal_goes_on_in_a_new_ledger_has_all_ledgers()
     {
         SlowLedgers? slow = null;

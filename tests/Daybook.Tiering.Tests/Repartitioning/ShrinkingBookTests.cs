@@ -16,7 +16,7 @@ public sealed class ShrinkingBookTests : IDisposable
 
     public static TheoryData<int> ExpiryLooks => Tier.Range(1, 8, sample: [6]);
 
-    [Theory]
+    [Theory, Soak]
     [MemberData(nameof(ExpiryLooks))]
     public async Task Book_whose_events_expire_meanwhile_has_all_states(int look)
     {
