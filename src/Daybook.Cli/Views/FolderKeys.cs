@@ -67,7 +67,7 @@ internal sealed class FolderKeys(LookedAtBook book, LookedAtPartition? partition
         var record = await book.Coordinator.ReadAsync(CheckRecords.Keys, cancellationToken).ConfigureAwait(false);
         foreach (var erased in CheckRecords.Parse(record, CheckJson.Default.KeyWitnesses)?.Erased ?? [])
             erasures[erased.Subject] = erased.At;
-        var own = OwnStream.In(partition!.Id, new PartitionMap(await book.PartitionsAsync(cancellationToken).ConfigureAwait(false)));
+        var own = new PartitionMap(await book.PartitionsAsync(cancellationToken).ConfigureAwait(false)).OwnStreamOf(partition!.Id);
         if (partition.ViewOf(own) is not { } view)
             return erasures;
         try

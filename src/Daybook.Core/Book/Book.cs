@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Consumers;
 using Daybook.Core.Features;
@@ -28,7 +27,6 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     private readonly BookFeeds _feeds;
     private readonly OwnedParts _parts;
     private readonly DaybookOptions _options;
-    private readonly ConcurrentDictionary<PartitionId, StreamId> _ownStreams = new();
 
     internal Book(
         BookClient client, LocalPartitionClient partitions, BookNode node, PartitionRouter router,
@@ -102,7 +100,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
 
     /// <inheritdoc/>
     ValueTask<Outcome> IReactingBook.RecordAsync(PartitionId partition, object @event, CommandId id, CancellationToken cancellationToken) =>
-        Streams.AppendAsync(_ownStreams.GetOrAdd(partition, OwnStreamIn), ExpectedVersion.Any, new[] { Model.Codec.Encode(@event) }, id,
+        Streams.AppendAsync(_router.Map.OwnStreamOf(partition), ExpectedVersion.Any, new[] { Model.Codec.Encode(@event) }, id,
             null, cancellationToken);
 
     /// <summary>
@@ -201,9 +199,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
 
     ValueTask<BookClient> IBookHost.ConnectedAsync(CancellationToken cancellationToken) => new(_client);
 
-    StreamId IReactingBook.OwnStreamIn(PartitionId partition) => OwnStreamIn(partition);
-
-    private StreamId OwnStreamIn(PartitionId partition) => OwnStream.In(partition, _router.Map);
+    StreamId IReactingBook.OwnStreamIn(PartitionId partition) => _router.Map.OwnStreamOf(partition);
 
     internal void Start(BookStart start)
     {

@@ -10,6 +10,7 @@ namespace Daybook.Orleans.Partitions;
 internal sealed class SiloPartitions(HostedBook book, int count, Scheduler scheduler)
 {
     private readonly ConcurrentDictionary<PartitionId, PartitionGrain> _active = new();
+    private readonly PartitionMap _map = new(count);
 
     /// <summary>The number of partitions of the book.</summary>
     public int Count => count;
@@ -26,7 +27,7 @@ internal sealed class SiloPartitions(HostedBook book, int count, Scheduler sched
     public MovedPartitions Moved => field ??= new MovedPartitions(() => Book.Storage.Value?.Coordinator);
 
     /// <summary>The partition of a stream.</summary>
-    public PartitionId Of(StreamId stream) => new PartitionMap(count).Of(stream);
+    public PartitionId Of(StreamId stream) => _map.Of(stream);
 
     /// <summary>Whether the partition of a stream is active here.</summary>
     public bool Has(StreamId stream) => _active.ContainsKey(Of(stream));

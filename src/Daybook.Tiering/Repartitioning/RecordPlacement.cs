@@ -19,7 +19,7 @@ namespace Daybook.Tiering.Repartitioning;
 internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before, Epoch epoch)
 {
     private readonly GroupRouting _routing = new(journals);
-    private readonly StreamId[] _own = [.. journals.Select(journal => OwnStream.In(journal.Partition, new PartitionMap(journals.Length)))];
+    private readonly PartitionMap _map = new(journals.Length);
     private readonly Dictionary<(PartitionId Partition, TransactionId Transaction), (byte[] Body, byte Format)> _prepared = [];
     private readonly HashSet<TransactionId> _decided = [];
     private long _number;
@@ -45,7 +45,7 @@ internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before
         _decided.UnionWith(truncated.Decided.Keys);
         foreach (var stream in truncated.Streams.All)
         {
-            if (!OwnStream.Is(Encoding.UTF8.GetBytes(stream.Name)))
+            if (!PartitionMap.IsOwnStream(Encoding.UTF8.GetBytes(stream.Name)))
                 _routing.Fill(Encoding.UTF8.GetBytes(stream.Name), stream.Version);
         }
     }
@@ -80,7 +80,7 @@ internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before
                 break;
             case RecordKind.Conflict when from.IsRemembered:
                 var conflict = ConflictRecord.Read(record.Body);
-                Remember(new PartitionMap(journals.Length).Of(conflict.Outcome().Stream), record, conflict.Command.Id, format);
+                Remember(_map.Of(conflict.Outcome().Stream), record, conflict.Command.Id, format);
                 break;
             case RecordKind.Prepared:
                 _prepared[(from.Partition, PreparedRecord.Read(record.Body).Transaction)] = (record.Body.ToArray(), format);
@@ -105,7 +105,7 @@ internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before
     /// <summary>Places an accepted command, and its events in one old partition.</summary>
     private void Accept(OldJournal from, in EventsRecord events, TransactionId transaction, PartitionId[] participants, byte format)
     {
-        if (events.Groups is { Left: 1 } only && OwnStream.Is(only.Next().Stream))
+        if (events.Groups is { Left: 1 } only && PartitionMap.IsOwnStream(only.Next().Stream))
         {
             Repeat(from, events, format);
             return;
@@ -146,7 +146,7 @@ internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before
         foreach (var partition in _heirs[from.Partition.Value])
         {
             var journal = journals[partition.Value];
-            var head = journal.State.Streams.GetOrAdd(_own[partition.Value].Value);
+            var head = journal.State.Streams.GetOrAdd(_map.OwnStreamOf(partition).Value);
             var (at, encoder) = journal.Begin(RecordKind.Events, format);
             EventsRecord.Write(encoder, events.Command, head.Version + group.Count, groups: 1);
             journal.WriteGroup(head, group.Count, group.Events, group.HasExpired);

@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -68,7 +67,7 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
             try
             {
                 var probe = new RetryProbe(
-                    OwnStream.In(partition, map), each, options, 0, command, requiresTenant: true, requiresHeaders: true);
+                    map.OwnStreamOf(partition), each, options, 0, command, requiresTenant: true, requiresHeaders: true);
                 return await partitions.OutcomeOfAsync(partition, each, cancellationToken).ConfigureAwait(false) is null ? null
                     : await AskAsync(probe, cancellationToken).ConfigureAwait(false);
             }

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
@@ -72,7 +71,7 @@ internal sealed record CheckedBook(
         {
             try
             {
-                var own = OwnStream.In(partition, Partitions.Map);
+                var own = Partitions.Map.OwnStreamOf(partition);
                 await foreach (var e in Partitions.ReadEventsAsync(own, null, ReadDirection.Backwards, cancellationToken)
                     .ConfigureAwait(false))
                 {

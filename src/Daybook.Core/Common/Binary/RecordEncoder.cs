@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
-using Daybook.Core.Log;
 
 namespace Daybook.Core.Common;
 
@@ -15,8 +14,8 @@ internal sealed class RecordEncoder(int initialCapacity = 16 * 1024) : IBufferWr
 
     public int Capacity => _buffer.Length;
 
-    /// <summary>The earliest journal format that has everything that was written.</summary>
-    public byte Format { get; private set; } = EntryFrame.BaseFormat;
+    /// <summary>The earliest journal format that has everything that was written; 0 if any format has.</summary>
+    public byte Format { get; private set; }
 
     public ReadOnlyMemory<byte> WrittenMemory => _buffer.AsMemory(0, Length);
 
@@ -27,7 +26,7 @@ internal sealed class RecordEncoder(int initialCapacity = 16 * 1024) : IBufferWr
     {
         Length = length;
         if (length == 0)
-            Format = EntryFrame.BaseFormat;
+            Format = 0;
     }
 
     /// <summary>What is written next is not in the formats before this one.</summary>

@@ -33,7 +33,7 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
         await services.Scheduler.YieldAsync().ConfigureAwait(false);
         try
         {
-            var events = owner.Reads.Streams.BackwardsAsync(OwnStream.In(owner.Id, services.Map).Value, own, own.Version, closing);
+            var events = owner.Reads.Streams.BackwardsAsync(services.Map.OwnStreamOf(owner.Id).Value, own, own.Version, closing);
             var isMarked = await TimerMark.IsInAsync(events, closing).ConfigureAwait(false);
             if (isMarked == false)
                 return;

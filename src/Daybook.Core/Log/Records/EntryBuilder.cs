@@ -65,7 +65,7 @@ internal sealed class EntryBuilder : IDisposable
     public int RecordBytes => Encoder.Length - _recordStart;
 
     public void Seal(Epoch epoch) =>
-        new EntryFrame(epoch, First, Count).Seal(Encoder.Slice(0, Encoder.Length), Encoder.Format);
+        new EntryFrame(epoch, First, Count).Seal(Encoder.Slice(0, Encoder.Length), Math.Max(Encoder.Format, EntryFrame.BaseFormat));
 
     public void Dispose() => Encoder.Dispose();
 }

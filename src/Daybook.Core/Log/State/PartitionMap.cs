@@ -1,12 +1,17 @@
+using System.Globalization;
 using System.Text;
 
 namespace Daybook.Core.Log;
 
 /// <summary>Which partition a stream lives in: a hash of its name, the same for ever.
 /// The number of partitions is fixed when a book is made.</summary>
-/// <param name="Count">The number of partitions.</param>
-internal readonly record struct PartitionMap(int Count)
+/// <param name="count">The number of partitions.</param>
+internal sealed class PartitionMap(int count)
 {
+    private StreamId[]? _ownStreams;
+
+    public int Count { get; } = count;
+
     public PartitionId Of(StreamId stream)
     {
         Span<byte> utf8 = stackalloc byte[stream.Value.Length * 3];
@@ -24,6 +29,17 @@ internal readonly record struct PartitionMap(int Count)
         for (var found = other.Of((uint)first); found <= other.Of((uint)(next - 1)); found = new PartitionId(found.Value + 1))
             yield return found;
     }
+
+    /// <summary>The stream in which a partition records what belongs to no aggregate, such as the ends of timers.</summary>
+    public StreamId OwnStreamOf(PartitionId partition) => (_ownStreams ??= FindOwnStreams())[partition.Value];
+
+    /// <summary>Whether a name in UTF-8 is that of a partition's own stream.</summary>
+    public static bool IsOwnStream(ReadOnlySpan<byte> stream) => stream.StartsWith("daybook.timers/"u8);
+
+    /// <summary>The first of the numbered names that falls into each partition. A search for each would take quadratic time.</summary>
+    private StreamId[] FindOwnStreams() => [.. Enumerable.Range(0, int.MaxValue)
+        .Select(i => new StreamId(string.Create(CultureInfo.InvariantCulture, $"daybook.timers/{i}")))
+        .DistinctBy(stream => Of(stream)).Take(Count).OrderBy(stream => Of(stream))];
 
     private PartitionId Of(uint hash) => new((int)((hash * (ulong)Count) >> 32));
 

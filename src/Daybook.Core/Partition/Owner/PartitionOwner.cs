@@ -50,7 +50,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         (_services, _send, _failed) = (services, send, failed);
         Reads = new OwnerReads(id, journal, services, _ended.Token);
         (Feed, Progress) = (new PartitionFeed(id, journal, next, services.Scheduler), new CommandProgress(services.Time));
-        if (state.Streams.Find(OwnStream.In(id, services.Map).Value) is { Version: > 0 } own)
+        if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
             OwnStreamAtTakeover = new StreamView(own.Version, own.Last, own.Snapshot, own.SnapshotVersion, null);
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
             _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers);
