@@ -1,5 +1,3 @@
-using Daybook.Core.Features;
-using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook.Plugins;
@@ -8,19 +6,16 @@ namespace Daybook.Plugins;
 internal static class Declarations
 {
     /// <exception cref="DaybookException">They differ; the message names what is in one place only.</exception>
-    public static void Check(PluginManifest manifest, PluginRegistrations registrations)
+    public static void Check(PluginManifest manifest, BookModule plugin)
     {
-        var names = registrations.Projections.Names.Select(projection => projection.Name)
-            .ToLookup(name => name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal));
+        var names = plugin.Projections.ToLookup(name => name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal));
         Check("projection", manifest.Projections, [.. names[false]]);
         Check("reaction", manifest.Reactions, [.. names[true].Select(name => name[ProjectionId.ReactionPrefix.Length..])]);
         if (manifest is { Commands: null, Events: null })
             return;
-        var model = ModelFactory.NewBuilder();
-        foreach (var registration in registrations.All)
-            registration(model);
-        Check("command", manifest.Commands, [.. model.Commands.Select(CommandFingerprint.NameOf)]);
-        Check("event", manifest.Events, [.. model.Events]);
+        var (commands, events) = plugin.ListTypes();
+        Check("command", manifest.Commands, commands);
+        Check("event", manifest.Events, events);
     }
 
     private static void Check(string kind, IReadOnlyList<string>? declared, IReadOnlyList<string> registered)

@@ -10,14 +10,13 @@ namespace Daybook.Plugins;
 /// what the record names owns nothing.
 /// </summary>
 /// <param name="folder">Has the plugins that can be loaded from this silo.</param>
-/// <param name="plugins">Those that this silo serves.</param>
-/// <param name="host">What plugins find here.</param>
-internal sealed partial class PluginAgreement(string folder, ServingPlugins plugins, PluginSurroundings host)
+/// <param name="host">The plugins of this silo.</param>
+internal sealed partial class PluginAgreement(string folder, PluginHost host)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(5);
     private readonly ILogger _log = host.Logging.CreateLogger<PluginAgreement>();
     private readonly PluginRecordWarning _size = new(host.Logging.CreateLogger<PluginAgreement>());
-    private readonly AsyncLock _agreeing = new(host.Builder.Scheduler);
+    private readonly AsyncLock _agreeing = new(host.Scheduler);
     private volatile StoredBook? _storage;
     private long _tried;
 
@@ -95,7 +94,7 @@ internal sealed partial class PluginAgreement(string folder, ServingPlugins plug
         try
         {
             await AgreeAsync(Storage, considers: true, cancellationToken).ConfigureAwait(false);
-            await host.Book.Client.AgreeAsync(considers: true, cancellationToken).ConfigureAwait(false);
+            await host.AgreeEverywhereAsync(considers: true, cancellationToken).ConfigureAwait(false);
         }
         catch
         {
@@ -112,7 +111,7 @@ internal sealed partial class PluginAgreement(string folder, ServingPlugins plug
     {
         await next.Plugins.WriteAsync(Storage.Coordinator, next.Version, cancellationToken).ConfigureAwait(false);
         await AgreeAsync(Storage, considers: false, cancellationToken).ConfigureAwait(false);
-        await host.Book.Client.AgreeAsync(considers: false, cancellationToken).ConfigureAwait(false);
+        await host.AgreeEverywhereAsync(considers: false, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask ServeAsync(AgreedPlugins agreed, CancellationToken cancellationToken)
@@ -120,17 +119,17 @@ internal sealed partial class PluginAgreement(string folder, ServingPlugins plug
         Last = agreed;
         try
         {
-            await plugins.ChangeAsync(now => NextAsync(now, agreed, cancellationToken), cancellationToken).ConfigureAwait(false);
+            await host.ChangeAsync(now => NextAsync(now, agreed, cancellationToken), cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e)
         {
-            host.Book.StepDown(e);
+            host.StepDown(e);
             throw;
         }
     }
 
     private ValueTask TryAsync(AgreedPlugins next, CancellationToken cancellationToken) =>
-        plugins.TryAsync(now => NextAsync(now, next, cancellationToken), cancellationToken);
+        host.CheckAsync(now => NextAsync(now, next, cancellationToken), cancellationToken);
 
     private async ValueTask<(AgreedPlugins Plugins, long Version)> ReadAsync(CancellationToken cancellationToken) =>
         await AgreedPlugins.ReadAsync(Storage.Coordinator, cancellationToken).ConfigureAwait(false)
@@ -157,12 +156,13 @@ internal sealed partial class PluginAgreement(string folder, ServingPlugins plug
     }
 
     /// <summary>The present set with what the record names in its place.</summary>
-    private async ValueTask<PluginSet> NextAsync(PluginSet now, AgreedPlugins agreed, CancellationToken cancellationToken)
+    private async ValueTask<IReadOnlyList<LoadedPlugin>> NextAsync(
+        IReadOnlyList<LoadedPlugin> now, AgreedPlugins agreed, CancellationToken cancellationToken)
     {
-        foreach (var gone in now.Loaded.Where(plugin => agreed.Find(plugin.Package.Name) is null))
-            now = now.Without(gone.Package.Name);
+        foreach (var gone in now.Where(plugin => agreed.Find(plugin.Name) is null))
+            now = now.Without(gone.Name);
         foreach (var plugin in agreed.Serving.Where(plugin => now.Find(plugin.Name)?.Package.Ledger != plugin.Ledger))
-            now = now.With(new LoadedPlugin(await PackageAsync(plugin, cancellationToken).ConfigureAwait(false), host));
+            now = now.With(await PackageAsync(plugin, cancellationToken).ConfigureAwait(false), host);
         return now;
     }
 
@@ -173,18 +173,18 @@ internal sealed partial class PluginAgreement(string folder, ServingPlugins plug
     /// <summary>Looks at the record now and then: a silo that owns no partition is not asked.</summary>
     private async Task KeepAsync()
     {
-        while (!host.Book.Closing.IsCancellationRequested)
+        while (!host.Closing.IsCancellationRequested)
         {
-            await host.Builder.Scheduler.DelayAsync(s_pause, host.Time, host.Book.Closing)
+            await host.Scheduler.DelayAsync(s_pause, host.Time, host.Closing)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             try
             {
-                if (!host.Book.Closing.IsCancellationRequested)
-                    await AgreeAsync(Storage, considers: false, host.Book.Closing).ConfigureAwait(false);
+                if (!host.Closing.IsCancellationRequested)
+                    await AgreeAsync(Storage, considers: false, host.Closing).ConfigureAwait(false);
             }
             catch (Exception e) // a damaged record or archive too: the next one may be right
             {
-                if (!host.Book.Closing.IsCancellationRequested)
+                if (!host.Closing.IsCancellationRequested)
                     LogNotServed(e.Message);
             }
         }

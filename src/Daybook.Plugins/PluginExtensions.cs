@@ -23,14 +23,12 @@ public static class PluginExtensions
     {
         ArgumentNullException.ThrowIfNull(book);
         ArgumentException.ThrowIfNullOrEmpty(folder);
-        if (book.Extension is not null)
+        var plugins = new PluginHost(book, Path.GetFullPath(folder), new PluginOptions());
+        configure?.Invoke(plugins.Options);
+        if (!plugins.TryInstall())
             throw new DaybookException(
                 ErrorCode.InvalidArgument, $"{nameof(AddPlugins)} was called twice on one book; put all plugins into one folder.");
-        var options = new PluginOptions();
-        configure?.Invoke(options);
-        var plugins = new PluginHost(Path.GetFullPath(folder), options);
-        book.Extension = plugins;
-        book.AddToHost += (services, key) => services.AddKeyedSingleton<IPlugins>(key, plugins);
+        book.Setup.AddServices((services, key) => services.AddKeyedSingleton<IPlugins>(key, plugins));
         return book;
     }
 
@@ -40,7 +38,7 @@ public static class PluginExtensions
     public static IPlugins GetPlugins(this Book book)
     {
         ArgumentNullException.ThrowIfNull(book);
-        return book.Extension as IPlugins
+        return PluginHost.Of(book) as IPlugins
             ?? throw new DaybookException(
                 ErrorCode.InvalidArgument, $"The book has no plugins; add them with {nameof(AddPlugins)} before it is opened.");
     }

@@ -1,51 +1,20 @@
 using Daybook.Core.Log;
-using Daybook.Core.Model;
-using Daybook.Scheduling;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.Plugins;
 
 /// <summary>The plugins of a book: in one process, or on silos, which have to agree on them.</summary>
+/// <param name="builder">The builder of the book.</param>
 /// <param name="folder">Has a folder for each plugin.</param>
 /// <param name="options">How they are loaded.</param>
-internal sealed class PluginHost(string folder, PluginOptions options) : IPlugins, IBookExtension
+internal sealed class PluginHost(DaybookBuilder builder, string folder, PluginOptions options) : ModuleHost<LoadedPlugin>(builder), IPlugins
 {
-    private PluginSurroundings? _host;
-    private ServingPlugins? _plugins;
     private PluginAgreement? _agreement;
 
-    public IReadOnlyList<PluginStatus> List =>
-        _plugins is null ? [] : [.. _plugins.Now.Loaded.OrderBy(plugin => plugin.Package.Name, StringComparer.Ordinal).Select(StatusOf)];
+    public PluginOptions Options => options;
 
-    public IEnumerable<KeyValuePair<string, string>> Quarantined =>
-        List.SelectMany(plugin =>
-            plugin.Quarantined.Select(each => KeyValuePair.Create($"command {each.Key} of plugin {plugin.Name}", each.Value)));
+    public IReadOnlyList<PluginStatus> List => [.. Modules.OrderBy(plugin => plugin.Name, StringComparer.Ordinal).Select(StatusOf)];
 
-    private ServingPlugins Plugins => _plugins ?? throw new DaybookException(ErrorCode.Closed, "The book of these plugins is not open.");
-
-    /// <summary>Loads all plugins in the folder. Silos ask each other first, see <see cref="AgreeAsync"/>.</summary>
-    public BookModel Begin(DaybookBuilder builder, IServiceProvider? services, ILoggerFactory logging, bool isAlone)
-    {
-        if (_host is not null)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"A builder with {nameof(PluginExtensions.AddPlugins)} opens one book; make another builder for the next.");
-        options.Validate();
-        if (!Directory.Exists(folder) && isAlone)
-            throw new DaybookException(ErrorCode.InvalidArgument, $"The folder of plugins '{folder}' does not exist.");
-        var host = new PluginSurroundings(builder, services, logging, options);
-        var plugins = new ServingPlugins(host);
-        var model = plugins.Begin(isAlone ? PluginPackage.AllIn(folder, options) : []);
-        (_host, _plugins, _agreement) = (host, plugins, isAlone ? null : new PluginAgreement(folder, plugins, host));
-        return model;
-    }
-
-    public void Attach(Book book, Scheduler scheduler, TimeProvider time)
-    {
-        (_host!.Book, _host.Time, book.Extension) = (book, time, this);
-        Plugins.Start();
-    }
-
-    public ValueTask AgreeAsync(StoredBook storage, bool considers, CancellationToken cancellationToken) =>
+    public override ValueTask AgreeAsync(StoredBook storage, bool considers, CancellationToken cancellationToken) =>
         _agreement?.AgreeAsync(storage, considers, cancellationToken) ?? default;
 
     public async ValueTask<PluginStatus> LoadAsync(string name, CancellationToken cancellationToken = default)
@@ -58,8 +27,8 @@ internal sealed class PluginHost(string folder, PluginOptions options) : IPlugin
         if (_agreement is not null)
             await _agreement.LoadAsync(package, cancellationToken).ConfigureAwait(false);
         else
-            await UseAsync(_ => package, cancellationToken).ConfigureAwait(false);
-        return StatusOf(Plugins.Now[name]);
+            await ChangeAsync(plugins => new(plugins.With(package, this)), cancellationToken).ConfigureAwait(false);
+        return StatusOf(Modules.Get(name));
     }
 
     public async ValueTask<PluginStatus> RollBackAsync(string name, CancellationToken cancellationToken = default)
@@ -67,34 +36,38 @@ internal sealed class PluginHost(string folder, PluginOptions options) : IPlugin
         if (_agreement is not null)
             await _agreement.RollBackAsync(name, cancellationToken).ConfigureAwait(false);
         else
-            await UseAsync(plugins => plugins.PreviousOf(name), cancellationToken).ConfigureAwait(false);
-        return StatusOf(Plugins.Now[name]);
+            await ChangeAsync(plugins => new(plugins.With(PreviousOf(plugins.Get(name)), this)), cancellationToken).ConfigureAwait(false);
+        return StatusOf(Modules.Get(name));
     }
 
-    public ValueTask RemoveAsync(string name, CancellationToken cancellationToken = default) => _agreement is not null
-        ? _agreement.RemoveAsync(name, cancellationToken)
-        : Plugins.ChangeAsync(plugins => new(plugins.Without(name)), cancellationToken);
+    public ValueTask RemoveAsync(string name, CancellationToken cancellationToken = default) =>
+        _agreement?.RemoveAsync(name, cancellationToken) ?? ChangeAsync(plugins => new(plugins.Without(name)), cancellationToken);
 
-    public ValueTask DisposeAsync() => _plugins?.DisposeAsync() ?? default;
+    public void Release(string name) => (HasBegun ? Modules : throw NotOpen()).Get(name).ReleaseQuarantine();
 
-    public void Release(string name)
+    /// <summary>Loads all plugins in the folder. Silos start with none, and load those that they agree on.</summary>
+    protected override IReadOnlyList<LoadedPlugin> LoadFirst(bool isAlone)
     {
-        foreach (var handler in Plugins.Now[name].Handlers)
-            handler.Release();
+        options.Validate();
+        _agreement = isAlone ? null : new PluginAgreement(folder, this);
+        if (!isAlone)
+            return [];
+        return Directory.Exists(folder)
+            ? [.. PluginPackage.AllIn(folder, options).Select(package => new LoadedPlugin(package, this))]
+            : throw new DaybookException(ErrorCode.InvalidArgument, $"The folder of plugins '{folder}' does not exist.");
     }
 
-    private ValueTask UseAsync(Func<PluginSet, PluginPackage> package, CancellationToken cancellationToken) =>
-        Plugins.ChangeAsync(plugins => new(plugins.With(new LoadedPlugin(package(plugins), _host!))), cancellationToken);
-
-    private PluginStatus StatusOf(LoadedPlugin plugin)
+    protected override void Validate(IReadOnlyList<LoadedPlugin> modules)
     {
-        var (name, handlers) = (plugin.Package.Name, plugin.Handlers);
-        return new PluginStatus(
-            name, plugin.Package.Manifest.Version, [.. handlers.Select(handler => handler.Command).Order(StringComparer.Ordinal)],
-            handlers.Where(handler => handler.Quarantine is not null)
-                .ToDictionary(handler => handler.Command, handler => handler.Quarantine!),
-            _agreement is null ? Plugins.Now.Previous.GetValueOrDefault(name)?.Manifest.Version
-                : _agreement.Last.Find(name)?.Previous?.Version,
-            Plugins.IsLeaving(name), plugin.Package.Manifest.Capabilities ?? []);
+        foreach (var plugin in modules)
+            modules.CheckRequired(plugin, [plugin.Name]);
     }
+
+    private static PluginPackage PreviousOf(LoadedPlugin plugin) => plugin.Previous ?? throw new DaybookException(ErrorCode.InvalidArgument,
+        $"The plugin '{plugin.Name}' has served in one version only since the book was opened, so there is none to go back to.");
+
+    private PluginStatus StatusOf(LoadedPlugin plugin) => new(
+        plugin.Name, plugin.Package.Manifest.Version, [.. plugin.Commands.Order(StringComparer.Ordinal)], plugin.Quarantined,
+        _agreement is null ? plugin.Previous?.Manifest.Version : _agreement.Last.Find(plugin.Name)?.Previous?.Version,
+        IsUnloading(plugin.Name), plugin.Package.Manifest.Capabilities ?? []);
 }

@@ -6,7 +6,7 @@ namespace Daybook.Plugins;
 /// <summary>The container of one version of a plugin. It is made when the first object is, which is after the book was.</summary>
 /// <param name="own">What the plugin has registered.</param>
 /// <param name="host">What it may use of the host. It is not disposed with the container.</param>
-internal sealed class PluginServices(IServiceCollection own, PluginSurroundings host) : IServiceProvider, IAsyncDisposable
+internal sealed class PluginServices(IServiceCollection own, PluginHost host) : IServiceProvider, IAsyncDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
     private readonly Lazy<ServiceProvider> _container = new(() => Make(own, host));
@@ -22,7 +22,7 @@ internal sealed class PluginServices(IServiceCollection own, PluginSurroundings 
                 host.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static ServiceProvider Make(IServiceCollection own, PluginSurroundings host)
+    private static ServiceProvider Make(IServiceCollection own, PluginHost host)
     {
         var services = new ServiceCollection()
             .AddSingleton<IDaybook>(host.Book).AddSingleton(host.Time).AddSingleton(host.Logging)

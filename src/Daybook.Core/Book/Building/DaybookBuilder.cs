@@ -299,8 +299,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         var seams = Seams(services);
         var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services, logging));
         if (Extension is not null)
-            (models.Now, models.MayChange) = (Extension.Begin(this, services, logging ?? NullLoggerFactory.Instance, seams.Network is null),
-                true);
+            (models.Now, models.MayChange) =
+                (Extension.Begin(services, logging ?? NullLoggerFactory.Instance, seams.Network is null), true);
         models.Now.Codec.Personal.CheckKeys();
         var plan = new BookPlan
         {
@@ -320,7 +320,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             {
                 if (services is not null)
                     models.Objects.MakeAll(models.First.Injected);
-                Extension?.Attach(book, Scheduler, time ?? TimeProvider.System);
+                Extension?.Attach(book);
             },
         };
         return BookFactory.Start(plan, time ?? TimeProvider.System, logging ?? NullLoggerFactory.Instance);

@@ -18,9 +18,6 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <summary>Puts tiers under the ledgers; null for none.</summary>
     public TierFactory? Tiers => builder.Tiers;
 
-    /// <summary>The plugins; null for none.</summary>
-    public IBookExtension? Extension => builder.Extension;
-
     /// <summary>Describes what the application has registered. Nothing can be registered afterwards.</summary>
     /// <exception cref="DaybookException">An option or registration is wrong; the message names it.</exception>
     public BookCatalog BuildCatalog() => BookCatalog.Of(builder.BuildModel());
@@ -34,8 +31,6 @@ internal sealed class BookSetup(DaybookBuilder builder)
         builder.Register(model => model.AddHandler(new HandlerCode(constructor, command, constructor.GetParameters(), call)));
 
     public void UseTiers(TierFactory tiers) => builder.Tiers = tiers;
-
-    public void UseExtension(IBookExtension extension) => builder.Extension = extension;
 
     /// <summary>Has the warm-up of a host use the same kind of store as the book, instead of memory.</summary>
     /// <param name="useFolder">Configures another book to keep its data in the given folder.</param>

@@ -1,18 +1,23 @@
+using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Model;
+using Daybook.Plugins;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Daybook.Plugins;
+namespace Daybook;
 
-/// <summary>What a plugin's entry registers, to be added to each model that the book makes.</summary>
-internal sealed class PluginRegistrations : IPluginBuilder
+/// <summary>What a module registers. It is replayed into each model that the module is part of.</summary>
+[RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
+internal sealed class ModuleRegistrations : IPluginBuilder
 {
-    public List<Action<BookModelBuilder>> All { get; } = [];
+    private readonly List<Action<BookModelBuilder>> _all = [];
 
     public ProjectionRegistrations Projections { get; } = new();
 
     public IServiceCollection Services { get; } = new ServiceCollection();
+
+    public void AddTo(BookModelBuilder model) => _all.ForEach(registration => registration(model));
 
     public IPluginBuilder AddBehavior<TBehavior>()
         where TBehavior : class, ICommandBehavior => Add(model => model.AddBehavior(typeof(TBehavior)));
@@ -57,9 +62,9 @@ internal sealed class PluginRegistrations : IPluginBuilder
         return Add(model => model.Ignore(eventType));
     }
 
-    private PluginRegistrations Add(Action<BookModelBuilder> registration)
+    private ModuleRegistrations Add(Action<BookModelBuilder> registration)
     {
-        All.Add(registration);
+        _all.Add(registration);
         return this;
     }
 }

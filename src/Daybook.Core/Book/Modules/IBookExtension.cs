@@ -1,24 +1,21 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
 
-/// <summary>Adds to what a program has registered with its book, and changes that while the book runs. Is disposed with
-/// the book.</summary>
+/// <summary>What a book calls on its <see cref="ModuleHost{TModule}"/>. It is disposed with the book.</summary>
 internal interface IBookExtension : IAsyncDisposable
 {
     /// <summary>The commands that it refuses since their handlers kept failing, each with the last failure.</summary>
     IEnumerable<KeyValuePair<string, string>> Quarantined { get; }
 
     /// <summary>Makes the model that the book begins with.</summary>
-    /// <param name="builder">What the program has registered.</param>
     /// <param name="services">The host's container; null when there is none.</param>
     /// <param name="logging">Where to log.</param>
     /// <param name="isAlone">Whether this process owns the book as a whole; otherwise others have to agree.</param>
     /// <exception cref="DaybookException">The book cannot be opened; the message has the reason.</exception>
-    BookModel Begin(DaybookBuilder builder, IServiceProvider? services, ILoggerFactory logging, bool isAlone);
+    BookModel Begin(IServiceProvider? services, ILoggerFactory logging, bool isAlone);
 
     /// <summary>Has this process serve what the processes of the book have agreed on; where there are several, before each takeover and
     /// when one of them has changed it.</summary>
@@ -29,5 +26,5 @@ internal interface IBookExtension : IAsyncDisposable
     ValueTask AgreeAsync(StoredBook storage, bool considers, CancellationToken cancellationToken);
 
     /// <summary>Receives the book before it is started.</summary>
-    void Attach(Book book, Scheduler scheduler, TimeProvider time);
+    void Attach(Book book);
 }

@@ -1,11 +1,10 @@
 using Daybook.Core.Model;
 using Daybook.Projections;
 
-namespace Daybook.Plugins;
+namespace Daybook;
 
-/// <summary>Reads events for the projections and reactions of one plugin, as the types that this version of it knows. Any other is none of
-/// its concern.</summary>
-internal sealed class PluginDecoder(EventCodec codec) : IEventDecoder
+/// <summary>Decodes events for the projections and reactions of one module, as the types that it knows. Others stay encoded.</summary>
+internal sealed class ModuleDecoder(EventCodec codec) : IEventDecoder
 {
     public object Decode(RecordedEvent recorded) => codec.IsKnown(recorded.Type) ? codec.Read(recorded.Type, recorded.Data.Span) : recorded;
 
