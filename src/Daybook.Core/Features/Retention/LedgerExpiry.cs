@@ -15,7 +15,6 @@ internal sealed class LedgerExpiry(
     Func<CancellationToken, ValueTask> pace)
 {
     private const int StreamsAtOnce = 256;
-    private const int EntriesAtOnce = 64;
     private readonly ConcurrentDictionary<string, long> _expired = new(StringComparer.Ordinal);
 
     /// <summary>How many streams lost events.</summary>
@@ -30,9 +29,11 @@ internal sealed class LedgerExpiry(
     /// <returns>When to look at the ledger again.</returns>
     public async ValueTask<DateTimeOffset> RunAsync(JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
     {
-        var survey = await SurveyAsync(link, end, cancellationToken).ConfigureAwait(false);
+        var survey = new LedgerSurvey(stream => rules.Of(stream) is not null);
+        await survey.RunAsync(owner.Journal.ReadAsync(link.First, end, cancellationToken), pace, cancellationToken).ConfigureAwait(false);
+        var streams = survey.Streams.Select(stream => new SurveyedStream(stream.Key, rules.Of(stream.Key)!, stream.Value));
         var now = services.Time.GetUtcNow();
-        foreach (var some in survey.Streams.Where(stream => stream.Policy.Events is not null || survey.Newest + stream.Policy.Age <= now)
+        foreach (var some in streams.Where(stream => stream.Policy.Events is not null || survey.Newest + stream.Policy.Age <= now)
             .Chunk(StreamsAtOnce))
         {
             await Task.WhenAll(some.Select(stream => ExpireAsync(stream, cancellationToken))).ConfigureAwait(false);
@@ -43,20 +44,8 @@ internal sealed class LedgerExpiry(
             await settle(owner.Id, end, cancellationToken).ConfigureAwait(false);
             await new LedgerRewrite(owner.Journal, _expired, pace).RunAsync(link, end, cancellationToken).ConfigureAwait(false);
         }
-        return survey.Streams.Select(stream => stream.Policy).Distinct().Select(policy => NextLook(policy, survey.Newest, now))
+        return streams.Select(stream => stream.Policy).Distinct().Select(policy => NextLook(policy, survey.Newest, now))
             .Append(DateTimeOffset.MaxValue).Min();
-    }
-
-    private async ValueTask<LedgerSurvey> SurveyAsync(JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
-    {
-        var (survey, entries) = (new LedgerSurvey(rules), 0);
-        await foreach (var entry in owner.Journal.ReadAsync(link.First, end, cancellationToken).ConfigureAwait(false))
-        {
-            survey.Add(entry);
-            if (++entries % EntriesAtOnce == 0)
-                await pace(cancellationToken).ConfigureAwait(false);
-        }
-        return survey;
     }
 
     /// <summary>Notes how far a stream has expired, once its state needs none of those events. If that cannot be, they stay.</summary>
@@ -91,4 +80,6 @@ internal sealed class LedgerExpiry(
             return Kept is null ? DateTimeOffset.MaxValue : now + rules.Pause;
         return now + (now - newest > rules.Pause ? now - newest : rules.Pause);
     }
+
+    private readonly record struct SurveyedStream(string Name, Retention Policy, long Last);
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Daybook.Core.Common;
+using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
 
@@ -59,6 +60,17 @@ internal sealed class RecoveryPointCapture : IDisposable
         entry.Encoder.Require(_state.RecoveryFormat);
         entry.Seal(epoch);
         return entry;
+    }
+
+    /// <summary>Writes all entries and closes the ledger; for a state that does not change meanwhile.</summary>
+    public async ValueTask WriteAsync(ILedgerWriter writer, int streams, Epoch epoch, CancellationToken cancellationToken)
+    {
+        while (Next(streams, epoch) is { } entry)
+        {
+            await writer.AppendAsync(entry.Bytes).ConfigureAwait(false);
+            entry.Dispose();
+        }
+        await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public void Dispose()

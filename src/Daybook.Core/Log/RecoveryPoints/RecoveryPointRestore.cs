@@ -6,6 +6,22 @@ internal sealed class RecoveryPointRestore(PartitionState state)
     /// <summary>True once the last record was seen; before that the recovery point is not whole.</summary>
     public bool IsComplete { get; private set; }
 
+    /// <summary>Reads a whole recovery point.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: it is damaged or incomplete.</exception>
+    public async ValueTask<PartitionState> ReadAsync(JournalReader journal, LedgerId ledger, CancellationToken cancellationToken)
+    {
+        var reader = await journal.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
+        if (reader.LastAddConfirmed >= new EntryId(0))
+        {
+            await foreach (var entry in reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
+            {
+                EntryFrame.Open(entry.Data.Span, ledger, entry.Id);
+                Apply(entry.Data.Span);
+            }
+        }
+        return IsComplete ? state : throw new DaybookException(ErrorCode.Corrupted, $"The recovery point in ledger {ledger} is not whole.");
+    }
+
     public void Apply(ReadOnlySpan<byte> entry)
     {
         state.NoteFormat(entry[1]);

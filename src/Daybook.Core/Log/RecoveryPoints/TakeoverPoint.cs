@@ -22,12 +22,7 @@ internal static class TakeoverPoint
         try
         {
             using var capture = new RecoveryPointCapture(state, journal.RecoveredNext, writer.Id);
-            while (capture.Next(StreamsPerSlice, journal.Epoch) is { } entry)
-            {
-                await writer.AppendAsync(entry.Bytes).ConfigureAwait(false);
-                entry.Dispose();
-            }
-            await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
+            await capture.WriteAsync(writer, StreamsPerSlice, journal.Epoch, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is DaybookException or OperationCanceledException)
         {

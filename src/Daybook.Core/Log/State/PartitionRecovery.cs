@@ -57,38 +57,14 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
         {
             try
             {
-                return (await ReadAsync(journal, point.Ledger, cancellationToken).ConfigureAwait(false), point.Offset);
+                var restore = new RecoveryPointRestore(PartitionState.ToFill(commandWindow));
+                return (await restore.ReadAsync(journal, point.Ledger, cancellationToken).ConfigureAwait(false), point.Offset);
             }
             catch (DaybookException e) when (journal.Manifest.Start == default && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
             {
                 warn(e);
             }
         }
-        return (Empty(), journal.Manifest.Start);
-    }
-
-    private async ValueTask<PartitionState> ReadAsync(JournalReader journal, LedgerId ledger, CancellationToken cancellationToken)
-    {
-        var state = Empty();
-        var restore = new RecoveryPointRestore(state);
-        var reader = await journal.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
-        if (reader.LastAddConfirmed >= new EntryId(0))
-        {
-            await foreach (var entry in reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
-            {
-                EntryFrame.Open(entry.Data.Span, ledger, entry.Id);
-                restore.Apply(entry.Data.Span);
-            }
-        }
-        return restore.IsComplete
-            ? state
-            : throw new DaybookException(ErrorCode.Corrupted, $"The recovery point in ledger {ledger} is not whole.");
-    }
-
-    private PartitionState Empty()
-    {
-        var state = new PartitionState(commandWindow);
-        state.Commands.BeginFilling();
-        return state;
+        return (PartitionState.ToFill(commandWindow), journal.Manifest.Start);
     }
 }

@@ -20,6 +20,14 @@ internal sealed class PartitionState(int commandWindow)
     /// starting from a recovery point.</summary>
     public byte RecoveryFormat { get; private set; } = EntryFrame.BaseFormat;
 
+    /// <summary>An empty state whose commands are only added, not looked up, until <see cref="CommandWindow.EndFilling"/>.</summary>
+    public static PartitionState ToFill(int commandWindow)
+    {
+        var state = new PartitionState(commandWindow);
+        state.Commands.BeginFilling();
+        return state;
+    }
+
     /// <summary>Notes the format of an entry of the journal or of its recovery point.</summary>
     public void NoteFormat(byte format)
     {

@@ -1,7 +1,6 @@
-using Daybook.Core.Log;
 using Daybook.Ledgers;
 
-namespace Daybook.Core.Features;
+namespace Daybook.Core.Log;
 
 /// <summary>Writes the records of a closed ledger into a new one, without the events that have expired,
 /// and puts it in the place of the old one.</summary>

@@ -1,0 +1,66 @@
+using Daybook.Core.Common;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Log;
+
+/// <summary>The events in a closed ledger that could expire.</summary>
+/// <param name="hasPolicy">Whether events of a stream ever expire.</param>
+internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy)
+{
+    private const int EntriesAtOnce = 64;
+    private readonly Dictionary<string, long> _streams = new(StringComparer.Ordinal);
+
+    /// <summary>The version of the last such event, by stream.</summary>
+    public IReadOnlyDictionary<string, long> Streams => _streams;
+
+    /// <summary>When the newest of those events was recorded.</summary>
+    public DateTimeOffset Newest { get; private set; }
+
+    /// <summary>Surveys the entries of a ledger, and calls <paramref name="pace"/> now and then to leave time to others.</summary>
+    public async ValueTask RunAsync(IAsyncEnumerable<JournalEntry> entries, Func<CancellationToken, ValueTask> pace,
+        CancellationToken cancellationToken)
+    {
+        var count = 0;
+        await foreach (var entry in entries.ConfigureAwait(false))
+        {
+            Add(entry);
+            if (++count % EntriesAtOnce == 0)
+                await pace(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Whether events are there, and none of them belongs to the engine:
+    /// timers are rebuilt from the events that set and end them.</summary>
+    public static bool CanExpire(EventGroup group)
+    {
+        if (group.HasExpired)
+            return false;
+        var events = new RecordDecoder(group.Events);
+        for (var i = 0; i < group.Count; i++)
+        {
+            if (StoredEvent.Read(ref events).Type.StartsWith("daybook."u8))
+                return false;
+        }
+        return true;
+    }
+
+    private void Add(JournalEntry entry)
+    {
+        var streams = _streams.GetAlternateLookup<ReadOnlySpan<char>>();
+        Span<char> buffer = stackalloc char[StreamId.MaxLength];
+        for (var cursor = entry.Records; cursor.MoveNext();)
+        {
+            var record = cursor.Read();
+            for (var groups = record.Groups; groups.Left > 0;)
+            {
+                var group = groups.Next();
+                var name = buffer[..StreamTable.Decode(group.Stream, buffer)];
+                if (!hasPolicy(name) || !CanExpire(group))
+                    continue;
+                streams.TryGetValue(name, out var last);
+                streams[name] = Math.Max(last, group.LastVersion);
+                Newest = record.Command.Time > Newest ? record.Command.Time : Newest;
+            }
+        }
+    }
+}
