@@ -33,14 +33,15 @@ internal sealed class BookRepartition(StoredBook from, int partitions, StoredBoo
     {
         var place = new NewPlace(to.Ledgers, to.Coordinator, _book);
         await place.TakeAsync(cancellationToken).ConfigureAwait(false);
-        var old = Enumerable.Range(0, partitions).Select(i => new OldJournal(from.Ledgers, from.Coordinator, new PartitionId(i))).ToArray();
+        var old = Enumerable.Range(0, partitions).Select(i => new SourceJournal(from.Ledgers, from.Coordinator, new PartitionId(i)))
+            .ToArray();
         var epoch = await PrepareAsync(old, cancellationToken).ConfigureAwait(false);
         var naming = await NamingRecord.FindAsync(from.Ledgers, from.Coordinator, cancellationToken).ConfigureAwait(false);
         var journals = Enumerable.Range(0, options.Partitions)
             .Select(i => new JournalIdentity(_book, options.Partitions, new PartitionId(i)) { PreviewNames = naming.HasPreviewNames })
-            .Select(identity => new NewJournal(to.Ledgers, identity, epoch, options))
+            .Select(identity => new TargetJournal(to.Ledgers, identity, epoch, options))
             .ToArray();
-        var events = new PlacedEvents(old, journals, epoch);
+        var events = new JournalMerge(old, journals, epoch);
         await using var closing = events.ConfigureAwait(false);
         await EachAsync(journals, journal => journal.BeginLedgerAsync(cancellationToken)).ConfigureAwait(false);
         await FollowAsync(old, events, cancellationToken).ConfigureAwait(false);
@@ -81,7 +82,7 @@ internal sealed class BookRepartition(StoredBook from, int partitions, StoredBoo
 
     /// <summary>Looks at the journals for the first time.</summary>
     /// <returns>An epoch above all that they have, also by the time they stop.</returns>
-    private async ValueTask<Epoch> PrepareAsync(OldJournal[] journals, CancellationToken cancellationToken)
+    private async ValueTask<Epoch> PrepareAsync(SourceJournal[] journals, CancellationToken cancellationToken)
     {
         foreach (var journal in journals)
         {
@@ -92,13 +93,13 @@ internal sealed class BookRepartition(StoredBook from, int partitions, StoredBoo
     }
 
     /// <summary>Places records until few are left, unless more come than can be placed.</summary>
-    private async ValueTask FollowAsync(OldJournal[] journals, PlacedEvents events, CancellationToken cancellationToken)
+    private async ValueTask FollowAsync(SourceJournal[] journals, JournalMerge events, CancellationToken cancellationToken)
     {
         for (var round = 0; round < Rounds && await CatchUpAsync(journals, events, cancellationToken).ConfigureAwait(false) > Few;)
             round++;
     }
 
-    private async ValueTask<long> CatchUpAsync(OldJournal[] journals, PlacedEvents events, CancellationToken cancellationToken)
+    private async ValueTask<long> CatchUpAsync(SourceJournal[] journals, JournalMerge events, CancellationToken cancellationToken)
     {
         var measured = new JournalEnds(from.Ledgers, from.Coordinator, journals.Length, _ => null, scheduler, TimeProvider.System);
         var ends = await measured.MeasureAsync(cancellationToken).ConfigureAwait(false);

@@ -38,7 +38,7 @@ internal sealed class NewPlace(ILedgerStore ledgers, ICoordinator coordinator, G
     }
 
     /// <summary>Writes the manifests that have changed since the last time.</summary>
-    public Task NameLedgersAsync(IReadOnlyList<NewJournal> journals, CancellationToken cancellationToken) =>
+    public Task NameLedgersAsync(IReadOnlyList<TargetJournal> journals, CancellationToken cancellationToken) =>
         Task.WhenAll(journals.Select(async journal =>
     {
         var (key, manifest) = (JournalIdentity.KeyOf(journal.Partition), journal.Manifest.ToBytes());

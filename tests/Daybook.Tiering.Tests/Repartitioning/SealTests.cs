@@ -1,6 +1,5 @@
 using Daybook.Core.Log;
 using Daybook.Memory;
-using Daybook.Tiering.Repartitioning;
 
 namespace Daybook.Tiering.Tests.Repartitioning;
 
@@ -14,7 +13,7 @@ public sealed class SealTests
             .Configure(options => options.Partitions = 1).OpenAsync();
         await using var succession = await BookSuccession.PrepareAsync(records, default);
         records.Expire("succession");
-        await using var journal = new OldJournal(ledgers, records, default);
+        await using var journal = new SourceJournal(ledgers, records, default);
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await journal.SealAsync(succession, default));
         Assert.Equal(ErrorCode.NotOwner, refused.Code);
         EventData[] events = [new("note", new byte[1])];

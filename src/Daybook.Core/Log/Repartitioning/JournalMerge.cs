@@ -1,10 +1,8 @@
-using Daybook.Core.Log;
-
-namespace Daybook.Tiering.Repartitioning;
+namespace Daybook.Core.Log;
 
 /// <summary>Follows the journals of a book and places their records in those of another,
 /// in the order of the times of the commands.</summary>
-internal sealed class PlacedEvents : IAsyncDisposable
+internal sealed class JournalMerge : IAsyncDisposable
 {
     private const int RecordsToMark = 100;
     private const int RecordsToReport = 10_000;
@@ -12,8 +10,8 @@ internal sealed class PlacedEvents : IAsyncDisposable
     /// <summary>The coordinator has room for about half of them.</summary>
     private const int MostOffsets = 1 << 14;
 
-    private readonly OldJournal[] _from;
-    private readonly NewJournal[] _to;
+    private readonly SourceJournal[] _from;
+    private readonly TargetJournal[] _to;
     private readonly RecordPlacement _placement;
     private List<long[]> _marks = [];
     private long _marked;
@@ -22,7 +20,7 @@ internal sealed class PlacedEvents : IAsyncDisposable
     /// <param name="from">The journals of the book.</param>
     /// <param name="to">Those of the other.</param>
     /// <param name="epoch">The epoch that the other begins with.</param>
-    public PlacedEvents(OldJournal[] from, NewJournal[] to, Epoch epoch) =>
+    public JournalMerge(SourceJournal[] from, TargetJournal[] to, Epoch epoch) =>
         (_from, _to, _placement) = (from, to, new RecordPlacement(to, new PartitionMap(from.Length), epoch));
 
     /// <summary>How many records were placed.</summary>

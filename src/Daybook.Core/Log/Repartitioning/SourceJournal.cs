@@ -1,19 +1,18 @@
 using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Ledgers;
 
-namespace Daybook.Tiering.Repartitioning;
+namespace Daybook.Core.Log;
 
 /// <summary>A journal that is read while its owner writes it, entry by entry.</summary>
 /// <param name="ledgers">Where its ledgers are.</param>
 /// <param name="coordinator">Where its manifest is.</param>
 /// <param name="partition">Whose journal it is.</param>
-internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator, PartitionId partition) : IAsyncDisposable
+internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinator, PartitionId partition) : IAsyncDisposable
 {
     private const int Attempts = 10;
 
-    private readonly string _key = JournalIdentity.KeyOf(partition);
-    private readonly ManifestRecord _record = new(coordinator, JournalIdentity.KeyOf(partition));
+    private readonly string _key = BookKeys.Manifest(partition);
+    private readonly ManifestRecord _record = new(coordinator, BookKeys.Manifest(partition));
     private JournalReader? _reader;
     private JournalCursor? _cursor;
     private JournalOffset _remembered;
@@ -29,7 +28,7 @@ internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator,
     /// <summary>When its first command was decided, as far as that can be seen.</summary>
     public DateTimeOffset Time { get; private set; }
 
-    /// <summary>Whether the owner remembers the commands of the entry, so that one that is sent again has its first outcome.</summary>
+    /// <summary>Whether the owner remembers the commands of the entry, so that a retry gets the first outcome.</summary>
     public bool IsRemembered => Entry.Frame.Next > _remembered;
 
     /// <summary>Whether its first records were deleted.</summary>
@@ -38,19 +37,17 @@ internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator,
     /// <summary>The epoch of its owner.</summary>
     public Epoch Epoch => _reader?.Manifest.Epoch ?? default;
 
-    /// <summary>Looks at the manifest: the chain may have grown.</summary>
-    /// <returns>False for a partition that never had an owner.</returns>
-    public async ValueTask<bool> RefreshAsync(CancellationToken cancellationToken)
+    /// <summary>Reads the manifest again, since the chain may have grown.</summary>
+    public async ValueTask RefreshAsync(CancellationToken cancellationToken)
     {
         if (await _record.ReadWholeAsync(cancellationToken).ConfigureAwait(false) is not { Ledgers.Count: > 0 } manifest)
-            return false;
+            return;
         if (_reader is null)
         {
             _reader = new JournalReader(ledgers, _key, manifest);
             Next = manifest.Start;
         }
         _reader.Manifest = manifest;
-        return true;
     }
 
     /// <summary>Finds out which commands the owner remembers: about the last ones, as many as its window takes.</summary>
@@ -71,18 +68,11 @@ internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator,
     /// <summary>What the newest recovery point shows of a journal whose first records were truncated:
     /// they are known from nowhere else.</summary>
     /// <returns>Null for a journal that has them all.</returns>
-    public async ValueTask<PartitionState?> TruncatedAsync(CancellationToken cancellationToken)
-    {
-        if (_reader?.Manifest is not { Start.Value: > 0, RecoveryPoint: { } point })
-            return null;
-        var state = new PartitionState(1);
-        var restore = new RecoveryPointRestore(state);
-        var ledger = await ledgers.OpenAsync(point.Ledger, cancellationToken).ConfigureAwait(false);
-        await foreach (var entry in ledger.ReadAsync(new EntryId(0), ledger.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
-            restore.Apply(JournalReader.Verified(point.Ledger, entry).Data.Span);
-        return restore.IsComplete ? state
-            : throw new DaybookException(ErrorCode.Corrupted, $"The recovery point in ledger {point.Ledger} is not whole.");
-    }
+    public async ValueTask<PartitionState?> TruncatedAsync(CancellationToken cancellationToken) =>
+        _reader?.Manifest is { Start.Value: > 0, RecoveryPoint: { } point }
+            ? await new RecoveryPointRestore(new PartitionState(1)).ReadAsync(_reader, point.Ledger, cancellationToken)
+                .ConfigureAwait(false)
+            : null;
 
     /// <summary>Goes to the next entry, if there is one before an offset.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: it was deleted before.</exception>
@@ -96,7 +86,7 @@ internal sealed class OldJournal(ILedgerStore ledgers, ICoordinator coordinator,
 
     /// <summary>
     /// Fences its owner: raises the epoch, so that no ledger can be added, and recovers the last one, so that nothing can be appended
-    /// (invariants J2, F1). The next owner finds the journal sealed, and does not begin before it is settled which book goes on.
+    /// (invariants J2, F1). The next owner finds the journal sealed, and does not begin before it is settled which book continues.
     /// </summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: the lease of the succession is not valid (F5).</exception>
     public async ValueTask SealAsync(BookSuccession succession, CancellationToken cancellationToken)

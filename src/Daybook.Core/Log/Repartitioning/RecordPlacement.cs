@@ -1,8 +1,7 @@
 using System.Text;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 
-namespace Daybook.Tiering.Repartitioning;
+namespace Daybook.Core.Log;
 
 /// <summary>
 /// Places the records of a book in the journals of its new partitions: each group of events where its stream is now, with its versions and
@@ -16,7 +15,7 @@ namespace Daybook.Tiering.Repartitioning;
 /// <param name="journals">The new journals, by partition.</param>
 /// <param name="before">The old partitions.</param>
 /// <param name="epoch">Higher than all that the old book had, so that its transactions have other ids.</param>
-internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before, Epoch epoch)
+internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap before, Epoch epoch)
 {
     private readonly GroupRouting _routing = new(journals);
     private readonly PartitionMap _map = new(journals.Length);
@@ -30,7 +29,7 @@ internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before
             .Select(i => before.Overlapping(new PartitionId(i), new PartitionMap(journals.Length)).ToArray())];
 
     /// <summary>Places the records of the entry that a journal has come to.</summary>
-    public void Place(OldJournal from)
+    public void Place(SourceJournal from)
     {
         _routing.IsTruncated |= from.IsTruncated;
         var format = Math.Max(from.Entry.Data.Span[1], EntryFrame.BaseFormat); // a filled entry never states a sparse format
@@ -50,61 +49,53 @@ internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before
         }
     }
 
-    /// <summary>Ends the transactions that were under way: no owner is left that could decide one,
+    /// <summary>Ends the transactions that were in flight: no owner is left that could decide one,
     /// so those without a decision are aborted (invariant T4).</summary>
     public void End()
     {
         foreach (var (key, (body, format)) in _prepared)
         {
             if (_decided.Contains(key.Transaction))
-                Commit(key.Transaction, PreparedRecord.Read(body), format);
+                Commit(PreparedRecord.Read(body), format);
         }
         _prepared.Clear();
     }
 
-    private void Place(OldJournal from, RecordCursor record, byte format)
+    private void Place(SourceJournal from, RecordCursor cursor, byte format)
     {
-        switch (record.Kind)
+        var record = cursor.Read();
+        record.ThrowIfUnknown(from.Entry.Ledger);
+        if (record.IsAccepted)
+            Accept(from, record, format);
+        else if (record.HasOutcome && from.IsRemembered)
+            Remember(from, cursor, format);
+        else if (record.IsSnapshot)
+            _routing.Keep(cursor, format);
+        switch (record.Step)
         {
-            case RecordKind.Events:
-                Accept(from, EventsRecord.Read(record.Body), new TransactionId(from.Partition, epoch, ++_number), [], format);
+            case TransactionStep.Prepared:
+                _prepared[(from.Partition, record.Transaction)] = (cursor.Body.ToArray(), format);
                 break;
-            case RecordKind.Decision:
-                var decision = DecisionRecord.Read(record.Body);
-                _decided.Add(decision.Transaction);
-                Accept(from, decision.Own, decision.Transaction, decision.Participants.ToArray(), format);
+            case TransactionStep.Decided:
+                _decided.Add(record.Transaction);
                 break;
-            case RecordKind.Rejected when from.IsRemembered:
-                foreach (var partition in _heirs[from.Partition.Value])
-                    Remember(partition, record, RejectedRecord.Read(record.Body).Command.Id, format);
+            case TransactionStep.Committed when _prepared.Remove((from.Partition, record.Transaction), out var prepared):
+                Commit(PreparedRecord.Read(prepared.Body), prepared.Format);
                 break;
-            case RecordKind.Conflict when from.IsRemembered:
-                var conflict = ConflictRecord.Read(record.Body);
-                Remember(_map.Of(conflict.Outcome().Stream), record, conflict.Command.Id, format);
+            case TransactionStep.Aborted:
+                _prepared.Remove((from.Partition, record.Transaction));
                 break;
-            case RecordKind.Prepared:
-                _prepared[(from.Partition, PreparedRecord.Read(record.Body).Transaction)] = (record.Body.ToArray(), format);
+            case TransactionStep.Ended:
+                _decided.Remove(record.Transaction);
                 break;
-            case RecordKind.Resolved:
-                var resolved = ResolvedRecord.Read(record.Body);
-                if (_prepared.Remove((from.Partition, resolved.Transaction), out var prepared) && resolved.Committed)
-                    Commit(resolved.Transaction, PreparedRecord.Read(prepared.Body), prepared.Format);
-                break;
-            case RecordKind.End:
-                _decided.Remove(EndRecord.Read(record.Body).Transaction);
-                break;
-            case RecordKind.Snapshot:
-                _routing.Keep(record, format);
-                break;
-            case RecordKind.Staged:
-                throw new DaybookException(ErrorCode.NewerFormat,
-                    "The book has a transaction that was staged for a commit in one round, which this version does not know.");
         }
     }
 
     /// <summary>Places an accepted command, and its events in one old partition.</summary>
-    private void Accept(OldJournal from, in EventsRecord events, TransactionId transaction, PartitionId[] participants, byte format)
+    private void Accept(SourceJournal from, in JournalRecord events, byte format)
     {
+        var transaction = events.Step == TransactionStep.None ? new TransactionId(from.Partition, epoch, ++_number) : events.Transaction;
+        var participants = events.Participants.Count == 0 ? [] : events.Participants.ToArray();
         if (events.Groups is { Left: 1 } only && PartitionMap.IsOwnStream(only.Next().Stream))
         {
             Repeat(from, events, format);
@@ -138,9 +129,9 @@ internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before
     private static PartitionId[] Without(PartitionId partition, IReadOnlyList<PartitionId> others) =>
         others.Count == 1 && others[0] == partition ? [] : [.. others.Where(other => other != partition)];
 
-    /// <summary>What a partition has recorded of its timers does not name their aggregates. Each heir gets all of it:
-    /// what is not its own has no effect there.</summary>
-    private void Repeat(OldJournal from, in EventsRecord events, byte format)
+    /// <summary>A partition's own stream does not name the aggregates of its timers. Every heir gets all of it:
+    /// records about other partitions' timers have no effect there.</summary>
+    private void Repeat(SourceJournal from, in JournalRecord events, byte format)
     {
         var group = events.Groups.Next();
         foreach (var partition in _heirs[from.Partition.Value])
@@ -157,26 +148,25 @@ internal sealed class RecordPlacement(NewJournal[] journals, PartitionMap before
     }
 
     /// <summary>Places the events of a participant, once they are committed.</summary>
-    private void Commit(TransactionId transaction, in PreparedRecord prepared, byte format)
+    private void Commit(in PreparedRecord prepared, byte format)
     {
         _routing.Route(prepared.Groups);
         foreach (var partition in _routing.Partitions)
         {
             var journal = journals[partition.Value];
             var (at, encoder) = journal.Begin(RecordKind.Prepared, format);
-            PreparedRecord.Write(encoder, transaction, prepared.Command, _routing.CountIn(partition));
+            PreparedRecord.Write(encoder, prepared.Transaction, prepared.Command, _routing.CountIn(partition));
             _routing.Write(prepared.Groups, partition);
             journal.Complete();
-            _routing.Advance(partition, journal.Resolve(transaction, at));
+            _routing.Advance(partition, journal.Resolve(prepared.Transaction, at));
         }
     }
 
-    /// <summary>Keeps the outcome of a command that has no events.</summary>
-    private void Remember(PartitionId partition, RecordCursor record, CommandId id, byte format)
+    /// <summary>Copies a conflict to the partition of its stream. A rejection names no stream, so every heir gets it.</summary>
+    private void Remember(SourceJournal from, RecordCursor record, byte format)
     {
-        var (at, encoder) = journals[partition.Value].Begin(record.Kind, format);
-        encoder.WriteRaw(record.Body);
-        journals[partition.Value].Complete();
-        journals[partition.Value].State.Commands.Add(id, at);
+        var outcome = record.Read().Outcome(default);
+        foreach (var partition in outcome is Outcome.Conflict conflict ? [_map.Of(conflict.Stream)] : _heirs[from.Partition.Value])
+            journals[partition.Value].State.Commands.Add(outcome.CommandId, journals[partition.Value].Copy(record, format));
     }
 }

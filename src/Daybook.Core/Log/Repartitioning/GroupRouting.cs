@@ -1,12 +1,11 @@
 using Daybook.Core.Common;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 
-namespace Daybook.Tiering.Repartitioning;
+namespace Daybook.Core.Log;
 
 /// <summary>Finds the new partitions of the event groups of a record, and writes each group there as the next of its stream.</summary>
 /// <param name="journals">The new journals, by partition.</param>
-internal sealed class GroupRouting(NewJournal[] journals)
+internal sealed class GroupRouting(TargetJournal[] journals)
 {
     private const int MostMissing = 50_000;
 
@@ -18,7 +17,7 @@ internal sealed class GroupRouting(NewJournal[] journals)
     /// <summary>Whether first events of streams may be missing. Otherwise a stream that lacks some is damaged.</summary>
     public bool IsTruncated { get; set; }
 
-    /// <summary>Those that get a group of the record that was routed last.</summary>
+    /// <summary>The partitions that get a group of the record that was routed last.</summary>
     public IReadOnlyList<PartitionId> Partitions => _partitions;
 
     /// <summary>Finds out where the groups of a record go.</summary>
@@ -61,7 +60,7 @@ internal sealed class GroupRouting(NewJournal[] journals)
         }
     }
 
-    /// <summary>Has the streams that a partition got groups of end with the record that shows them.</summary>
+    /// <summary>Advances a partition's streams to the record that makes their groups visible.</summary>
     public void Advance(PartitionId partition, Location at)
     {
         foreach (var (target, head, last) in _groups)
@@ -71,20 +70,15 @@ internal sealed class GroupRouting(NewJournal[] journals)
         }
     }
 
-    /// <summary>Places a snapshot.</summary>
+    /// <summary>Copies a snapshot to its stream's partition.</summary>
     public void Keep(RecordCursor record, byte format)
     {
-        var snapshot = SnapshotRecord.Read(record.Body);
+        var snapshot = record.Read().Snapshot;
         var head = Fill(snapshot.Stream, snapshot.Version);
-        var journal = journals[_map.Of(snapshot.Stream).Value];
-        var (at, encoder) = journal.Begin(RecordKind.Snapshot, format);
-        encoder.WriteRaw(record.Body);
-        journal.Complete();
-        (head.Snapshot, head.SnapshotVersion) = (at, snapshot.Version);
+        (head.Snapshot, head.SnapshotVersion) = (journals[_map.Of(snapshot.Stream).Value].Copy(record, format), snapshot.Version);
     }
 
-    /// <summary>Has a stream that lacks events up to a version end there. They were truncated,
-    /// and are treated as events that have expired.</summary>
+    /// <summary>Pads a truncated stream up to a version, with events that count as expired.</summary>
     public StreamHead Fill(ReadOnlySpan<byte> stream, long version)
     {
         var journal = journals[_map.Of(stream).Value];

@@ -1,8 +1,7 @@
 using Daybook.Core.Common;
-using Daybook.Core.Log;
 using Daybook.Ledgers;
 
-namespace Daybook.Tiering.Repartitioning;
+namespace Daybook.Core.Log;
 
 /// <summary>
 /// The journal of a new partition while records are placed in it. It has the bytes that an owner would have written, and knows what an
@@ -10,9 +9,10 @@ namespace Daybook.Tiering.Repartitioning;
 /// </summary>
 /// <param name="ledgers">Where its ledgers go.</param>
 /// <param name="identity">Which journal of which book.</param>
-/// <param name="epoch">Stands in its entries.</param>
+/// <param name="epoch">The epoch of its entries.</param>
 /// <param name="options">The options of the new book.</param>
-internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity, Epoch epoch, DaybookOptions options) : IAsyncDisposable
+internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identity, Epoch epoch, DaybookOptions options)
+    : IAsyncDisposable
 {
     private const int EntryBytes = 128 * 1024;
     private const int StreamsPerSlice = 10_000;
@@ -28,7 +28,7 @@ internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity,
     public PartitionId Partition => identity.Partition;
 
     /// <summary>What its owner will remember. Commands are only added to it.</summary>
-    public PartitionState State { get; } = NewState(options.CommandWindow);
+    public PartitionState State { get; } = PartitionState.ToFill(options.CommandWindow);
 
     /// <summary>Names its ledgers.</summary>
     public JournalManifest Manifest =>
@@ -37,10 +37,10 @@ internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity,
     /// <summary>The offset of the next record.</summary>
     public JournalOffset Next => _open.Entry.Next;
 
-    /// <summary>Whether events have expired or been truncated, so that snapshots stand for them.</summary>
+    /// <summary>Whether events have expired or been truncated, so that only snapshots have their effect.</summary>
     public bool HasGaps { get; private set; }
 
-    /// <summary>Begins with its first ledger, or goes on in the next. All that was recorded before must be written.</summary>
+    /// <summary>Starts its first or next ledger. All earlier records must have been written.</summary>
     public async ValueTask BeginLedgerAsync(CancellationToken cancellationToken)
     {
         var (before, next) = (_writer, _writer is null ? default : Next);
@@ -54,7 +54,7 @@ internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity,
     /// <summary>Begins a record. <see cref="Complete"/> ends it.</summary>
     /// <param name="kind">Its kind.</param>
     /// <param name="format">The format of the entry that its parts come from.</param>
-    /// <returns>Where it stands, and what its body is written to.</returns>
+    /// <returns>Its location, and the encoder for its body.</returns>
     public (Location At, RecordEncoder Encoder) Begin(RecordKind kind, byte format)
     {
         if (_open.Entry.Encoder.Length > EntryBytes)
@@ -65,6 +65,15 @@ internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity,
     }
 
     public void Complete() => _open.Entry.Complete();
+
+    /// <summary>Copies a record that points to no other.</summary>
+    public Location Copy(RecordCursor record, byte format)
+    {
+        var (at, encoder) = Begin(record.Kind, format);
+        encoder.WriteRaw(record.Body);
+        Complete();
+        return at;
+    }
 
     /// <summary>Writes a group of events into the record that was begun, as the next of its stream.</summary>
     public void WriteGroup(StreamHead head, int count, ReadOnlySpan<byte> events, bool hasExpired)
@@ -80,8 +89,8 @@ internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity,
         EventGroup.End(encoder, place);
     }
 
-    /// <summary>Shows the events of a prepared record.</summary>
-    /// <returns>Where the record stands that shows them.</returns>
+    /// <summary>Commits a prepared record.</summary>
+    /// <returns>The location of the record that makes its events visible.</returns>
     public Location Resolve(TransactionId transaction, Location prepared)
     {
         var (at, encoder) = Begin(RecordKind.Resolved, EntryFrame.BaseFormat);
@@ -97,7 +106,7 @@ internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity,
         Complete();
     }
 
-    /// <summary>Writes what is complete; when the ledger is large enough, goes on in another.</summary>
+    /// <summary>Writes the full entries, and rolls the ledger when it is large enough.</summary>
     public async ValueTask WriteAsync(CancellationToken cancellationToken)
     {
         while (_full.TryDequeue(out var page))
@@ -113,7 +122,7 @@ internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity,
         await BeginLedgerAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Keeps what its owner will need to know, so that the opening of the book need not read all of the journal.</summary>
+    /// <summary>Saves the first owner from replaying the whole journal.</summary>
     public async ValueTask TakeRecoveryPointAsync(CancellationToken cancellationToken)
     {
         await FlushAsync(cancellationToken).ConfigureAwait(false);
@@ -121,12 +130,7 @@ internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity,
             cancellationToken).ConfigureAwait(false);
         await using var closing = writer.ConfigureAwait(false);
         using var capture = new RecoveryPointCapture(State, Next, writer.Id);
-        while (capture.Next(StreamsPerSlice, epoch) is { } entry)
-        {
-            using (entry)
-                await writer.AppendAsync(entry.Bytes).ConfigureAwait(false);
-        }
-        await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
+        await capture.WriteAsync(writer, StreamsPerSlice, epoch, cancellationToken).ConfigureAwait(false);
         _recoveryPoint = new RecoveryPoint(writer.Id, capture.Offset);
     }
 
@@ -144,13 +148,6 @@ internal sealed class NewJournal(ILedgerStore ledgers, JournalIdentity identity,
             page?.Entry.Dispose();
         if (_writer is not null)
             await _writer.DisposeAsync().ConfigureAwait(false);
-    }
-
-    private static PartitionState NewState(int commandWindow)
-    {
-        var state = new PartitionState(commandWindow);
-        state.Commands.BeginFilling();
-        return state;
     }
 
     private static async ValueTask CloseAsync(ILedgerWriter writer, CancellationToken cancellationToken)
