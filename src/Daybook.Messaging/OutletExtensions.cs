@@ -26,7 +26,7 @@ public static class OutletExtensions
     {
         ArgumentNullException.ThrowIfNull(book);
         ArgumentNullException.ThrowIfNull(broker);
-        return book.AddSideEffects(name, broker.GetType(), (id, checkpoints, parts) =>
-            new OutletWriter(id, book.Options.Partitions, broker, select ?? Message.Of, start, checkpoints, parts.Scheduler));
+        return Outlet.Add(book, name, broker.GetType(), start,
+            (id, partitions) => new BrokerOutlet(id, partitions, broker, select ?? Message.Of));
     }
 }

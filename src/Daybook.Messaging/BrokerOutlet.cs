@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using Daybook.Projections;
-using Daybook.Reactions;
-using Daybook.Scheduling;
 
 namespace Daybook.Messaging;
 
@@ -9,23 +7,13 @@ namespace Daybook.Messaging;
 /// Publishes the events of each partition. The log at the broker shows what is published; the checkpoint in the sink, which moves once for
 /// each batch, bounds what is read again after a crash, and is all there is where the broker has deleted old messages.
 /// </summary>
-internal sealed class OutletWriter(
-    ProjectionId id, int partitions, IBroker broker, Func<ProjectedEvent, Message?> select, ReactionStart start, ICheckpoints checkpoints,
-    Scheduler scheduler)
-    : SideEffectWriter(id, start, checkpoints, scheduler)
+internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker broker, Func<ProjectedEvent, Message?> select)
+    : Outlet(select.Method)
 {
     private readonly ConcurrentDictionary<PartitionId, Claim> _claims = new();
-    private readonly EventAudience _published = EventAudience.Of(select.Method);
-    private Guid _book;
+    private readonly string _name = outlet.Name[ProjectionId.ReactionPrefix.Length..];
 
-    public override int BatchRecords => 1024;
-
-    /// <summary>It publishes no events of the engine, but earlier releases did: the last message at the broker may be one.</summary>
-    internal override EventAudience Audience => _published with { GetsEngineEvents = true, GetsForeignEvents = true };
-
-    internal override void Identify(Guid book) => _book = book;
-
-    public override async ValueTask EndAsync(PartitionId partition, Epoch epoch)
+    protected override async ValueTask ReleaseAsync(PartitionId partition, Epoch epoch)
     {
         if (_claims.TryGetValue(partition, out var claim) && claim.Producer.Epoch <= epoch && _claims.TryRemove(new(partition, claim)))
             await claim.Publisher.DisposeAsync().ConfigureAwait(false);
@@ -34,8 +22,8 @@ internal sealed class OutletWriter(
     protected override async ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken)
     {
         var partition = feed.Partition;
-        await EndAsync(partition, feed.Epoch).ConfigureAwait(false);
-        var producer = new Producer(_book, Name, partition, partitions, feed.Epoch);
+        await ReleaseAsync(partition, feed.Epoch).ConfigureAwait(false);
+        var producer = new Producer(BookId, _name, partition, partitions, feed.Epoch);
         var publisher = await broker.ClaimAsync(producer, cancellationToken).ConfigureAwait(false);
         try
         {
@@ -49,12 +37,12 @@ internal sealed class OutletWriter(
         _claims[partition] = new Claim(producer, publisher, feed) { Last = publisher.Last };
     }
 
-    protected override async ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken)
+    protected override async ValueTask PublishAsync(ProjectionBatch batch, JournalOffset checkpoint, CancellationToken cancellationToken)
     {
         if (_claims[batch.Partition].IsSpent)
             await ClaimAsync(_claims[batch.Partition].Feed, cancellationToken).ConfigureAwait(false);
         var claim = _claims[batch.Partition];
-        var messages = Messages(claim, batch, progress.Next);
+        var messages = Messages(claim, batch, checkpoint);
         if (messages.Count == 0)
             return;
         claim.IsSpent = true;
@@ -64,7 +52,7 @@ internal sealed class OutletWriter(
         }
         catch (MessageRefusedException refused)
         {
-            throw new PoisonEventException(Projection.Name, refused.Refused.Recorded, refused);
+            throw new PoisonEventException(outlet.Name, refused.Refused.Recorded, refused);
         }
         claim.IsSpent = false;
     }
@@ -82,7 +70,7 @@ internal sealed class OutletWriter(
             while (at < batch.Events.Count && !IsOf(last, batch.Events[at].Recorded))
                 at++;
             if (at++ == batch.Events.Count)
-                throw last.Diverged(Name);
+                throw last.Diverged(_name);
         }
         claim.Last = null;
         var messages = new List<OutgoingMessage>(batch.Events.Count - at);
@@ -95,21 +83,21 @@ internal sealed class OutletWriter(
     }
 
     private bool IsOf(LastMessage last, RecordedEvent recorded) =>
-        recorded.Position.Offset == last.Offset && IdempotencyId.Of(Name, recorded).Value == last.Id;
+        recorded.Position.Offset == last.Offset && IdempotencyId.Of(_name, recorded).Value == last.Id;
 
     private OutgoingMessage? MessageOf(Producer producer, ProjectedEvent projected)
     {
         try
         {
-            if (!_published.Gets(projected.Recorded) || select(projected) is not { } content)
+            if (!MayPublish(projected.Recorded) || select(projected) is not { } content)
                 return null;
-            var id = IdempotencyId.Of(Name, projected.Recorded).Value;
+            var id = IdempotencyId.Of(_name, projected.Recorded).Value;
             return new OutgoingMessage(id, content, MessageHeaders.Of(producer, id, projected.Recorded, content.Headers),
                 projected.Recorded);
         }
         catch (Exception error)
         {
-            throw new PoisonEventException(Projection.Name, projected.Recorded, error);
+            throw new PoisonEventException(outlet.Name, projected.Recorded, error);
         }
     }
 
