@@ -8,24 +8,27 @@ internal sealed class SqliteCheckpoints(ProjectionId projection, SqliteDatabase 
 {
     private const string Row = "projection = ?1 AND version = ?2 AND partition = ?3";
 
+    private readonly CheckpointRules _rules = new(projection);
+
     /// <summary>Raises the epoch and returns the checkpoint; where there is none yet it becomes <paramref name="first"/> (invariant
     /// F2).</summary>
     internal JournalOffset Claim(SqliteSession session, PartitionId partition, Epoch epoch, JournalOffset first = default)
     {
         CheckBook(session);
         var found = Read(session, partition) ?? new SqliteCheckpoint(first, epoch, false, null);
-        if (found.Epoch > epoch)
-            throw ProjectionErrors.Stale(projection, partition, epoch, found.Epoch);
+        _rules.CheckClaim(partition, epoch, found.Epoch);
         Write(session, partition, found with { Epoch = epoch, Book = found.Book ?? database.Book });
         return found.Next;
     }
 
     /// <summary>The checkpoint as it is in the open transaction, claimed by an epoch.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StaleEpoch"/>: another epoch has claimed it, or none has.</exception>
-    internal SqliteCheckpoint Claimed(SqliteSession session, PartitionId partition, Epoch epoch) =>
-        Read(session, partition) is { } found && found.Epoch == epoch
-            ? found
-            : throw ProjectionErrors.Stale(projection, partition, epoch, Read(session, partition)?.Epoch ?? default);
+    internal SqliteCheckpoint Claimed(SqliteSession session, PartitionId partition, Epoch epoch)
+    {
+        var found = Read(session, partition);
+        _rules.CheckOwner(partition, epoch, found?.Epoch);
+        return found!;
+    }
 
     /// <summary>Whether a batch has records that are not applied yet.</summary>
     /// <param name="session">The open transaction.</param>
@@ -35,8 +38,9 @@ internal sealed class SqliteCheckpoints(ProjectionId projection, SqliteDatabase 
     /// the checkpoint.</exception>
     internal bool IsNew(SqliteSession session, ProjectionBatch batch, out JournalOffset next)
     {
-        next = Claimed(session, batch.Partition, batch.Epoch).Next;
-        return batch.First <= next ? batch.Next > next : throw ProjectionErrors.Gap(projection, batch, next);
+        var found = Read(session, batch.Partition);
+        next = found?.Next ?? default;
+        return _rules.CheckBatch(batch, found?.Epoch, next);
     }
 
     /// <summary>Whether this version was ever started, on whichever partition.</summary>
@@ -53,8 +57,7 @@ internal sealed class SqliteCheckpoints(ProjectionId projection, SqliteDatabase 
     internal void Advance(SqliteSession session, ProjectionBatch batch, JournalOffset from)
     {
         var found = Claimed(session, batch.Partition, batch.Epoch);
-        if (found.Next != from)
-            throw ProjectionErrors.Stale(projection, batch.Partition, batch.Epoch, found.Epoch);
+        _rules.CheckAdvance(batch.Partition, batch.Epoch, from, found.Epoch, found.Next);
         foreach (var skipped in batch.Skipped)
             Skip(session, skipped);
         Write(session, batch.Partition, found with { Next = batch.Next });
@@ -143,9 +146,10 @@ internal sealed class SqliteCheckpoints(ProjectionId projection, SqliteDatabase 
     {
         var write = At(session, partition,
             $"""
-            INSERT INTO daybook_checkpoints (projection, version, partition, {SqliteCheckpoint.Columns}) VALUES (?1, ?2, ?3, ?4, ?5, ?6, nullif(?7, ''), ?8)
-            ON CONFLICT DO UPDATE SET next_offset = excluded.next_offset, epoch = excluded.epoch, caught_up = excluded.caught_up, book = excluded.book,
-                checksum = excluded.checksum
+            INSERT INTO daybook_checkpoints (projection, version, partition, {SqliteCheckpoint.Columns})
+            VALUES (?1, ?2, ?3, ?4, ?5, ?6, nullif(?7, ''), ?8)
+            ON CONFLICT DO UPDATE SET next_offset = excluded.next_offset, epoch = excluded.epoch, caught_up = excluded.caught_up,
+                book = excluded.book, checksum = excluded.checksum
             """);
         write.Bind(4, checkpoint.Next.Value).Bind(5, checkpoint.Epoch.Value).Bind(6, checkpoint.CaughtUp ? 1 : 0)
             .Bind(7, checkpoint.Book ?? "")

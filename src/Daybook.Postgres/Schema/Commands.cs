@@ -36,4 +36,11 @@ internal static class Commands
             command.Parameters.Add(new NpgsqlParameter { Value = parameter });
         return command;
     }
+
+    internal static async Task<int> ExecuteAsync(this NpgsqlConnection connection, NpgsqlBatchCommand command,
+        CancellationToken cancellationToken)
+    {
+        await using var batch = new NpgsqlBatch(connection) { BatchCommands = { command } };
+        return await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+    }
 }

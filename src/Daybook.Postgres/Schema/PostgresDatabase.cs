@@ -64,6 +64,36 @@ internal sealed class PostgresDatabase : IAsyncDisposable
         }
     }
 
+    /// <summary>Runs statements in one transaction, and translates their errors.</summary>
+    /// <param name="isDurable">Whether the commit waits for the device, regardless of the options.</param>
+    /// <param name="run">The statements.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    internal async ValueTask<T> InTransactionAsync<T>(bool isDurable, Func<NpgsqlConnection, Task<T>> run,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var connection = await OpenAsync(cancellationToken).ConfigureAwait(false);
+            await using var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
+            await connection.ExecuteAsync($"set local synchronous_commit to {(isDurable ? "on" : "off")}", cancellationToken)
+                .ConfigureAwait(false);
+            var result = await run(connection).ConfigureAwait(false);
+            await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+            return result;
+        }
+        catch (Exception error) when (!ReferenceEquals(Meaning(error), error))
+        {
+            throw Meaning(error);
+        }
+    }
+
+    /// <summary>Makes all earlier commits durable, by a write that waits for the device.</summary>
+    internal async ValueTask FlushAsync(CancellationToken cancellationToken) => await InTransactionAsync(
+        isDurable: true,
+        connection => connection.ExecuteAsync($"update {Schema}.format set flushed_at = clock_timestamp() where number = 1",
+            cancellationToken),
+        cancellationToken).ConfigureAwait(false);
+
     /// <summary>Translates an exception of a call; after a lost connection, no older pooled connection is used again.</summary>
     internal Exception Meaning(Exception error)
     {

@@ -53,9 +53,11 @@ internal sealed class BatchTransaction(PostgresDatabase database, BuildKey build
         await using var transaction = await connection.BeginTransactionAsync(IsolationLevel.RepeatableRead,
             cancellationToken).ConfigureAwait(false);
         var (next, epoch) = await BeginAsync(connection, batch, poison is null ? work.Fold : null, cancellationToken).ConfigureAwait(false);
-        Check(batch, work, next, epoch);
+        if (epoch < batch.Epoch && work.Claimed == batch.Epoch)
+            throw PostgresErrors.ClaimLost(build.Projection, batch.Partition, batch.Epoch, epoch, database);
+        var isNew = new CheckpointRules(build.Projection).CheckBatch(batch, epoch, next);
         work.Expected = next;
-        if (batch.Next <= next)
+        if (!isNew)
             return true;
         if (next != from)
             return false;
@@ -98,16 +100,6 @@ internal sealed class BatchTransaction(PostgresDatabase database, BuildKey build
         if (load is not null && await reader.NextResultAsync(cancellationToken).ConfigureAwait(false))
             await fold!.LoadedAsync(reader, cancellationToken).ConfigureAwait(false);
         return row;
-    }
-
-    private void Check(ProjectionBatch batch, PartitionWork work, JournalOffset next, Epoch epoch)
-    {
-        if (epoch < batch.Epoch && work.Claimed == batch.Epoch)
-            throw PostgresErrors.ClaimLost(build.Projection, batch.Partition, batch.Epoch, epoch, database);
-        if (epoch != batch.Epoch)
-            throw ProjectionErrors.Stale(build.Projection, batch.Partition, batch.Epoch, epoch);
-        if (batch.First > next)
-            throw ProjectionErrors.Gap(build.Projection, batch, next);
     }
 
     private async ValueTask<bool> CommitAsync(NpgsqlConnection connection, ProjectionBatch batch, PartitionWork work, JournalOffset from)

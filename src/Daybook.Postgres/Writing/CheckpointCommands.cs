@@ -19,11 +19,21 @@ internal sealed class CheckpointCommands(BuildKey build, PostgresDatabase databa
     internal NpgsqlBatchCommand Read(PartitionId partition) => At(_read, partition);
 
     /// <summary>Raises the epoch; returns the checkpoint, or null when a later owner has claimed the partition.</summary>
-    internal NpgsqlBatchCommand Claim(PartitionId partition, Epoch epoch)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.OtherBook"/>.</exception>
+    internal async Task<JournalOffset?> ClaimAsync(NpgsqlConnection connection, PartitionId partition, Epoch epoch,
+        CancellationToken cancellationToken)
     {
         var claim = At(_claim, partition, epoch.Value);
         claim.Parameters.Add(new NpgsqlParameter<string?> { TypedValue = database.Book, NpgsqlDbType = NpgsqlTypes.NpgsqlDbType.Text });
-        return claim;
+        await using var batch = new NpgsqlBatch(connection) { BatchCommands = { claim } };
+        try
+        {
+            return await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is long next ? new JournalOffset(next) : null;
+        }
+        catch (PostgresException refused) when (refused.SqlState == PostgresErrors.OfOtherBook)
+        {
+            throw PostgresErrors.OtherBook(database, build.Projection, refused.MessageText);
+        }
     }
 
     /// <summary>Advances the checkpoint; fails with <see cref="PostgresErrors.Overtaken"/> when the epoch or the checkpoint
@@ -32,21 +42,23 @@ internal sealed class CheckpointCommands(BuildKey build, PostgresDatabase databa
         At(_advance, batch.Partition, batch.Epoch.Value, from.Value, batch.Next.Value);
 
     /// <summary>Lets every later claim find another book's checkpoint.</summary>
-    internal NpgsqlBatchCommand Disown(PartitionId partition, Epoch epoch, JournalOffset head)
+    internal async ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken)
     {
         var disown = At(_disown, partition, epoch.Value);
         disown.Parameters.Add(new NpgsqlParameter<string> { TypedValue = ProjectionErrors.LostFrom(database.Book, head) });
-        return disown;
+        await database.InTransactionAsync(
+            isDurable: true, connection => connection.ExecuteAsync(disown, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     internal NpgsqlBatchCommand CaughtUp(PartitionId partition, Epoch epoch) => At(_caughtUp, partition, epoch.Value);
 
-    internal async ValueTask<(JournalOffset Next, Epoch Epoch)> ReadAsync(NpgsqlConnection connection, PartitionId partition,
+    /// <summary>The epoch that has claimed a partition; 0 if none has.</summary>
+    internal async Task<Epoch> ClaimedAsync(NpgsqlConnection connection, PartitionId partition,
         CancellationToken cancellationToken)
     {
         await using var batch = new NpgsqlBatch(connection) { BatchCommands = { Read(partition) } };
         await using var reader = await batch.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-        return await RowAsync(reader, cancellationToken).ConfigureAwait(false);
+        return (await RowAsync(reader, cancellationToken).ConfigureAwait(false)).Epoch;
     }
 
     /// <summary>The row of <see cref="Read"/>; epoch 0 when no owner has claimed the partition.</summary>

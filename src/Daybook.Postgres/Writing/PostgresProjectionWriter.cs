@@ -51,15 +51,8 @@ internal sealed class PostgresProjectionWriter : IProjectionWriter
         return next;
     }
 
-    public async ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head,
-        CancellationToken cancellationToken = default) =>
-        await InTransactionAsync(
-            async connection =>
-            {
-                await using var batch = new NpgsqlBatch(connection) { BatchCommands = { _checkpoints.Disown(partition, epoch, head) } };
-                return await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
-            },
-            cancellationToken).ConfigureAwait(false);
+    public ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
+        _checkpoints.DisownAsync(partition, epoch, head, cancellationToken);
 
     public ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default) =>
         InTransactionAsync(connection => _skips.CountAsync(connection, partition, cancellationToken), cancellationToken);
@@ -91,20 +84,13 @@ internal sealed class PostgresProjectionWriter : IProjectionWriter
         await InTransactionAsync(
             async connection =>
             {
-                await using var batch = new NpgsqlBatch(connection) { BatchCommands = { _checkpoints.CaughtUp(partition, epoch) } };
-                if (await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) == 1)
+                if (await connection.ExecuteAsync(_checkpoints.CaughtUp(partition, epoch), cancellationToken).ConfigureAwait(false) == 1)
                     return true;
-                var (_, claimed) = await _checkpoints.ReadAsync(connection, partition, cancellationToken).ConfigureAwait(false);
-                throw ProjectionErrors.Stale(Projection, partition, epoch, claimed);
+                throw await StaleAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false);
             },
             cancellationToken).ConfigureAwait(false);
 
-    /// <summary>A transaction that writes and waits for the device also makes everything before it durable.</summary>
-    public async ValueTask FlushAsync(CancellationToken cancellationToken = default) =>
-        await InTransactionAsync(
-            connection => connection.ExecuteAsync($"update {_database.Schema}.format set flushed_at = clock_timestamp() where number = 1",
-                cancellationToken),
-            cancellationToken).ConfigureAwait(false);
+    public ValueTask FlushAsync(CancellationToken cancellationToken = default) => _database.FlushAsync(cancellationToken);
 
     private async Task<JournalOffset> ClaimAsync(NpgsqlConnection connection, PartitionId partition, Epoch epoch,
         CancellationToken cancellationToken)
@@ -112,37 +98,17 @@ internal sealed class PostgresProjectionWriter : IProjectionWriter
         if (!_database.AreBuildsKnown)
             throw PostgresErrors.BuildsUnknown(_database);
         await _versions.EnsureAsync(connection, _target, cancellationToken).ConfigureAwait(false);
-        await using var batch = new NpgsqlBatch(connection) { BatchCommands = { _checkpoints.Claim(partition, epoch) } };
-        try
-        {
-            if (await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is long next)
-                return new JournalOffset(next);
-        }
-        catch (PostgresException refused) when (refused.SqlState == PostgresErrors.OfOtherBook)
-        {
-            throw PostgresErrors.OtherBook(_database, Projection, refused.MessageText);
-        }
-        var (_, claimed) = await _checkpoints.ReadAsync(connection, partition, cancellationToken).ConfigureAwait(false);
-        throw ProjectionErrors.Stale(Projection, partition, epoch, claimed);
+        return await _checkpoints.ClaimAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false)
+            ?? throw await StaleAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Runs anything other than a batch, in a transaction that always waits for the device, regardless of the options.</summary>
-    private async ValueTask<T> InTransactionAsync<T>(Func<NpgsqlConnection, Task<T>> act, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await using var connection = await _database.OpenAsync(cancellationToken).ConfigureAwait(false);
-            await using var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
-            await connection.ExecuteAsync("set local synchronous_commit to on", cancellationToken).ConfigureAwait(false);
-            var result = await act(connection).ConfigureAwait(false);
-            await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
-            return result;
-        }
-        catch (Exception error) when (!ReferenceEquals(_database.Meaning(error), error))
-        {
-            throw _database.Meaning(error);
-        }
-    }
+    private async Task<DaybookException> StaleAsync(NpgsqlConnection connection, PartitionId partition, Epoch epoch,
+        CancellationToken cancellationToken) => ProjectionErrors.Stale(
+            Projection, partition, epoch, await _checkpoints.ClaimedAsync(connection, partition, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>Everything other than a batch waits for the device.</summary>
+    private ValueTask<T> InTransactionAsync<T>(Func<NpgsqlConnection, Task<T>> run, CancellationToken cancellationToken) =>
+        _database.InTransactionAsync(isDurable: true, run, cancellationToken);
 
     private PartitionWork Work(PartitionId partition) =>
         _partitions.GetOrAdd(partition, _ => new PartitionWork(_target.NewFold(), _database.Options.Scheduler));

@@ -5,8 +5,7 @@ public static class ProjectionErrors
 {
     /// <summary>A later owner claimed the partition, or this one never did.</summary>
     public static DaybookException Stale(ProjectionId projection, PartitionId partition, Epoch epoch, Epoch claimed) =>
-        new(ErrorCode.StaleEpoch,
-            $"Projection {projection} on partition {partition} is claimed by epoch {claimed}; epoch {epoch} must stop.");
+        new CheckpointRules(projection).Stale(partition, epoch, claimed);
 
     /// <summary>The checkpoint of the read model belongs to another book.</summary>
     /// <param name="projection">The projection.</param>
@@ -30,8 +29,6 @@ public static class ProjectionErrors
     public static DaybookException Gap(ProjectionId projection, ProjectionBatch batch, JournalOffset checkpoint)
     {
         ArgumentNullException.ThrowIfNull(batch);
-        return new(ErrorCode.VersionMismatch,
-            $"A batch for projection {projection} starts at {batch.First} of partition {batch.Partition}, behind its " +
-            $"checkpoint {checkpoint}.");
+        return new CheckpointRules(projection).Gap(batch, checkpoint);
     }
 }

@@ -83,14 +83,12 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
 
     public async ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default)
     {
-        if (!_progress.TryGetValue(batch.Partition, out var progress) || progress.Epoch != batch.Epoch)
-            throw ProjectionErrors.Stale(id, batch.Partition, batch.Epoch, progress?.Epoch ?? default);
-        if (batch.First > progress.Next)
-            throw ProjectionErrors.Gap(id, batch, progress.Next);
+        var progress = _progress.GetValueOrDefault(batch.Partition);
+        new CheckpointRules(id).CheckBatch(batch, progress?.Epoch, progress?.Next ?? default);
         foreach (var skipped in batch.Skipped)
             await checkpoints.SkipAsync(skipped, CancellationToken.None).ConfigureAwait(false);
-        await EffectAsync(batch, progress, cancellationToken).ConfigureAwait(false);
-        if (batch.Next > progress.Next)
+        await EffectAsync(batch, progress!, cancellationToken).ConfigureAwait(false);
+        if (batch.Next > progress!.Next)
             await AdvanceAsync(batch, progress, batch.Next).ConfigureAwait(false);
     }
 

@@ -6,6 +6,7 @@ namespace Daybook.Projections.Memory;
 internal sealed class MemoryCheckpoints(string name) : ICheckpoints
 {
     private readonly Lock _lock = new();
+    private readonly CheckpointRules _rules = new(new ProjectionId(name, 1));
     private readonly Dictionary<PartitionId, (Epoch Epoch, JournalOffset Next)> _partitions = [];
     private readonly HashSet<(PartitionId Partition, StreamId Stream, StreamVersion Version)> _skipped = [];
 
@@ -15,8 +16,7 @@ internal sealed class MemoryCheckpoints(string name) : ICheckpoints
         lock (_lock)
         {
             var (claimed, next) = _partitions.GetValueOrDefault(partition, (epoch, first));
-            if (claimed > epoch)
-                throw ProjectionErrors.Stale(new ProjectionId(name, 1), partition, epoch, claimed);
+            _rules.CheckClaim(partition, epoch, claimed);
             _partitions[partition] = (epoch, next);
             return ValueTask.FromResult(next);
         }
@@ -27,8 +27,8 @@ internal sealed class MemoryCheckpoints(string name) : ICheckpoints
     {
         lock (_lock)
         {
-            if (_partitions.GetValueOrDefault(partition) is var found && found != (epoch, from))
-                throw ProjectionErrors.Stale(new ProjectionId(name, 1), partition, epoch, found.Epoch);
+            var (claimed, checkpoint) = _partitions.GetValueOrDefault(partition);
+            _rules.CheckAdvance(partition, epoch, from, claimed, checkpoint);
             _partitions[partition] = (epoch, next);
         }
         return ValueTask.CompletedTask;

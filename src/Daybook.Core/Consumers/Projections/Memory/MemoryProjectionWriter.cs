@@ -33,6 +33,8 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IProjectionWrite
     /// <inheritdoc/>
     public ProjectionId Projection { get; }
 
+    private CheckpointRules Rules => new(Projection);
+
     /// <inheritdoc/>
     public ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default)
     {
@@ -40,8 +42,7 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IProjectionWrite
         lock (_lock)
         {
             var (claimed, next) = _checkpoints.GetValueOrDefault(partition);
-            if (claimed > epoch)
-                throw ProjectionErrors.Stale(Projection, partition, epoch, claimed);
+            Rules.CheckClaim(partition, epoch, claimed);
             _checkpoints[partition] = (epoch, next);
             return ValueTask.FromResult(next);
         }
@@ -60,10 +61,8 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IProjectionWrite
         cancellationToken.ThrowIfCancellationRequested();
         lock (_lock)
         {
-            var next = Claimed(batch.Partition, batch.Epoch);
-            if (batch.First > next)
-                throw ProjectionErrors.Gap(Projection, batch, next);
-            if (batch.Next > next)
+            var (claimed, next) = _checkpoints.GetValueOrDefault(batch.Partition);
+            if (Rules.CheckBatch(batch, claimed, next))
             {
                 Fold(batch, next);
                 _checkpoints[batch.Partition] = (batch.Epoch, batch.Next);
@@ -77,7 +76,7 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IProjectionWrite
     public ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default)
     {
         lock (_lock)
-            Claimed(partition, epoch);
+            Rules.CheckOwner(partition, epoch, _checkpoints.GetValueOrDefault(partition).Epoch);
         return ValueTask.CompletedTask;
     }
 
@@ -129,11 +128,5 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IProjectionWrite
         {
             _fold.Clear();
         }
-    }
-
-    private JournalOffset Claimed(PartitionId partition, Epoch epoch)
-    {
-        var (claimed, next) = _checkpoints.GetValueOrDefault(partition);
-        return claimed == epoch ? next : throw ProjectionErrors.Stale(Projection, partition, epoch, claimed);
     }
 }
