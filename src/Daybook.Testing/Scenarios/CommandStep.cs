@@ -1,5 +1,3 @@
-using Daybook.Core.Model;
-
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>The command of a scenario, its type kept for the book.</summary>
@@ -10,7 +8,7 @@ internal abstract class CommandStep
     public abstract ValueTask<Outcome> SendAsync(Book book, CommandId id, CancellationToken cancellationToken);
 
     /// <summary>The streams of the aggregates that the command names.</summary>
-    public abstract IEnumerable<StreamId> Streams(BookModel model);
+    public abstract IEnumerable<StreamId> Streams(BookCatalog catalog);
 }
 
 /// <inheritdoc/>
@@ -22,10 +20,5 @@ internal sealed class CommandStep<TCommand>(TCommand command, CommandOptions? op
     public override ValueTask<Outcome> SendAsync(Book book, CommandId id, CancellationToken cancellationToken) =>
         book.SendAsync(command, id, options, cancellationToken);
 
-    public override IEnumerable<StreamId> Streams(BookModel model)
-    {
-        var targets = new List<Target>();
-        model.Command<TCommand>().Collect(command, targets);
-        return targets.Select(target => target.Stream);
-    }
+    public override IEnumerable<StreamId> Streams(BookCatalog catalog) => catalog.TargetsOf(command).Select(target => target.Stream);
 }

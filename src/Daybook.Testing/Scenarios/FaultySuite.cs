@@ -25,7 +25,7 @@ internal sealed class FaultySuite(ScenarioScript script)
     private async Task<ClusterFailure?> WorkAsync(int end)
     {
         await Scheduler.ThreadPool.YieldAsync();
-        var builder = script.NewBuilder().CheckFolds().CheckPurity();
+        var builder = BookProbe.CheckDeterminism(script.NewBuilder());
         while (Interlocked.Increment(ref _next) - 1 is var seed && seed < end)
         {
             if (Run(seed, builder) is not { } failure)

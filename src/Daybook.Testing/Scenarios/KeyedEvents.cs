@@ -1,5 +1,3 @@
-using Daybook.Core.Model;
-
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>Events of one aggregate as a scenario names it.</summary>
@@ -10,6 +8,6 @@ internal sealed record KeyedEvents(object? Key, Type? State, IReadOnlyList<objec
 {
     /// <summary>What a caller has named: a key and its events, or tagged events alone.</summary>
     public static IEnumerable<KeyedEvents> Of(object key, object[] events) =>
-        EventTypes.IsEvent(key.GetType()) ? events.Prepend(key).Select(@event => new KeyedEvents(null, null, [@event]))
+        BookProbe.IsEventType(key.GetType()) ? events.Prepend(key).Select(@event => new KeyedEvents(null, null, [@event]))
             : [new KeyedEvents(key, null, events)];
 }

@@ -14,11 +14,11 @@ internal static class PeacefulRun
         {
             await run.ArrangeAsync(step, write => write(book));
             if (checksValues)
-                await SentValues.CheckAsync(book, step.When.Command, run.Versions.Keys);
+                await SentValues.CheckAsync(run.Probe, step.When.Command, run.Versions.Keys);
             await CheckAsync(run, await SendAsync(run));
             await run.GoOnAsync();
             if (checksValues)
-                await SentValues.CheckStatesAsync(book, run.Versions.Keys);
+                await SentValues.CheckStatesAsync(run.Probe, run.Versions.Keys);
         }
     }
 

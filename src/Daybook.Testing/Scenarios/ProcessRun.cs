@@ -1,5 +1,4 @@
 using System.Text;
-using Daybook.Core.Features;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Testing.Time;
@@ -14,13 +13,13 @@ internal sealed class ProcessRun
     private readonly Book _book;
     private readonly ManualTime _clock;
     private readonly SentCommands _sent;
-    private readonly IReadModel<TimerRow> _timers;
+    private readonly IProjectionSink _sink;
     private string _step = "";
     private int _before;
     private int _commands;
 
-    private ProcessRun(Book book, ManualTime clock, SentCommands sent, IReadModel<TimerRow> timers) =>
-        (_book, _clock, _sent, _timers) = (book, clock, sent, timers);
+    private ProcessRun(Book book, ManualTime clock, SentCommands sent, IProjectionSink sink) =>
+        (_book, _clock, _sent, _sink) = (book, clock, sent, sink);
 
     public static async Task RunAsync(Action<DaybookBuilder> configure, IServiceProvider? services,
         IEnumerable<Func<ProcessRun, Task>> steps)
@@ -30,7 +29,7 @@ internal sealed class ProcessRun
         configure(builder);
         await using var book = await builder.AddBehavior<SentCommands>().Configure(o => o.Partitions = 1)
             .OpenAsync(new Instances(services, sent), clock);
-        var run = new ProcessRun(book, clock, sent, sink.ReadModel(new TimerTable()));
+        var run = new ProcessRun(book, clock, sent, sink);
         foreach (var step in steps)
             await step(run);
     }
@@ -87,9 +86,9 @@ internal sealed class ProcessRun
         {
             var head = _book.Partitions[0].Head ?? default;
             await HandledAsync(head);
-            var next = await NextTimerAsync();
+            var next = await BookProbe.NextTimerAsync(_sink);
             if (next <= _clock.GetUtcNow())
-                await PatientlyAsync(_book.Client.Partitions.ReadFeedAsync(default, head, 1, CancellationToken.None).AsTask());
+                await PatientlyAsync(new BookProbe(_book).WaitForRecordAsync(head));
             else if (_book.Partitions[0].Head == head)
                 return next;
         }
@@ -122,14 +121,6 @@ internal sealed class ProcessRun
             var errors = _book.Projections.Status.Select(status => status.Error).OfType<string>();
             throw Wrong($"The process did not come to rest within {s_patience.TotalSeconds} s. {string.Join(' ', errors)}", e);
         }
-    }
-
-    private async Task<DateTimeOffset?> NextTimerAsync()
-    {
-        var queue = TimerTable.QueueOf(default);
-        await foreach (var (key, timer) in _timers.QueryAsync(queue, limit: 1))
-            return key.StartsWith(queue, StringComparison.Ordinal) ? timer.At : null;
-        return null;
     }
 
     private ScenarioException Wrong(string what, Exception? cause = null) => new($"{_step}\n{what}", cause);

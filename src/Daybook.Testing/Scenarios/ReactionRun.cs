@@ -21,7 +21,7 @@ internal sealed class ReactionRun(IReaction reaction, Action<DaybookBuilder> con
     public async Task RunAsync()
     {
         var sent = new SentCommands();
-        var builder = new DaybookBuilder { SendsScheduled = false }.UseMemory().AddTimers();
+        var builder = BookProbe.BuilderWithIdleTimers().UseMemory();
         configure(builder);
         history.Register(builder.AddBehavior<SentCommands>().Configure(o => o.Partitions = 1));
         await using var book = await builder.OpenAsync(new Instances(null, reaction, sent));
@@ -65,11 +65,14 @@ internal sealed class ReactionRun(IReaction reaction, Action<DaybookBuilder> con
     private async Task DeliverAgainAsync(Book book)
     {
         var (name, head) = (reaction.GetType().GetCustomAttribute<ReactionAttribute>()!.Name, HeadOf(book));
-        await foreach (var recorded in book.StoredEventsAsync().Where(EventAudience.Of(reaction.GetType()).Gets))
+        var probe = new BookProbe(book);
+        await foreach (var recorded in probe.ReadAllFor(reaction.GetType()))
         {
             if (recorded.Position.Offset >= head)
                 break; // that one follows from this delivery
-            var projected = new ProjectedEvent(book.Model.Codec.Read(recorded.Type, recorded.Data.Span), recorded);
+            if (await probe.Catalog.DecodeAsync(recorded, CancellationToken.None) is not { } body)
+                continue;
+            var projected = new ProjectedEvent(body, recorded);
             if (reaction.Concerns(projected))
                 await reaction.ReactAsync(new ReactionContext(projected, IdempotencyId.Of(name, recorded), book), CancellationToken.None);
         }

@@ -6,10 +6,13 @@ namespace Daybook.Testing.Scenarios;
 /// <param name="clock">Its time of day.</param>
 internal sealed class ScenarioBook(ScenarioScript script, Book book, ScenarioClock clock)
 {
-    private SortedDictionary<StreamId, long> _versions = new(script.Streams(book.Model).Distinct().ToDictionary(stream => stream, _ => 0L));
+    private SortedDictionary<StreamId, long> _versions =
+        new(script.Streams(new BookProbe(book)).Distinct().ToDictionary(stream => stream, _ => 0L));
 
     /// <summary>The book as it is open now.</summary>
     public Book Book { get; set; } = book;
+
+    public BookProbe Probe => new(Book);
 
     /// <summary>Every stream that the scenario names, and how many events it had before the present command.</summary>
     public IReadOnlyDictionary<StreamId, long> Versions => _versions;
@@ -30,24 +33,20 @@ internal sealed class ScenarioBook(ScenarioScript script, Book book, ScenarioClo
             await GiveAsync(step.Givens[i], new CommandId(new Guid(i + 1, (short)step.Number, 0, new byte[8])), settle);
     }
 
-    /// <summary>Reads a stream with the events that set and cancel timers, which scenarios compare too.</summary>
-    public IAsyncEnumerable<RecordedEvent> ReadAsync(StreamId stream, StreamVersion? from, ReadDirection direction) =>
-        Book.Client.Partitions.ReadEventsAsync(stream, from, direction, CancellationToken.None);
-
     /// <summary>What is there now is what the next command finds.</summary>
     public async Task GoOnAsync()
     {
         var versions = new SortedDictionary<StreamId, long>();
         foreach (var stream in _versions.Keys)
-            versions[stream] = (await ReadAsync(stream, null, ReadDirection.Backwards).FirstOrDefaultAsync())?.Version.Value ?? 0;
+            versions[stream] = (await Probe.ReadAsync(stream, null, ReadDirection.Backwards).FirstOrDefaultAsync())?.Version.Value ?? 0;
         _versions = versions;
     }
 
     private async Task GiveAsync(KeyedEvents given, CommandId id, Func<Func<Book, ValueTask<Outcome>>, ValueTask<Outcome>> settle)
     {
-        var stream = StreamFinder.Find(Book.Model, given);
-        var events = given.Events.Select(e => Book.Model.Codec.Encode(e)).ToArray();
-        foreach (var (placed, _) in StreamFinder.Place(Book.Model, given))
+        var stream = StreamFinder.Find(Probe, given);
+        var events = given.Events.Select(Probe.Catalog.Encode).ToArray();
+        foreach (var (placed, _) in StreamFinder.Place(Probe, given))
             _versions[placed]++;
         if (events.Length == 0)
             return;

@@ -1,6 +1,4 @@
 using System.Text.Json;
-using Daybook.Core.Features;
-using Daybook.Core.Model;
 
 namespace Daybook.Testing.Scenarios;
 
@@ -12,13 +10,12 @@ internal static class ScenarioResult
 
     public static IReadOnlyList<string> Expected(ScenarioBook run)
     {
-        var model = run.Book.Model;
         var byStream = run.Step.Events
-            .SelectMany(expected => StreamFinder.Place(model, expected))
+            .SelectMany(expected => StreamFinder.Place(run.Probe, expected))
             .GroupBy(placed => placed.Stream, placed => placed.Event)
             .OrderBy(group => group.Key);
         return [run.Step.Outcome, .. Returned(run, run.Step.Result),
-            .. byStream.SelectMany(group => Lines(model, group.Key, run.Versions[group.Key], group))];
+            .. byStream.SelectMany(group => Lines(run.Probe.Catalog, group.Key, run.Versions[group.Key], group))];
     }
 
     public static async Task<IReadOnlyList<string>> ActualAsync(ScenarioBook run, Outcome outcome)
@@ -28,9 +25,8 @@ internal static class ScenarioResult
             return [AnyEvents, .. lines[1..]];
         foreach (var (stream, given) in run.Versions)
         {
-            await foreach (var e in run.ReadAsync(stream, new StreamVersion(given + 1), ReadDirection.Forwards))
-                lines.Add(EventText.Line(stream, e.Version.Value, e.Type,
-                    (await run.Book.Model.Codec.Personal.RevealAsync(e, CancellationToken.None)).Span));
+            await foreach (var e in run.Probe.ReadAsync(stream, new StreamVersion(given + 1), ReadDirection.Forwards))
+                lines.Add(EventText.Line(stream, e.Version.Value, e.Type, (await run.Probe.RevealAsync(e)).Span));
         }
         return lines;
     }
@@ -54,11 +50,11 @@ internal static class ScenarioResult
 
     private static string Json(object? result) => JsonSerializer.Serialize(result, JsonSerializerOptions.Web);
 
-    private static IEnumerable<string> Lines(BookModel model, StreamId stream, long given, IEnumerable<object> events)
+    private static IEnumerable<string> Lines(BookCatalog catalog, StreamId stream, long given, IEnumerable<object> events)
     {
         foreach (var @event in events)
         {
-            var data = model.Codec.Encode(@event);
+            var data = catalog.Encode(@event);
             yield return EventText.Line(stream, ++given, data.Type, data.Data.Span);
         }
     }

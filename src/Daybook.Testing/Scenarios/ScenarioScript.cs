@@ -1,5 +1,3 @@
-using Daybook.Core.Model;
-
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>A scenario as it was written: what to register, and the commands in their order.</summary>
@@ -13,13 +11,13 @@ internal sealed class ScenarioScript(Action<DaybookBuilder> configure, IReadOnly
 
     public DaybookBuilder NewBuilder()
     {
-        var builder = new DaybookBuilder { SendsScheduled = false }.AddTimers();
+        var builder = BookProbe.BuilderWithIdleTimers();
         configure(builder);
         return builder;
     }
 
     /// <summary>Every stream that the scenario names.</summary>
-    public IEnumerable<StreamId> Streams(BookModel model) => steps.SelectMany(step => step.When.Streams(model).Concat(
+    public IEnumerable<StreamId> Streams(BookProbe book) => steps.SelectMany(step => step.When.Streams(book.Catalog).Concat(
         step.Givens.Concat(step.Events).SelectMany(
-            named => StreamFinder.Place(model, named).Select(placed => placed.Stream).Prepend(StreamFinder.Find(model, named)))));
+            named => StreamFinder.Place(book, named).Select(placed => placed.Stream).Prepend(StreamFinder.Find(book, named)))));
 }

@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Text;
-using Daybook.Core.Model;
-using Daybook.Core.Serialization;
 
 namespace Daybook.Testing.Scenarios;
 
@@ -10,29 +8,27 @@ internal static class SentValues
 {
     /// <summary>Checks a command, and the states that it is about to read.</summary>
     /// <exception cref="ScenarioException">One of them does not survive serialization.</exception>
-    public static Task CheckAsync(Book book, object command, IEnumerable<StreamId> streams)
+    public static Task CheckAsync(BookProbe book, object command, IEnumerable<StreamId> streams)
     {
-        var form = book.Model.Command(command.GetType()).Form;
-        Check($"The command '{command.GetType()}'", bytes => form.Send(command, bytes));
+        Check($"The command '{command.GetType()}'", bytes => book.WriteCommand(command, bytes));
         return CheckStatesAsync(book, streams);
     }
 
     /// <summary>Skips the types that the book never stores; it has warned of those.</summary>
     /// <exception cref="ScenarioException">A state cannot be serialized.</exception>
-    public static async Task CheckStatesAsync(Book book, IEnumerable<StreamId> streams)
+    public static async Task CheckStatesAsync(BookProbe book, IEnumerable<StreamId> streams)
     {
         foreach (var stream in streams)
         {
-            if (book.Model.AggregateOf(stream) is { Form: { IsStored: true } form } aggregate
-                && await book.Client.Partitions.ReadStateAsync(stream, aggregate, null, CancellationToken.None) is (_, { } state))
-                Check($"The state '{aggregate.StateType}' of '{stream}'", bytes => form.Write(form.Keep(state)!, bytes));
+            if (await book.ReadStorableStateAsync(stream) is var (aggregate, state))
+                Check($"The state '{aggregate.StateType}' of '{stream}'", bytes => aggregate.Write(state, bytes));
         }
     }
 
     /// <summary>The JSON of a prepared value that a scenario gives.</summary>
     /// <exception cref="ScenarioException">It does not survive serialization.</exception>
-    public static string Prepared(object value) => Encoding.UTF8.GetString(Check(
-        $"The prepared '{value.GetType()}'", bytes => new ValueCheck(value.GetType(), new JsonEventSerializer()).Write(value, bytes)));
+    public static string Prepared(object value) =>
+        Encoding.UTF8.GetString(Check($"The prepared '{value.GetType()}'", bytes => BookProbe.WritePrepared(value, bytes)));
 
     private static ReadOnlySpan<byte> Check(string what, Action<IBufferWriter<byte>> write)
     {

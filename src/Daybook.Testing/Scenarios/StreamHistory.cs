@@ -11,7 +11,7 @@ internal sealed class StreamHistory
     public void Register(DaybookBuilder builder)
     {
         foreach (var type in _given.SelectMany(given => given.Events).Select(e => e.GetType()).Distinct())
-            builder.AddEventType(type);
+            BookProbe.AddEventType(builder, type);
     }
 
     /// <returns>The last position of each partition.</returns>
@@ -21,7 +21,7 @@ internal sealed class StreamHistory
         for (var i = 0; i < _given.Count; i++)
         {
             var (stream, events) = _given[i];
-            var data = events.Select(e => book.Model.Codec.Encode(e)).ToArray();
+            var data = events.Select(new BookProbe(book).Catalog.Encode).ToArray();
             var outcome = await book.Streams.AppendAsync(stream, ExpectedVersion.Any, data,
                 new CommandId(new Guid(i + 1, 0, 0, new byte[8])));
             if (outcome is not Outcome.Accepted accepted)

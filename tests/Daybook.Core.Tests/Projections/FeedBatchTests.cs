@@ -13,7 +13,7 @@ public sealed class FeedBatchTests
     {
         var sink = new LateSink();
         await using var book = await new DaybookBuilder().UseMemory().UseProjectionSink(_ => new(sink)).AddProjection<Counting, Tally>()
-            .AddEventType(typeof(Bit))
+            .Register(model => model.AddUnchangingEvent(typeof(Bit)))
             .Configure(o => o.Partitions = 1).OpenAsync();
         var events = Enumerable.Range(0, EventsEach).Select(_ => new EventData("test.bit.v1", "{}"u8.ToArray())).ToArray();
         for (var i = 0; i < 5; i++)

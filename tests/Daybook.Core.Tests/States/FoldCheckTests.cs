@@ -7,7 +7,8 @@ public sealed class FoldCheckTests
     [Fact]
     public async Task Event_that_folds_differently_once_it_is_stored_is_refused_with_the_member_that_differs()
     {
-        await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers)).CheckFolds().OpenAsync();
+        await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers))
+            .Register(model => model.ChecksFolds = true).OpenAsync();
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new Invite("a", "Bob")));
         Assert.Equal(ErrorCode.HandlerFailed, refused.Code);
         Assert.Contains("'HasBob'", refused.Message, StringComparison.OrdinalIgnoreCase);

@@ -30,7 +30,7 @@ public sealed class StateValueTests
             {
                 var (ledgers, coordinator) = (new MemoryLedgerStore(), new MemoryCoordinator());
                 DaybookBuilder Builder() => new DaybookBuilder().UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(coordinator))
-                    .AddHandlers(typeof(Handlers<T>)).CheckFolds(false)
+                    .AddHandlers(typeof(Handlers<T>)).Register(model => model.ChecksFolds = false)
                     .Configure(o => (o.Partitions, o.SnapshotEvery) = (1, snapshotEvery));
                 if (sample.Refused is { } member)
                     Assert.Contains(member, (await Refused.OpeningAsync(Builder())).Message, StringComparison.Ordinal);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Daybook.Core.Model;
@@ -40,6 +41,9 @@ internal sealed class AggregateInfo(AggregateModel model)
     [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
     public Func<string, IEnumerable<object>>? CreateKeyParser(JsonSerializerOptions json) =>
         model.KeyTypes.Exists(types => Array.Exists(types, type => type != typeof(string))) ? new KeyParser(model, json).Parse : null;
+
+    /// <summary>Serializes a state as for a snapshot or another process.</summary>
+    public void Write(object state, IBufferWriter<byte> destination) => model.Form.Write(model.Form.Keep(state)!, destination);
 
     /// <summary>Applies events that the partition has accepted to a state.</summary>
     public TState? Fold<TState>(TState? state, IEnumerable<EventData> events)

@@ -1,0 +1,76 @@
+using System.Buffers;
+using Daybook.Core.Features;
+using Daybook.Core.Model;
+using Daybook.Core.Serialization;
+using Daybook.Projections;
+
+namespace Daybook;
+
+/// <summary>What the scenarios of Daybook.Testing see of a book beyond its public API.</summary>
+internal sealed class BookProbe(Book book)
+{
+    public BookCatalog Catalog => BookCatalog.Of(book.Model);
+
+    /// <summary>A builder for a book whose handlers may set timers, which never fire.</summary>
+    public static DaybookBuilder BuilderWithIdleTimers() => new DaybookBuilder { SendsScheduled = false }.AddTimers();
+
+    /// <summary>Makes the book decide every command and fold every event twice, and fail commands whose two results differ.</summary>
+    public static DaybookBuilder CheckDeterminism(DaybookBuilder builder) =>
+        builder.Register(model => model.ChecksFolds = model.ChecksPurity = true);
+
+    /// <summary>Registers an event type that no state needs to handle.</summary>
+    public static void AddEventType(DaybookBuilder builder, Type type) => builder.Register(model => model.AddUnchangingEvent(type));
+
+    public static bool IsEventType(Type type) => EventTypes.IsEvent(type);
+
+    /// <summary>Serializes the result of a preparation.</summary>
+    /// <exception cref="Exception">It does not survive a round trip.</exception>
+    public static void WritePrepared(object value, IBufferWriter<byte> destination) =>
+        new ValueCheck(value.GetType(), new JsonEventSerializer()).Write(value, destination);
+
+    /// <summary>When the next timer of the first partition is due; null if none is pending.</summary>
+    /// <param name="sink">The store of the book's read models.</param>
+    public static async Task<DateTimeOffset?> NextTimerAsync(IProjectionSink sink)
+    {
+        var queue = TimerTable.QueueOf(default);
+        await foreach (var (key, timer) in sink.ReadModel(new TimerTable()).QueryAsync(queue, limit: 1).ConfigureAwait(false))
+            return key.StartsWith(queue, StringComparison.Ordinal) ? timer.At : null;
+        return null;
+    }
+
+    /// <summary>Serializes a command as for another process.</summary>
+    /// <exception cref="Exception">It does not survive a round trip.</exception>
+    public void WriteCommand(object command, IBufferWriter<byte> destination) =>
+        book.Model.Command(command.GetType()).Form.Send(command, destination);
+
+    /// <summary>The state of a stream; null if it has none, or if the book never stores states of its type.</summary>
+    public async Task<(AggregateInfo Aggregate, object State)?> ReadStorableStateAsync(StreamId stream) =>
+        book.Model.AggregateOf(stream) is { Form.IsStored: true } aggregate
+        && await book.Client.Partitions.ReadStateAsync(stream, aggregate, null, CancellationToken.None).ConfigureAwait(false)
+            is (_, { } state)
+            ? (new AggregateInfo(aggregate), state)
+            : null;
+
+    /// <summary>The streams that the tags of an event name.</summary>
+    public IEnumerable<StreamId> TagsOf(object @event)
+    {
+        var tags = new List<Target>();
+        book.Model.Aggregates.FirstOrDefault()?.Tags?.Collect(@event, tags);
+        return tags.Select(tag => tag.Stream);
+    }
+
+    /// <summary>Reads a stream, including the events that set and cancel timers.</summary>
+    public IAsyncEnumerable<RecordedEvent> ReadAsync(StreamId stream, StreamVersion? from, ReadDirection direction) =>
+        book.Client.Partitions.ReadEventsAsync(stream, from, direction, CancellationToken.None);
+
+    /// <summary>Reads the events that a projection or reaction of this class receives, partition by partition.</summary>
+    public IAsyncEnumerable<RecordedEvent> ReadAllFor(Type consumer) => book.StoredEventsAsync().Where(EventAudience.Of(consumer).Gets);
+
+    /// <summary>The body of an event as it was before its personal data was encrypted.</summary>
+    public ValueTask<ReadOnlyMemory<byte>> RevealAsync(RecordedEvent recorded) =>
+        book.Model.Codec.Personal.RevealAsync(recorded, CancellationToken.None);
+
+    /// <summary>Waits until the journal of the first partition has a record at an offset.</summary>
+    public Task WaitForRecordAsync(JournalOffset offset) =>
+        book.Client.Partitions.ReadFeedAsync(default, offset, 1, CancellationToken.None).AsTask();
+}
