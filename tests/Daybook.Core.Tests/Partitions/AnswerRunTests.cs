@@ -15,7 +15,7 @@ public class AnswerRunTests
         var works = Enumerable.Range(1, 50).Select(Work).ToArray();
         using var last = new ManualResetEventSlim();
         var clients = works.Select((work, i) => ClientAsync(work, last, isLast: i == works.Length - 1)).ToArray();
-        AnswerRun.Start(Scheduler.ThreadPool, [.. works.Select(work => new Reply(work, new Outcome.InDoubt(work.Id, "test")))]);
+        AnswerRun.Start(Scheduler.ThreadPool, [.. works.Select(work => work.ReplyWith(new Outcome.InDoubt(work.Id, "test")))]);
         Assert.All(await Task.WhenAll(clients).WaitAsync(s_patience), Assert.True);
     }
 
@@ -24,7 +24,7 @@ public class AnswerRunTests
     {
         var works = Enumerable.Range(1, 1000).Select(Work).ToArray();
         var clients = works.Select(work => work.Task.AsTask()).ToArray();
-        AnswerRun.Start(Scheduler.ThreadPool, [.. works.Select(work => new Reply(work, new Outcome.InDoubt(work.Id, "test")))]);
+        AnswerRun.Start(Scheduler.ThreadPool, [.. works.Select(work => work.ReplyWith(new Outcome.InDoubt(work.Id, "test")))]);
         var outcomes = await Task.WhenAll(clients).WaitAsync(s_patience);
         Assert.Equal(works.Select(work => work.Id), outcomes.Select(outcome => outcome.CommandId));
     }

@@ -25,7 +25,8 @@ public sealed class KeptStreamsTests
 
         machine.Step(new EntryDurable(), output);
 
-        var kept = (KeptStreams)Assert.Single(output.Replies, reply => reply.Request == asked).Answer!;
+        Assert.Null(Assert.Single(output.Replies, reply => reply.Request == asked).Error);
+        var kept = asked.Response;
         Assert.False(Assert.Single(kept.Streams).Snapshot.IsNone);
     }
 

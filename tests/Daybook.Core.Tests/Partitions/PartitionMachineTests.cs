@@ -26,8 +26,9 @@ public sealed class PartitionMachineTests
     public void Waits_for_locks_are_listed_with_their_holder()
     {
         Turn(Deposit("amy", 1), Deposit("amy", 2));
-        var waits = Assert.IsType<LockWait[]>(Assert.Single(Turn(new LockWaitsRequest()).Replies).Answer);
-        Assert.Equal([new LockWait(s_amy, $"transaction {s_prepared}", 2)], waits);
+        var request = new InspectRequest<IReadOnlyList<LockWait>>(partition => partition.LockWaits());
+        Assert.Equal([new Reply(request, null)], Turn(request).Replies);
+        Assert.Equal([new LockWait(s_amy, $"transaction {s_prepared}", 2)], request.Response);
     }
 
     [Fact]
@@ -35,7 +36,8 @@ public sealed class PartitionMachineTests
     {
         var question = new ResolutionRequest(s_prepared);
         Assert.Empty(Turn(question, new DecisionMessage(s_prepared, default, commit: true)).Replies);
-        Assert.Equal([new Reply(question, new JournalOffset(2))], Turn(new EntryDurable()).Replies);
+        Assert.Equal([new Reply(question, null)], Turn(new EntryDurable()).Replies);
+        Assert.Equal(new JournalOffset(2), question.Response);
     }
 
     [Fact]
@@ -59,7 +61,7 @@ public sealed class PartitionMachineTests
 
         _machine.Abandon(new DaybookException(ErrorCode.StoreFailed, "The store failed."), output);
 
-        var answers = output.Replies.ToDictionary(reply => reply.Request, reply => reply.Answer);
+        var answers = output.Replies.ToDictionary(reply => reply.Request, TranscriptWords.AnswerOf);
         Assert.IsType<Outcome.InDoubt>(answers[inFlight]);
         Assert.All([unsent, retry, locked, undecided, held], request => Assert.IsAssignableFrom<DaybookException>(answers[request]));
     }

@@ -32,10 +32,10 @@ public sealed class StateCacheTests
     {
         var cache = new StateCache(1) { Durable = 5 };
         var hot = cache.Put(_heads[0], _wallets, "state", isKnown: true);
-        (hot.Lock, hot.ChangedIn) = (isLocked ? this : null, isLocked ? 5 : 6);
+        (hot.Lock, hot.ChangedIn) = (isLocked ? 1 : 0, isLocked ? 5 : 6);
         cache.Put(_heads[1], _wallets, "state", isKnown: true);
         Assert.Equal([true, true, false, false, false], Kept);
-        (hot.Lock, cache.Durable) = (null, 6);
+        (hot.Lock, cache.Durable) = (0, 6);
         cache.Put(_heads[2], _wallets, "state", isKnown: true);
         Assert.Equal([false, true, true, false, false], Kept);
     }
@@ -45,7 +45,7 @@ public sealed class StateCacheTests
     {
         var cache = new StateCache(2);
         foreach (var head in _heads)
-            cache.Warm(head).Lock = areLocked ? this : null;
+            cache.Warm(head).Lock = areLocked ? 1 : 0;
         Assert.Equal(inUse, cache.Hot.Count());
         Assert.Equal(_heads.Where(head => head.Hot is not null), cache.Hot.OrderBy(head => head.Name, StringComparer.Ordinal));
     }
@@ -55,7 +55,7 @@ public sealed class StateCacheTests
     {
         var cache = new StateCache(3);
         var hot = cache.Put(_heads[0], _wallets, "state", isKnown: true);
-        hot.Lock = this;
+        hot.Lock = 1;
 
         cache.ForgetPersonalData();
 
@@ -87,12 +87,12 @@ public sealed class StateCacheTests
         BookModel first = Model(), other = ModelFactory.Build([]);
         var cache = new StateCache(3);
         var hot = cache.Put(_heads[0], first.Aggregate(typeof(Wallet)), new Wallet(1, 2), isKnown: true);
-        hot.Lock = this;
+        hot.Lock = 1;
 
         cache.Adopt(other);
 
         Assert.True(StateCache.TryGet(_heads[0], first.Aggregate(typeof(Wallet)), out _));
-        hot.Lock = null;
+        hot.Lock = 0;
         cache.Adopt(other);
         Assert.Null(hot.State);
     }

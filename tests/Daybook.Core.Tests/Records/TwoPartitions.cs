@@ -108,7 +108,7 @@ internal sealed class TwoPartitions
             _mail.Enqueue((partition, new EntryDurable()));
         }
         foreach (var reply in output.Replies)
-            reply.Request.Answer(reply.Answer);
+            reply.Deliver();
         Assert.Empty(output.Loads); // all states are cached
         Assert.Empty(output.Lookups); // no command comes twice
     }

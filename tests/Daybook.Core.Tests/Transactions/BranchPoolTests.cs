@@ -52,6 +52,8 @@ public sealed class BranchPoolTests
     {
         if (type.IsPrimitive)
             return Convert.ChangeType(1, type, provider: null);
+        if (type.IsEnum)
+            return Enum.ToObject(type, 1);
         if (type.GetElementType() is { } element)
         {
             var array = Array.CreateInstance(element, 1);
@@ -63,7 +65,7 @@ public sealed class BranchPoolTests
             field.SetValue(value, Used(field.FieldType));
         return value;
 
-        static bool IsPlain(FieldInfo field) => field.FieldType.IsPrimitive;
+        static bool IsPlain(FieldInfo field) => field.FieldType.IsPrimitive || field.FieldType.IsEnum;
     }
 
     private static bool IsBlank(object? value) => value switch

@@ -4,7 +4,7 @@ namespace Daybook.Core.Tests.Transactions;
 
 public sealed class LockQueueTests
 {
-    private readonly LockQueue _queue = new();
+    private readonly LockQueue<string> _queue = new();
 
     [Fact]
     public void Transactions_that_hold_other_streams_go_before_those_that_hold_none()
@@ -34,8 +34,9 @@ public sealed class LockQueueTests
     {
         for (var i = 0; i < 100; i++)
             _queue.Enqueue("waiter", i % 2 == 0 ? WaiterKind.TransactionHoldingNothing : WaiterKind.Request);
-        var served = Enumerable.Range(0, LockQueue.MostOvertaking + 101).Select(_ => NextAfterAnotherTransaction());
-        Assert.Equal([.. Enumerable.Repeat("holding", LockQueue.MostOvertaking), .. Enumerable.Repeat("waiter", 100), "holding"], served);
+        var served = Enumerable.Range(0, LockQueue<string>.MostOvertaking + 101).Select(_ => NextAfterAnotherTransaction());
+        Assert.Equal(
+            [.. Enumerable.Repeat("holding", LockQueue<string>.MostOvertaking), .. Enumerable.Repeat("waiter", 100), "holding"], served);
     }
 
     private string NextAfterAnotherTransaction()
@@ -47,6 +48,6 @@ public sealed class LockQueueTests
     private string Next()
     {
         Assert.True(_queue.TryDequeue(out var waiter));
-        return (string)waiter;
+        return waiter;
     }
 }

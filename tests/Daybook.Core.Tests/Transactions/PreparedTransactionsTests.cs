@@ -21,10 +21,12 @@ public sealed class PreparedTransactionsTests
         machine.Step(new OwnershipBegan(), new PartitionOutput());
 
         var output = new PartitionOutput();
-        machine.Step(new InDoubtRequest(asksAgain), output);
+        var request = new InspectRequest<InDoubtReport>(partition => partition.InDoubt(asksAgain));
+        machine.Step(request, output);
 
         Assert.Equal(asked, output.Messages.OfType<QueryMessage>().Count(query => query.Transaction == id));
-        var report = Assert.IsType<InDoubtReport>(Assert.Single(output.Replies).Answer);
+        Assert.Equal([new Reply(request, null)], output.Replies);
+        var report = request.Response;
         Assert.Equal((id, "account/amy"), (report.Prepared[0].Id, report.Prepared[0].Streams[0]));
     }
 

@@ -153,7 +153,7 @@ internal sealed class TranscriptOwner
             _book.Write($"{TranscriptWords.Of(Id)} is durable to {head}");
         _output.Head = null;
         foreach (var reply in _output.Replies)
-            _book.Write($"{_book.Names[reply.Request]}: {TranscriptWords.Answer(reply.Answer)}" +
+            _book.Write($"{_book.Names[reply.Request]}: {TranscriptWords.Answer(TranscriptWords.AnswerOf(reply))}" +
                 (reply.IsFromMemory ? ", from memory" : ""));
         _output.Replies.Clear();
         foreach (var lookup in _output.Lookups)

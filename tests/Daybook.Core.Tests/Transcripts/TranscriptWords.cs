@@ -30,6 +30,10 @@ internal static class TranscriptWords
         _ => message.GetType().Name.Replace("Message", "", StringComparison.Ordinal).ToLowerInvariant(),
     };
 
+    /// <summary>The error or the response that a reply delivers.</summary>
+    public static object? AnswerOf(Reply reply) =>
+        reply.Error ?? reply.Request.GetType().GetProperty(nameof(WriteRequest.Response))!.GetValue(reply.Request);
+
     public static string Answer(object? answer) => answer switch
     {
         Outcome.Accepted accepted => $"accepted at {accepted.Position.Offset}, version {accepted.Version}",

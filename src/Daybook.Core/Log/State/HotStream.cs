@@ -33,9 +33,9 @@ internal sealed class HotStream
     /// <summary>Set on use, cleared by the hand of the cache's clock.</summary>
     public bool Referenced { get; set; }
 
-    /// <summary>The entry of the lock table, which alone sets it; null while nobody holds the stream or waits for it.</summary>
-    public object? Lock { get; set; }
+    /// <summary>The number of its entry in the lock table, which alone sets it; 0 while nobody holds the stream or waits for it.</summary>
+    public int Lock { get; set; }
 
     /// <summary>Whether somebody holds the stream's lock or waits for it.</summary>
-    public bool IsLocked => Lock is not null;
+    public bool IsLocked => Lock != 0;
 }

@@ -15,38 +15,22 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     /// <summary>Forgets the last decision, which may be the last thing that keeps a plugin in memory.</summary>
     public void Forget() => _plan.Clear();
 
-    /// <summary>Decides a command of one aggregate.</summary>
-    /// <returns>False when it must begin again, since its events belong to others too:
-    /// <see cref="WriteRequest.All"/> has them now.</returns>
+    /// <summary>Decides a command of one aggregate, and records the outcome.</summary>
+    /// <returns>False when it needs more streams, which <see cref="WriteRequest.All"/> then has. It keeps its own meanwhile.</returns>
     public bool TryDecide(WriteRequest request, StreamHead head, object? state)
     {
         try
         {
             if (!request.Allows(head.Version))
-            {
                 Conflict(request, head);
-                return true;
-            }
-            if (request is RawAppend raw)
-            {
+            else if (request is RawAppend raw)
                 Record(raw, head);
-                return true;
-            }
-            var target = request.First;
-            var found = new StreamState(state, head.Version);
-            var writes = Ask(request, new ReadOnlySpan<Target>(in target), new ReadOnlySpan<StreamState>(in found), out var decision);
-            if (decision.IsRejected)
-                Reject(request, decision);
-            else if (writes is null)
-                return false;
-            else if (writes is [var write])
-                Record(request, head, write);
             else
-                Record(request, default(LockedWrites), found.Version);
+                return TryDecide(request, head, request.First, new StreamState(state, head.Version));
         }
         catch (DaybookException e)
         {
-            context.Output.Replies.Add(new Reply(request, e));
+            context.Outbox.Fail(request, e);
         }
         return true;
     }
@@ -56,38 +40,30 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     {
         if (context.State.Commands.Find(request.Id) is not { } at)
             return false;
-        context.AnswerFromRecord(request, at);
+        context.Outbox.ReplyFromRecord(request, at);
         return true;
     }
 
-    /// <summary>Calls the handler, unless an aggregate that must exist is absent, and folds what it decided into new states.</summary>
-    /// <returns>Null when it was rejected, or must begin again with more aggregates,
-    /// which <see cref="WriteRequest.All"/> has now.</returns>
-    public List<StreamWrite>? Ask(
-        WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states, out Decision decision)
+    /// <summary>Calls the handler, unless an aggregate that must exist is absent, and folds what it decided into new states. If that needs
+    /// more streams, they are added to <see cref="WriteRequest.All"/>.</summary>
+    /// <exception cref="DaybookException">The handler failed, or its decision cannot be recorded.</exception>
+    public Verdict Decide(WriteRequest request, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
     {
-        var hasPersonalData = context.Model.Codec.Transforms;
-        request.Sealed = hasPersonalData ? WriteRequest.Undecided : null;
         if (request.NeedsState && Absent(targets, states) is { } absent)
-        {
-            decision = Decision.Reject("not-found", $"'{absent}' does not exist.");
-            return null;
-        }
+            return Verdict.Rejected(Decision.Reject("not-found", $"'{absent}' does not exist."));
         context.Watch.Enter(request);
         try
         {
-            decision = request.Decide(states,
+            var decision = request.Decide(states,
                 new CommandContext(request.Id, new DateTimeOffset(context.Now, TimeSpan.Zero), request.Options.Tenant));
-            var writes = decision.IsRejected ? null : Plan(request, decision, targets, states);
-            if (!decision.IsRejected && writes is null)
-                decision = _plan.Refusal ?? decision;
-            else if (hasPersonalData)
-                request.Sealed = context.Model.Codec.Transform.SealOutcome(new()
-                {
-                    Command = request.Command, Decision = decision, Result = (EventData?)request.Result, Targets = targets, States = states,
-                    Events = writes?.SelectMany(static write => write.Events) ?? [],
-                });
-            return writes;
+            var verdict = decision is Rejection rejection ? Verdict.Rejected(rejection) : Plan(request, decision, targets, states);
+            return context.Model.Codec.Transforms && (decision.IsRejected || verdict.Kind == VerdictKind.Accepted)
+                ? SealOutcome(verdict, request, decision, targets, states)
+                : verdict;
+        }
+        catch (LoadNeededException missing)
+        {
+            return Verdict.NeedsKeys(missing);
         }
         finally
         {
@@ -95,40 +71,17 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         }
     }
 
-    /// <summary>What a decision does; one that cannot be carried out is a fault of the handler, which the error names by its
-    /// command.</summary>
-    private List<StreamWrite>? Plan(WriteRequest request, Decision decision, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    /// <summary>Records a rejection.</summary>
+    public void Reject(WriteRequest request, in Verdict verdict)
     {
-        try
-        {
-            if (_plan.Make(decision, targets, request.Named, states) is { } writes)
-                return writes;
-            if (_plan.Refusal is not null)
-                return null;
-            if (targets.Length + _plan.Missing.Count - _plan.Consulted > context.Limits.MaxStreams)
-                throw new DaybookException(ErrorCode.HandlerFailed,
-                    $"its events belong to {targets.Length + _plan.Missing.Count} aggregates by their tags; at most " +
-                    $"{context.Limits.MaxStreams} are allowed (option {nameof(DaybookOptions.MaxStreamsPerTransaction)}). " +
-                    "If there should be few, the handler names others at each call: take new ids from the command.");
-            request.Extend(_plan.Missing);
-            return null;
-        }
-        catch (DaybookException e) when (e.Code is ErrorCode.HandlerFailed or ErrorCode.UnknownType)
-        {
-            throw request.Unrecordable(e);
-        }
+        var at = recorder.Rejected(request, verdict.Rejection.Reason, verdict.RecordedDetail);
+        Conclude(request, at, new Outcome.Rejected(request.Id, verdict.Rejection.Reason, verdict.Rejection.Detail));
     }
 
-    public void Reject(WriteRequest request, Decision decision)
+    /// <summary>Records a command whose events are all in this partition.</summary>
+    public void Record(WriteRequest request, object? result, LockedWrites writes, long resultVersion)
     {
-        var at = recorder.Rejected(request, decision.Reason!, request.Sealed as string ?? decision.Detail);
-        Conclude(request, at, new Outcome.Rejected(request.Id, decision.Reason!, decision.Detail));
-    }
-
-    /// <summary>Records a command whose events all lie in this partition.</summary>
-    public void Record(WriteRequest request, LockedWrites writes, long resultVersion)
-    {
-        var at = recorder.Events(request, writes, resultVersion);
+        var at = recorder.Events(request, result, writes, resultVersion);
         Accept(request, at, resultVersion);
         Apply(writes, at);
     }
@@ -148,11 +101,59 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
             Apply(head, write, at, batch);
     }
 
+    private bool TryDecide(WriteRequest request, StreamHead head, in Target target, in StreamState state)
+    {
+        var verdict = Decide(request, new ReadOnlySpan<Target>(in target), new ReadOnlySpan<StreamState>(in state));
+        switch (verdict.Kind)
+        {
+            case VerdictKind.Accepted when verdict.Writes is [var write]: Record(request, verdict.RecordedResult, head, write); break;
+            case VerdictKind.Accepted: Record(request, verdict.RecordedResult, default(LockedWrites), state.Version); break;
+            case VerdictKind.Rejected: Reject(request, verdict); break;
+            case VerdictKind.NeedsKeys: context.LoadKeys(request, verdict.MissingKeys); break;
+        }
+        return verdict.Kind != VerdictKind.NeedsStreams;
+    }
+
+    /// <summary>A decision that cannot be carried out is a fault of the handler, so the error names the command.</summary>
+    private Verdict Plan(WriteRequest request, Decision decision, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    {
+        try
+        {
+            var verdict = _plan.Make(decision, request.Result, targets, request.Named, states);
+            if (verdict.Kind != VerdictKind.NeedsStreams)
+                return verdict;
+            if (targets.Length + _plan.Missing.Count - _plan.Consulted > context.Limits.MaxStreams)
+                throw new DaybookException(ErrorCode.HandlerFailed,
+                    $"its events belong to {targets.Length + _plan.Missing.Count} aggregates by their tags; at most " +
+                    $"{context.Limits.MaxStreams} are allowed (option {nameof(DaybookOptions.MaxStreamsPerTransaction)}). " +
+                    "If there should be few, the handler names others at each call: take new ids from the command.");
+            request.Extend(_plan.Missing);
+            return verdict;
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.HandlerFailed or ErrorCode.UnknownType)
+        {
+            throw request.Unrecordable(e);
+        }
+    }
+
+    private Verdict SealOutcome(
+        in Verdict verdict, WriteRequest request, Decision decision, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    {
+        var recorded = context.Model.Codec.Transform.SealOutcome(new()
+        {
+            Command = request.Command, Decision = decision, Result = (EventData?)request.Result, Targets = targets, States = states,
+            Events = decision.IsRejected ? [] : verdict.Writes.SelectMany(static write => write.Events),
+        });
+        return recorded is null ? verdict
+            : recorded is string detail ? verdict with { RecordedDetail = detail }
+            : verdict with { RecordedResult = recorded };
+    }
+
     private void Conflict(WriteRequest request, StreamHead head)
     {
         if (request.DefersConflict && head.Version > request.Expected.Named?.Value)
         {
-            context.Output.Replies.Add(new Reply(request, WriteRequest.Deferred));
+            context.Outbox.Reply(request, WriteRequest.Deferred);
             return;
         }
         var at = recorder.Conflict(request, head);
@@ -180,9 +181,9 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         Advance(head, version, at, context.Batches.Open.Number, model: null, state: null, isKnown: false);
     }
 
-    private void Record(WriteRequest request, StreamHead head, in StreamWrite write)
+    private void Record(WriteRequest request, object? result, StreamHead head, in StreamWrite write)
     {
-        var at = recorder.Events(request, head, write);
+        var at = recorder.Events(request, result, head, write);
         Accept(request, at, write.LastVersion);
         Apply(head, write, at, context.Batches.Open.Number);
     }
@@ -200,6 +201,6 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     private void Conclude(WriteRequest request, Location at, Outcome outcome)
     {
         context.State.Commands.Add(request.Id, at);
-        context.Batches.Open.Replies.Add(new Reply(request, outcome));
+        context.Outbox.ReplyWhenDurable(request, outcome);
     }
 }

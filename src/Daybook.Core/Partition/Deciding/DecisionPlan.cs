@@ -12,17 +12,12 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
     private readonly object[] _fewEvents = new object[4];
     private readonly EventRouting _routing = new(naming);
     private UniqueClaims? _claims;
-    private Rejection? _forgotten;
 
     /// <summary>Aggregates that the events of the last decision belong to and that were not locked; none when it was carried out.</summary>
     public IReadOnlyCollection<Target> Missing => _routing.Missing;
 
     /// <inheritdoc cref="UniqueClaims.Consulted"/>
     public int Consulted => _claims?.Consulted ?? 0;
-
-    /// <summary>Why the last decision cannot be: it gives an aggregate a unique value that another has, or has data about somebody who was
-    /// forgotten. Null otherwise.</summary>
-    public Rejection? Refusal => _claims?.Refusal ?? _forgotten;
 
     /// <summary>Forgets the last decision.</summary>
     public void Clear()
@@ -32,30 +27,27 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
         Array.Clear(_fewEvents);
         _routing.Clear();
         _claims?.Clear();
-        _forgotten = null;
     }
 
     /// <param name="decision">An accepted decision.</param>
+    /// <param name="result">Its result in stored form.</param>
     /// <param name="targets">The aggregates that are locked.</param>
     /// <param name="named">How many of them the command names; they come first.</param>
     /// <param name="states">Their states.</param>
-    /// <returns>One write for each stream that got events, in the order of the targets. The list is valid until the next call;
-    /// so are, for a single target, the events in it. Null when it concerns aggregates that are
-    /// <see cref="Missing"/>, and for a <see cref="Refusal"/>.</returns>
     /// <exception cref="DaybookException">An event is of an unknown type or needs a state that does not exist; its key names none of the
     /// aggregates; it cannot be stored; or the fold fails.</exception>
-    public List<StreamWrite>? Make(
-        Decision decision, ReadOnlySpan<Target> targets, int named, ReadOnlySpan<StreamState> states)
+    public Verdict Make(Decision decision, object? result, ReadOnlySpan<Target> targets, int named, ReadOnlySpan<StreamState> states)
     {
         Clear();
         try
         {
-            return MakeWrites(decision, targets, named, states);
+            return MakeWrites(decision, targets, named, states) is { } writes ? Verdict.Accepted(writes, result)
+                : _claims?.Refusal is { } refusal ? Verdict.Rejected(refusal)
+                : Verdict.NeedsStreams;
         }
         catch (ValueRejectedException e)
         {
-            _forgotten = e.Rejection;
-            return null;
+            return Verdict.Rejected(e.Rejection);
         }
     }
 
@@ -96,7 +88,7 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
             if (events.Count > 0 && EventRouting.PlaceOf(claim.Stream, targets) is >= 0 and var place)
                 _writes.Add(Write(targets[place], states[place], events.ToArray()));
         }
-        if (Missing.Count > 0 || Refusal is not null)
+        if (Missing.Count > 0 || _claims.Refusal is not null)
             return null;
         if (changed.Length > 0)
             Order(targets);

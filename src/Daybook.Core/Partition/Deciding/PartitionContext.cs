@@ -1,58 +1,66 @@
-using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>What everything that decides in one ownership of a partition shares.</summary>
-/// <param name="ownership">Who owns what.</param>
-/// <param name="state">The journal, folded.</param>
-/// <param name="model">Handlers, states and events.</param>
-/// <param name="limits">The sizes to keep to.</param>
-/// <param name="watch">Is entered before user code is called.</param>
-internal sealed class PartitionContext(Ownership ownership, PartitionState state, BookModel model, PartitionLimits limits,
-    HandlerWatch watch)
+/// <summary>The state that the parts of a <see cref="PartitionMachine"/> share.</summary>
+internal sealed class PartitionContext
 {
-    public PartitionId Id { get; } = ownership.Id;
+    private readonly Ownership _ownership;
 
-    public Epoch Epoch { get; } = ownership.Epoch;
+    /// <param name="ownership">Who owns what.</param>
+    /// <param name="state">The journal, folded.</param>
+    /// <param name="model">Handlers, states and events.</param>
+    /// <param name="limits">The sizes to keep to.</param>
+    /// <param name="watch">Is entered before user code is called.</param>
+    public PartitionContext(Ownership ownership, PartitionState state, BookModel model, PartitionLimits limits, HandlerWatch watch)
+    {
+        (_ownership, State, Model, Limits, Watch) = (ownership, state, model, limits, watch);
+        Cache = new StateCache(limits.CachedStates);
+        Locks = new LockTable(Cache);
+        Batches = new BatchQueue(ownership.Ledger, ownership.Next);
+        Outbox = new Outbox(ownership, Batches, limits);
+    }
 
-    public PartitionMap Map { get; } = ownership.Map;
+    public PartitionId Id => _ownership.Id;
 
-    public PartitionLimits Limits { get; } = limits;
+    public Epoch Epoch => _ownership.Epoch;
 
-    public BookModel Model { get; private set; } = model;
+    public PartitionMap Map => _ownership.Map;
 
-    /// <summary>How the book spells the keys that tags hold.</summary>
+    public PartitionLimits Limits { get; }
+
+    public BookModel Model { get; private set; }
+
+    /// <summary>How the book spells the keys that events hold.</summary>
     public BookNaming Naming { get; init; } = BookNaming.Exact;
 
-    public HandlerWatch Watch { get; } = watch;
+    public HandlerWatch Watch { get; }
 
-    public PartitionState State { get; } = state;
+    public PartitionState State { get; }
 
-    public StateCache Cache { get; } = new(limits.CachedStates);
+    public StateCache Cache { get; }
 
-    public LockTable Locks { get => field ??= new(Cache); }
+    public LockTable Locks { get; }
 
-    public BatchQueue Batches { get; } = new(ownership.Ledger, ownership.Next);
+    public BatchQueue Batches { get; }
 
-    /// <summary>Commands that were decided on too few aggregates, since their events belong to others too: they are decided once more. With
-    /// the stream that a command holds; null for one that begins anew.</summary>
-    public Queue<(WriteRequest Request, StreamHead? Held)> Again { get; } = [];
+    public Outbox Outbox { get; }
 
-    /// <summary>Where everything goes that leaves the machine in this step.</summary>
-    public PartitionOutput Output { get; set; } = new();
+    /// <summary>Commands that must be decided again with more streams, each with the stream that it holds; null if it starts from
+    /// scratch.</summary>
+    public Queue<(WriteRequest Request, StreamHead? Held)> PendingRedecisions { get; } = [];
+
+    /// <summary>Commands that wait for keys. They hold no lock, so a slow key store delays no other command.</summary>
+    public HashSet<WriteRequest> AwaitingKeys { get; } = [];
 
     /// <summary>UTC ticks of this turn: the time its events carry.</summary>
     public long Now { get; set; }
 
-    private readonly Queue<StateLoad> _loadsToCome = [];
-    private Predicate<TransactionMessage>? _sendsOnAcceptance;
+    /// <inheritdoc cref="Ownership.SharesOrder"/>
+    public bool SharesOrder(PartitionId other) => _ownership.SharesOrder(other);
 
-    /// <summary>Whether a message between this partition and another may leave before the entry that it rests on is durable.</summary>
-    public bool SharesOrder(PartitionId other) => ownership.SharesOrder(other);
-
-    /// <summary>Goes on with another model. The states of the aggregates that it changes are loaded anew.</summary>
+    /// <summary>Switches to another model. The states of the aggregates that it changes are loaded again.</summary>
     public void Adopt(BookModel model)
     {
         Model = model;
@@ -62,17 +70,18 @@ internal sealed class PartitionContext(Ownership ownership, PartitionState state
     }
 
     /// <summary>Asks for a state. Its lock is held, so nothing changes it meanwhile.</summary>
-    public void Load(StreamHead head, AggregateModel model)
+    public void Load(StreamHead head, AggregateModel model) =>
+        Outbox.Load(new StateLoad(head, new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, null), model));
+
+    /// <summary>Asks for the keys that a command needs.</summary>
+    public void LoadKeys(WriteRequest request, LoadNeededException missing)
     {
-        var load = new StateLoad(head, new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, null), model);
-        if (head.Hot!.ChangedIn > Batches.Durable)
-            _loadsToCome.Enqueue(load);
-        else
-            Output.Loads.Add(load);
+        AwaitingKeys.Add(request);
+        Outbox.Load(new KeyLoad(request, missing));
     }
 
-    /// <summary>Gives a stream back and forgets it if it has no event.</summary>
-    public void Leave(StreamHead head, object holder)
+    /// <summary>Releases a stream, and forgets it if it has no events.</summary>
+    public void Leave(StreamHead head, LockHolder holder)
     {
         if (head.IsLocked)
             Locks.Release(head, holder);
@@ -80,8 +89,8 @@ internal sealed class PartitionContext(Ownership ownership, PartitionState state
             State.Streams.RemoveIfEmpty(head);
     }
 
-    /// <summary>Raises the format of the open entry, and of later recovery points, if it has personal data outside events.</summary>
-    public void MarkPersonalForms()
+    /// <summary>Raises the format of the open entry, and of later recovery points, if it has sealed values outside events.</summary>
+    public void MarkSealedForms()
     {
         if (!Model.Codec.Transforms || !new SealedForms(Model.Codec.Transform).AreIn(Batches.Open.Entry.Bytes.Span))
             return;
@@ -92,63 +101,8 @@ internal sealed class PartitionContext(Ownership ownership, PartitionState state
     /// <summary>Has the open entry written.</summary>
     public void Seal()
     {
-        MarkPersonalForms();
-        var batch = Batches.Seal(Epoch);
-        Output.Entries.Add(batch);
-        batch.Messages.RemoveAll(_sendsOnAcceptance ??= TrySendOnAcceptance);
-    }
-
-    /// <summary>The oldest entry in flight is durable: releases all that waited for it.</summary>
-    public void Durable()
-    {
-        var batch = Batches.Complete();
-        Cache.Durable = batch.Number;
-        Output.Head = batch.Entry.Next;
-        Output.Replies.AddRange(batch.Replies);
-        Output.Lookups.AddRange(batch.Lookups);
-        Output.Messages.AddRange(batch.Messages);
-        Output.Messages.AddRange(batch.DurableMessages);
-        while (_loadsToCome.TryPeek(out var load) && load.Head.Hot!.ChangedIn <= Batches.Durable)
-            Output.Loads.Add(_loadsToCome.Dequeue());
-        Batches.Recycle(batch);
-    }
-
-    /// <summary>Answers a request once everything decided so far is durable.</summary>
-    public void ReplyWhenDurable(Request request, object answer)
-    {
-        if (Batches.Last is { } last)
-            last.Replies.Add(new Reply(request, answer));
-        else
-            Output.Replies.Add(new Reply(request, answer));
-    }
-
-    /// <summary>Has a request answered by a command's record, once that is durable.</summary>
-    public void AnswerFromRecord(Request request, Location record) =>
-        (Batches.Holding(record)?.Lookups ?? Output.Lookups).Add(new RecordLookup(request, record));
-
-    /// <summary>Sends a message once everything up to a batch is safe: accepted where the store keeps one order with the receiver's ledger,
-    /// durable elsewhere.</summary>
-    public void SendAfter(long batch, TransactionMessage message)
-    {
-        if (batch <= Batches.Durable || (batch < Batches.Open.Number && SharesOrder(message.To)))
-            Output.Messages.Add(message);
-        else
-            Batches.At(batch).Messages.Add(message);
-    }
-
-    /// <summary>Sends a message once everything decided so far is durable.</summary>
-    public void SendWhenDurable(TransactionMessage message) => (Batches.Last?.DurableMessages ?? Output.Messages).Add(message);
-
-    /// <summary>Sends a message once everything decided so far is safe.</summary>
-    public void SendAfterAll(TransactionMessage message) => SendAfter(Batches.Last?.Number ?? Batches.Durable, message);
-
-    /// <summary>Sends a message of a sealed entry if it may leave as soon as the ledger has accepted that.</summary>
-    private bool TrySendOnAcceptance(TransactionMessage message)
-    {
-        if (!SharesOrder(message.To))
-            return false;
-        Output.Messages.Add(message);
-        return true;
+        MarkSealedForms();
+        Outbox.Seal();
     }
 }
 

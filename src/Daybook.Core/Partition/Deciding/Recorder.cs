@@ -11,19 +11,19 @@ namespace Daybook.Core.Partition;
 internal sealed class Recorder(PartitionContext context)
 {
     /// <summary>A command and its events in this partition, which is all of it.</summary>
-    public Location Events(WriteRequest request, LockedWrites writes, long resultVersion)
+    public Location Events(WriteRequest request, object? result, LockedWrites writes, long resultVersion)
     {
         using var record = Begin(RecordKind.Events);
-        EventsRecord.Write(record.Encoder, request.Header(context.Now), resultVersion, writes.Count);
+        EventsRecord.Write(record.Encoder, request.Header(context.Now, result), resultVersion, writes.Count);
         WriteGroups(record.Encoder, writes, request);
         return record.Commit();
     }
 
     /// <summary>A command and its events, all in one stream.</summary>
-    public Location Events(WriteRequest request, StreamHead head, in StreamWrite write)
+    public Location Events(WriteRequest request, object? result, StreamHead head, in StreamWrite write)
     {
         using var record = Begin(RecordKind.Events);
-        EventsRecord.Write(record.Encoder, request.Header(context.Now), write.LastVersion, groups: 1);
+        EventsRecord.Write(record.Encoder, request.Header(context.Now, result), write.LastVersion, groups: 1);
         WriteGroup(record.Encoder, head, write, request);
         return record.Commit();
     }
@@ -43,14 +43,14 @@ internal sealed class Recorder(PartitionContext context)
     public Location Rejected(WriteRequest request, string reason, string? detail)
     {
         using var record = Begin(RecordKind.Rejected);
-        RejectedRecord.Write(record.Encoder, request.Header(context.Now), reason, detail);
+        RejectedRecord.Write(record.Encoder, HeaderOfFailure(request), reason, detail);
         return record.Commit();
     }
 
     public Location Conflict(WriteRequest request, StreamHead head)
     {
         using var record = Begin(RecordKind.Conflict);
-        ConflictRecord.Write(record.Encoder, request.Header(context.Now), head.Name, head.Version);
+        ConflictRecord.Write(record.Encoder, HeaderOfFailure(request), head.Name, head.Version);
         return record.Commit();
     }
 
@@ -62,11 +62,11 @@ internal sealed class Recorder(PartitionContext context)
         return record.Commit();
     }
 
-    public Location Decision(
-        TransactionId id, ReadOnlySpan<PartitionId> participants, WriteRequest request, LockedWrites writes, long resultVersion)
+    public Location Decision(TransactionId id, ReadOnlySpan<PartitionId> participants, WriteRequest request, object? result,
+        LockedWrites writes, long resultVersion)
     {
         using var record = Begin(RecordKind.Decision);
-        DecisionRecord.Write(record.Encoder, id, participants, request.Header(context.Now), resultVersion, writes.Count);
+        DecisionRecord.Write(record.Encoder, id, participants, request.Header(context.Now, result), resultVersion, writes.Count);
         WriteGroups(record.Encoder, writes, request);
         return record.Commit();
     }
@@ -135,14 +135,17 @@ internal sealed class Recorder(PartitionContext context)
             context.Watch.Leave();
         }
         var bytes = context.Batches.Open.Entry.RecordBytes;
-        if (bytes > (context.Output.LargeState?.Bytes ?? context.Limits.MaxRecordBytes / 2))
-            context.Output.LargeState = new LargeState(head.Name, bytes);
+        context.Outbox.ReportSnapshotSize(head.Name, bytes);
         if (isOptional && head.Version < SnapshotSpacing.Next(head.SnapshotVersion, bytes))
             return bytes;
         (head.Snapshot, head.SnapshotVersion) = (record.Commit(), head.Version);
         head.Hot!.ChangedIn = context.Batches.Open.Number; // the snapshot may have gone into the entry after that of its events
         return bytes;
     }
+
+    /// <summary>The result of a failed attempt is not sealed, so a book that seals values must not record it.</summary>
+    private CommandHeader HeaderOfFailure(WriteRequest request) =>
+        request.Header(context.Now, context.Model.Codec.Transforms ? null : request.Result);
 
     private void WriteGroups(RecordEncoder encoder, LockedWrites writes, WriteRequest? request)
     {

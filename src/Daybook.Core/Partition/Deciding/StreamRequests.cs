@@ -31,7 +31,7 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
             WriteRequest write => TryWrite(write, head),
             ReadRequest read => TryRead(read, head),
             SnapshotRequest snapshot => TryWriteSnapshot(snapshot, head),
-            ResolutionRequest => TryAnswer(request, context.Batches.Open.Entry.Next.Plus(-1)),
+            ResolutionRequest resolution => ReplyResolved(resolution),
             _ => throw new InvalidOperationException($"A {request.GetType().Name} concerns no single stream."),
         };
         if (isDone)
@@ -43,7 +43,7 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
     public void Fail(Request request, StreamHead head, DaybookException error)
     {
         context.Leave(head, request);
-        context.Output.Replies.Add(new Reply(request, request is SnapshotRequest snapshot ? snapshot.Unsafe(error) : error));
+        context.Outbox.Fail(request, request is SnapshotRequest snapshot ? snapshot.Unsafe(error) : error);
     }
 
     private bool TryWrite(WriteRequest write, StreamHead head)
@@ -53,7 +53,7 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
             return true;
         if (write is RetryProbe probe)
         {
-            context.Output.Replies.Add(new Reply(probe, probe.NotRecorded, IsFromMemory: true));
+            context.Outbox.ReplyFromMemory(probe, probe.NotRecorded);
             return true;
         }
         if (write.NeedsState && !StateCache.TryGet(head, write.First.Model, out state))
@@ -62,22 +62,17 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
             return true;
         if (!head.IsLocked)
             context.Locks.TryTake(head, write);
-        context.Again.Enqueue((write, head));
+        context.PendingRedecisions.Enqueue((write, head));
         return false;
     }
 
-    /// <summary>The answer waits until what it shows is durable.</summary>
     private bool TryRead(ReadRequest read, StreamHead head)
     {
         object? state = null;
         if (read.Model is not null && !StateCache.TryGet(head, read.Model, out state))
             return Load(read, head, read.Model);
         var view = new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, state);
-        if (head.Hot is { } hot && hot.ChangedIn > context.Batches.Durable)
-            // that entry may be older than the read
-            context.Batches.At(hot.ChangedIn).Replies.Add(new Reply(read, view, IsFromMemory: true));
-        else
-            context.Output.Replies.Add(new Reply(read, view, IsFromMemory: true));
+        context.Outbox.ReplyFromMemory(read, view, head.Hot?.ChangedIn ?? 0);
         return true;
     }
 
@@ -91,17 +86,18 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
                 throw new DaybookException(ErrorCode.InvalidArgument, "its events make no state");
             context.Cache.Warm(head);
             recorder.Snapshot(head, request.Model, state);
-            return TryAnswer(request, head.Snapshot);
+            context.Outbox.ReplyWhenDurable(request, head.Snapshot);
         }
         catch (DaybookException e)
         {
-            return TryAnswer(request, request.Unsafe(e));
+            context.Outbox.FailWhenDurable(request, request.Unsafe(e));
         }
+        return true;
     }
 
-    private bool TryAnswer(Request request, object answer)
+    private bool ReplyResolved(ResolutionRequest request)
     {
-        context.ReplyWhenDurable(request, answer);
+        context.Outbox.ReplyWhenDurable(request, context.Batches.Open.Entry.Next.Plus(-1));
         return true;
     }
 

@@ -100,10 +100,9 @@ internal sealed class RawAppend(
 
     protected override void WriteEvents(RecordEncoder encoder, EventCodec codec) => encoder.WriteRaw(events.WrittenSpan);
 
-    protected override void Complete(object? answer)
+    protected override void OnResponse()
     {
-        if (answer is Outcome and not Outcome.InDoubt)
+        if (Response is not Outcome.InDoubt)
             EncoderPool.Return(events);
-        base.Complete(answer);
     }
 }

@@ -2,11 +2,7 @@ namespace Daybook.Core.Partition;
 
 /// <summary>Asks for the transactions that a partition has prepared and does not know the end of.</summary>
 /// <param name="asksAgain">Whether their coordinators are also asked for the end now, and not at the next check.</param>
-internal sealed class InDoubtRequest(bool asksAgain) : Request<InDoubtReport>
-{
-    /// <summary>Whether the coordinators are asked.</summary>
-    public bool AsksAgain => asksAgain;
-}
+internal sealed class InDoubtRequest(bool asksAgain) : InspectRequest<InDoubtReport>(partition => partition.InDoubt(asksAgain));
 
 /// <summary>What a partition knows of transactions that are under way.</summary>
 /// <param name="Prepared">Those that it has prepared.</param>

@@ -1,11 +1,7 @@
 namespace Daybook.Core.Partition;
 
 /// <summary>Asks which streams others wait for.</summary>
-internal sealed class LockWaitsRequest : Request<IReadOnlyList<LockWait>>
-{
-    /// <summary>The most streams in an answer; those that most wait for come first.</summary>
-    public const int Most = 20;
-}
+internal sealed class LockWaitsRequest() : InspectRequest<IReadOnlyList<LockWait>>(partition => partition.LockWaits());
 
 /// <summary>A stream that requests wait for.</summary>
 /// <param name="Stream">The stream.</param>

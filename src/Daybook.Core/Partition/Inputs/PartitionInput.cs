@@ -1,8 +1,8 @@
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// Something that a partition has to deal with: a client's request, a message of a transaction, news of its ledger or of its peers. The set
-/// is closed: what follows from each is decided in <see cref="PartitionMachine"/>.
+/// Something that a partition has to deal with: a client's request, a message of a transaction, or a notification. The set is
+/// closed: what follows from each is decided in <see cref="PartitionMachine"/>.
 /// </summary>
 internal abstract class PartitionInput
 {

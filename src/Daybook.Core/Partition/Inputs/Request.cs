@@ -3,17 +3,18 @@ using System.Threading.Tasks.Sources;
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// A client's request. The machine sees a handle, which it names in its reply; the driver completes the promise behind it. Answered
-/// once; later answers are dropped.
+/// A client's request. The machine names it in a <see cref="Reply"/>, and the driver completes the client's task. Only the first reply
+/// counts.
 /// </summary>
 internal abstract class Request : PartitionInput
 {
-    private static readonly object s_answered = new();
+    private AdmissionLimit? _admission;
+    private ManualResetValueTaskSourceCore<bool> _completion;
+    private int _isComplete;
 
-    /// <summary>The <see cref="AdmissionLimit"/> that counts it, if one does; <see cref="s_answered"/> once it is answered.</summary>
-    private object? _admission;
+    protected ref ManualResetValueTaskSourceCore<bool> Completion => ref _completion;
 
-    /// <summary>Counts as under way from now until it is answered.</summary>
+    /// <summary>Counts as in flight from now until it completes.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Overloaded"/>.</exception>
     public void Enter(AdmissionLimit admission)
     {
@@ -21,60 +22,80 @@ internal abstract class Request : PartitionInput
         _admission = admission;
     }
 
-    /// <summary>Completes the promise and runs what the client does next on this thread.</summary>
-    /// <param name="answer">The answer, or the <see cref="DaybookException"/> that stands for it.</param>
-    public void Answer(object? answer)
+    /// <summary>Completes the client's task with an error, and runs its continuation on this thread.</summary>
+    public void Fail(DaybookException error) => Complete(error);
+
+    /// <summary>Completes the client's task, and runs its continuation on this thread.</summary>
+    /// <param name="error">Null to complete it with its response.</param>
+    public void Complete(DaybookException? error)
     {
-        var admission = Interlocked.Exchange(ref _admission, s_answered);
-        if (admission == s_answered)
+        if (Interlocked.Exchange(ref _isComplete, 1) != 0)
             return;
-        (admission as AdmissionLimit)?.Leave();
-        Complete(answer);
+        _admission?.Leave();
+        if (error is not null)
+        {
+            _completion.SetException(error);
+            return;
+        }
+        OnResponse();
+        _completion.SetResult(true);
     }
 
-    protected abstract void Complete(object? answer);
+    /// <summary>Called just before the client gets the response.</summary>
+    protected virtual void OnResponse()
+    {
+    }
 
-    /// <summary>A copy that is not answered yet. A late answer to this request does not reach it.</summary>
-    protected virtual Request Copy()
+    /// <summary>A copy that has not completed. A late reply to this request does not reach it.</summary>
+    protected Request Copy()
     {
         var copy = (Request)MemberwiseClone();
-        (copy._admission, copy.Next) = (null, null);
+        (copy._admission, copy._completion, copy._isComplete, copy.Next) = (null, default, 0, null);
         return copy;
     }
 }
 
-/// <summary>A request with the type of its answer.</summary>
-internal abstract class Request<TAnswer> : Request, IValueTaskSource<TAnswer>
+/// <summary>A request with the type of its response.</summary>
+internal abstract class Request<TResponse> : Request, IValueTaskSource<TResponse>
 {
-    private ManualResetValueTaskSourceCore<TAnswer> _core;
+    /// <summary>What the client gets unless the reply has an error.</summary>
+    public TResponse Response { get; private set; } = default!;
 
-    public ValueTask<TAnswer> Task => new(this, _core.Version);
+    public ValueTask<TResponse> Task => new(this, Completion.Version);
 
-    /// <summary>Waits for the answer. A caller that stops waiting leaves the request where it is: it counts as under way until it is
-    /// answered.</summary>
-    public ValueTask<TAnswer> AnswerAsync(CancellationToken cancellationToken) =>
+    /// <summary>Waits for the response. A caller that stops waiting does not withdraw the request: it counts as in flight until it
+    /// completes.</summary>
+    public ValueTask<TResponse> AnswerAsync(CancellationToken cancellationToken) =>
         cancellationToken.CanBeCanceled ? new(Task.AsTask().WaitAsync(cancellationToken)) : Task;
 
-    protected override void Complete(object? answer)
+    /// <summary>Sets the response, which the client gets when the reply is delivered. No earlier reply may have left the machine.</summary>
+    public Reply ReplyWith(TResponse response)
     {
-        if (answer is DaybookException error)
-            _core.SetException(error);
-        else
-            _core.SetResult((TAnswer)answer!);
+        Response = response;
+        return new Reply(this, null);
     }
 
-    protected override Request Copy()
+    /// <summary>Completes the client's task with a response, and runs its continuation on this thread.</summary>
+    public void Answer(TResponse response) => ReplyWith(response).Deliver();
+
+    TResponse IValueTaskSource<TResponse>.GetResult(short token)
     {
-        var copy = (Request<TAnswer>)base.Copy();
-        copy._core = default;
-        return copy;
+        Completion.GetResult(token);
+        return Response;
     }
 
-    TAnswer IValueTaskSource<TAnswer>.GetResult(short token) => _core.GetResult(token);
+    ValueTaskSourceStatus IValueTaskSource<TResponse>.GetStatus(short token) => Completion.GetStatus(token);
 
-    ValueTaskSourceStatus IValueTaskSource<TAnswer>.GetStatus(short token) => _core.GetStatus(token);
-
-    void IValueTaskSource<TAnswer>.OnCompleted(
+    void IValueTaskSource<TResponse>.OnCompleted(
         Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-        _core.OnCompleted(continuation, state, token, flags);
+        Completion.OnCompleted(continuation, state, token, flags);
+}
+
+/// <summary>Completes a request, with an error or with its <see cref="Request{TResponse}.Response"/>.</summary>
+/// <param name="Request">The request.</param>
+/// <param name="Error">Null only in a reply made by <see cref="Request{TResponse}.ReplyWith"/>.</param>
+/// <param name="IsFromMemory">True when no append proves it: it counts only while the lease is valid (invariant F4).</param>
+internal readonly record struct Reply(Request Request, DaybookException? Error, bool IsFromMemory = false)
+{
+    public void Deliver() => Request.Complete(Error);
 }

@@ -48,13 +48,6 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>The command; null for an append.</summary>
     public virtual object? Command => null;
 
-    /// <summary>What is recorded instead of an outcome with personal data: the encrypted result as an <see cref="EventData"/>, or the
-    /// encrypted detail of the rejection as a text. Null for other outcomes.</summary>
-    public object? Sealed { get; set; }
-
-    /// <summary>The value of <see cref="Sealed"/> after an attempt that was not carried out. Its result must not be recorded.</summary>
-    public static object Undecided { get; } = new();
-
     /// <summary>Whether it names aggregates by keys that the two namings may spell differently.</summary>
     public bool HasTwoSpellings { get; protected init; }
 
@@ -111,10 +104,10 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     public abstract void Write(RecordEncoder encoder, EventCodec codec);
 
     /// <summary>The header as it is recorded, without readable personal data.</summary>
-    public CommandHeader Header(long timeTicks) => new(Id, timeTicks, Options.Headers is null ? Options : RecordedOptions(), Fingerprint)
-    {
-        Result = Sealed is null ? Result : Sealed is EventData ? Sealed : null,
-    };
+    /// <param name="timeTicks">When it was decided.</param>
+    /// <param name="result">See <see cref="Verdict.RecordedResult"/>.</param>
+    public CommandHeader Header(long timeTicks, object? result = null) =>
+        new(Id, timeTicks, Options.Headers is null ? Options : RecordedOptions(), Fingerprint) { Result = result };
 
     private CommandOptions RecordedOptions() =>
         Command is { } command && First.Model.Codec is { Transforms: true } codec ? codec.Transform.ToRecord(command, Options) : Options;

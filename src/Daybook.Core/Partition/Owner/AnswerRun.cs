@@ -30,7 +30,7 @@ internal sealed class AnswerRun : IThreadPoolWorkItem
     }
 
     /// <summary>Answers one request.</summary>
-    public static void Start(Scheduler scheduler, Request request, object? answer) => Start(scheduler, [new Reply(request, answer)]);
+    public static void Start(Scheduler scheduler, Reply reply) => Start(scheduler, [reply]);
 
     public void Execute()
     {
@@ -38,11 +38,11 @@ internal sealed class AnswerRun : IThreadPoolWorkItem
             _scheduler.Queue(this, preferLocal: true);
         for (var i = Interlocked.Increment(ref _next) - 1; i < _count; i = Interlocked.Increment(ref _next) - 1)
         {
-            var (request, answer) = (_replies[i].Request, _replies[i].Answer);
+            var reply = _replies[i];
             _replies[i] = default;
             if (Interlocked.Increment(ref _done) == _count)
                 ArrayPool<Reply>.Shared.Return(_replies); // the last one: no thread reads here any more
-            request.Answer(answer);
+            reply.Deliver();
         }
     }
 }

@@ -10,46 +10,56 @@ internal sealed class CommandProgress(TimeProvider time)
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(10);
 
     private int _waiting;
+    private int _waitingInTurns; // only the owner's turn writes it, so it needs no interlocked operation
     private long _since;
     private long _failedAt;
     private volatile bool _hasFailed;
 
     /// <summary>The time since a command last completed or, if later, since commands began to wait; zero when none waits.</summary>
-    public TimeSpan WaitingFor => Volatile.Read(ref _waiting) > 0 ? time.GetElapsedTime(Volatile.Read(ref _since)) : TimeSpan.Zero;
+    public TimeSpan WaitingFor => Waiting > 0 ? time.GetElapsedTime(Volatile.Read(ref _since)) : TimeSpan.Zero;
 
-    /// <summary>Counts a command as waiting.</summary>
+    private int Waiting => Volatile.Read(ref _waiting) + Volatile.Read(ref _waitingInTurns);
+
+    /// <summary>Counts a command as waiting. Any thread may call it.</summary>
     public void Begin(long now)
     {
-        if (Volatile.Read(ref _waiting) == 0 && !(_hasFailed && time.GetElapsedTime(Volatile.Read(ref _failedAt), now) < s_retry))
-            Volatile.Write(ref _since, now);
+        StartWait(now);
         Interlocked.Increment(ref _waiting);
     }
 
-    /// <summary>Counts a command as answered.</summary>
+    /// <summary>Counts a command as answered. Any thread may call it.</summary>
     /// <param name="answer">Its outcome or error; null when it has neither.</param>
     /// <param name="now">A timestamp.</param>
     public void End(object? answer, long now)
     {
-        var failed = answer is null or Outcome.InDoubt or DaybookException { IsTransient: true }
-            or DaybookException { Code: ErrorCode.StoreFailed };
-        Volatile.Write(ref failed ? ref _failedAt : ref _since, now);
-        _hasFailed = failed;
+        Note(answer as Outcome, answer as DaybookException, now);
         Interlocked.Decrement(ref _waiting);
     }
 
-    /// <summary>Counts a reply, if it is to a command.</summary>
-    /// <returns>Its answer.</returns>
-    public object? Replied(in Reply reply, long? now = null)
+    /// <summary>Counts a command as waiting, in the owner's turn.</summary>
+    public void BeginInTurn(long now)
     {
-        if (reply.Request is WriteRequest)
-            End(reply.Answer, now ?? time.GetTimestamp());
-        return reply.Answer;
+        StartWait(now);
+        Volatile.Write(ref _waitingInTurns, _waitingInTurns + 1);
     }
 
-    /// <summary>Counts replies once the work that holds them back is over.</summary>
-    public async Task EndAfterAsync(Task work, List<Reply> replies)
+    /// <summary>Counts a command as answered, in the owner's turn.</summary>
+    public void EndInTurn(Outcome? outcome, DaybookException? error, long now)
     {
-        await work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        replies.ForEach(reply => Replied(reply));
+        Note(outcome, error, now);
+        Volatile.Write(ref _waitingInTurns, _waitingInTurns - 1);
+    }
+
+    private void StartWait(long now)
+    {
+        if (Waiting == 0 && !(_hasFailed && time.GetElapsedTime(Volatile.Read(ref _failedAt), now) < s_retry))
+            Volatile.Write(ref _since, now);
+    }
+
+    private void Note(Outcome? outcome, DaybookException? error, long now)
+    {
+        var failed = error is null ? outcome is null or Outcome.InDoubt : error.IsTransient || error.Code == ErrorCode.StoreFailed;
+        Volatile.Write(ref failed ? ref _failedAt : ref _since, now);
+        _hasFailed = failed;
     }
 }

@@ -3,7 +3,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>What an owner reads of its journal beside its turns: states to be folded, records that answer retries.</summary>
+/// <summary>What an owner reads outside its turns: states, keys, and the records that answer retries.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="journal">Its journal.</param>
 /// <param name="services">What the partitions share.</param>
@@ -40,8 +40,24 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, Partiti
         }
     }
 
-    /// <summary>The answer to a retry, or to a question for an outcome, from the record of the command. Never throws.</summary>
-    public async Task<object> AnswerAsync(RecordLookup lookup)
+    /// <summary>Loads keys that the machine asked for. Never throws.</summary>
+    public async Task<KeysLoaded> LoadAsync(KeyLoad[] loads)
+    {
+        await services.Scheduler.YieldAsync().ConfigureAwait(false); // a key store is user code, and may block
+        try
+        {
+            await LoadNeededException.LoadAsync(Array.ConvertAll(loads, load => load.Missing), ended).ConfigureAwait(false);
+            return new KeysLoaded(loads, null);
+        }
+        catch (Exception e)
+        {
+            return new KeysLoaded(loads, e as DaybookException
+                ?? new DaybookException(ErrorCode.Unavailable, $"The keys of data subjects cannot be loaded: {ExceptionText.Of(e)}", e));
+        }
+    }
+
+    /// <summary>The reply to a retry, or to a request for an outcome, from the record of the command. Never throws.</summary>
+    public async Task<Reply> AnswerAsync(RecordLookup lookup)
     {
         try
         {
@@ -53,8 +69,9 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, Partiti
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
             return lookup.Request is WriteRequest retry
-                ? new Outcome.InDoubt(retry.Id, $"Partition {partition} lost its owner while the command's record was read.")
-                : PartitionErrors.NoOwner(partition, null);
+                ? retry.ReplyWith(new Outcome.InDoubt(retry.Id,
+                    $"Partition {partition} lost its owner while the command's record was read."))
+                : new Reply(lookup.Request, PartitionErrors.NoOwner(partition, null));
         }
         catch (Exception e)
         {
@@ -62,8 +79,8 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, Partiti
             var why = $"Partition {partition} has recorded the command, but cannot read its outcome; ask again with the same id. " +
                 $"If this persists, run 'daybook doctor'. The read failed with: {ExceptionText.Of(e)}";
             return lookup.Request is WriteRequest retry
-                ? new Outcome.InDoubt(retry.Id, why)
-                : new DaybookException(ErrorCode.Unavailable, why, e);
+                ? retry.ReplyWith(new Outcome.InDoubt(retry.Id, why))
+                : new Reply(lookup.Request, new DaybookException(ErrorCode.Unavailable, why, e));
         }
     }
 

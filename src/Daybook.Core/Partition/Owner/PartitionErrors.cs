@@ -41,7 +41,7 @@ internal static class PartitionErrors
     public static DaybookException NoOwner(PartitionId partition, DaybookException? why) => new(ErrorCode.NotOwner,
         $"Partition {partition} is not owned here at the moment. {(why is null ? "" : $"{Cause(why)} ")}{SendAgain}", why);
 
-    /// <summary>For a request to a partition that no attempt will take over until somebody mends what is wrong.</summary>
+    /// <summary>For a request to a partition that no attempt will take over until somebody fixes the cause.</summary>
     public static DaybookException Stopped(PartitionId partition, DaybookException why) =>
         new(why.Code, $"Partition {partition} has no owner and cannot be taken over. {Cause(why)} Nothing was written.", why);
 
@@ -50,8 +50,8 @@ internal static class PartitionErrors
         $"Partition {partition} has no owner and cannot be taken over ({why.Code}). {Cause(why)} This attempt wrote nothing, but an " +
         "earlier one may have been recorded; send again with the same id.");
 
-    /// <summary>Whether trying a takeover again helps only after somebody has mended something.</summary>
-    public static bool IsLasting(DaybookException why) => why is not InDoubtException && !why.IsTransient && !IsOvertaken(why);
+    /// <summary>Whether a takeover will keep failing until an operator fixes the cause.</summary>
+    public static bool IsPermanent(DaybookException why) => why is not InDoubtException && !why.IsTransient && !IsOvertaken(why);
 
     /// <summary>Whether a failure shows that the partition has a later owner.</summary>
     public static bool IsOvertaken(DaybookException? failure) =>

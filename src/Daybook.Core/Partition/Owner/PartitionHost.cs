@@ -34,7 +34,7 @@ internal sealed partial class PartitionHost(
     private readonly ConditionLog _recoveryPointFails = new(services.Time);
     private volatile RecoveryPoint? _pointAtFailure;
     private volatile PartitionOwner? _owner;
-    private volatile DaybookException? _lasting;
+    private volatile DaybookException? _permanentFailure;
     private Task _running = Task.CompletedTask;
     private int _started;
 
@@ -64,7 +64,7 @@ internal sealed partial class PartitionHost(
         if (_owner is { } owner)
             owner.Post(input);
         else if (input is Request request)
-            request.Answer(AnswerWithoutOwner(request));
+            ReplyWithoutOwner(request).Deliver();
     }
 
     /// <summary>Waits for the first owner of a partition that was started here, for a limited time.</summary>
@@ -87,7 +87,7 @@ internal sealed partial class PartitionHost(
     }
 
     public DaybookException NoOwner() => services.Closing.HasBegun ? BookClosing.Error()
-        : services.Ownership.Why is null && _lasting is { } why ? PartitionErrors.Stopped(id, why)
+        : services.Ownership.Why is null && _permanentFailure is { } why ? PartitionErrors.Stopped(id, why)
         : PartitionErrors.NoOwner(id, Why);
 
     public PartitionStatus StatusWithoutOwner() => !IsStarted
@@ -104,11 +104,11 @@ internal sealed partial class PartitionHost(
     }
 
     /// <summary>An error that is not transient would tell the retry of a recorded command that it was never written.</summary>
-    private object AnswerWithoutOwner(Request request) => NoOwner() switch
+    private Reply ReplyWithoutOwner(Request request) => NoOwner() switch
     {
         { IsTransient: false, InnerException: DaybookException why } when request is WriteRequest write && !_former.IsNew(write.Id) =>
-            PartitionErrors.Stopped(id, why, write.Id),
-        var error => error,
+            write.ReplyWith(PartitionErrors.Stopped(id, why, write.Id)),
+        var error => new Reply(request, error),
     };
 
     private DaybookException? Why => services.Ownership.Why ?? LastFailure;
@@ -174,13 +174,13 @@ internal sealed partial class PartitionHost(
     /// once a minute.</summary>
     private void Failed(DaybookException why)
     {
-        var isNews = LastFailure?.Code != why.Code;
+        var isNewKind = LastFailure?.Code != why.Code;
         LastFailure = why;
-        _lasting = PartitionErrors.IsLasting(why) ? why : null;
+        _permanentFailure = PartitionErrors.IsPermanent(why) ? why : null;
         if (!_firstOwner.IsSettled)
             services.Readiness.Note(why);
         var isDue = _takeoverFails.Observe(out var episode);
-        if ((isNews || isDue) && (why.IsTransient || _firstOwner.IsSettled || (isDue && episode.Count > 1)))
+        if ((isNewKind || isDue) && (why.IsTransient || _firstOwner.IsSettled || (isDue && episode.Count > 1)))
             LogTakeoverFailed(id, why);
     }
 
@@ -201,7 +201,7 @@ internal sealed partial class PartitionHost(
         _takeoverFails.End(out _); // the next line in the log is its end
         _former.Keep(null);
         LastFailure = null;
-        _lasting = null;
+        _permanentFailure = null;
         _owner = owner;
         owner.Start(); // only now: what it asks may be answered before this line returns, and the answer needs an owner to go to
         LogOwned(id, journal.Epoch, journal.RecoveredNext);

@@ -12,6 +12,7 @@ namespace Daybook.Core.Partition;
 internal sealed class PartitionMachine
 {
     private readonly PartitionContext _context;
+    private readonly Outbox _outbox;
     private readonly Decider _decider;
     private readonly LedgerRoll _roll;
     private readonly StreamRequests _requests;
@@ -23,7 +24,7 @@ internal sealed class PartitionMachine
 
     public PartitionMachine(PartitionContext context)
     {
-        _context = context;
+        (_context, _outbox) = (context, context.Outbox);
         var recorder = new Recorder(context);
         _decider = new Decider(context, recorder);
         _roll = new LedgerRoll(context);
@@ -49,11 +50,11 @@ internal sealed class PartitionMachine
 
     /// <summary>Notes the time, and sends again what has stayed unanswered for too long.</summary>
     /// <param name="utcTicks">The time of day, which events carry. It may jump.</param>
-    /// <param name="clock">A time that only goes on, from any beginning.</param>
+    /// <param name="clock">A monotonic time.</param>
     /// <param name="output">Takes what leaves the machine.</param>
     public void BeginTurn(long utcTicks, TimeSpan clock, PartitionOutput output)
     {
-        (_context.Output, _context.Now) = (output, utcTicks);
+        (_outbox.Output, _context.Now) = (output, utcTicks);
         if (!NeedsTicks)
             _checkedAt = null;
         if (clock - (_checkedAt ??= clock) < _context.Limits.ResendAfter)
@@ -63,8 +64,8 @@ internal sealed class PartitionMachine
         _participant.QueryUnheard();
     }
 
-    /// <summary>An input will follow soon: what it needs from memory may be fetched meanwhile.</summary>
-    public void Foresee(PartitionInput? next)
+    /// <summary>Prefetches the memory that the next input will need.</summary>
+    public void Prefetch(PartitionInput? next)
     {
         if (next is WriteRequest write)
             _context.State.Commands.Prefetch(write.Id);
@@ -73,7 +74,42 @@ internal sealed class PartitionMachine
     /// <summary>Deals with one input, and with all that it releases.</summary>
     public void Step(PartitionInput input, PartitionOutput output)
     {
-        _context.Output = output;
+        _outbox.Output = output;
+        Process(input);
+    }
+
+    /// <summary>Has the open entry written, unless it should grow first.</summary>
+    public void EndTurn(PartitionOutput output)
+    {
+        _outbox.Output = output;
+        _coordinator.EndTurn();
+        _participant.EndTurn();
+        var isRolling = _roll.Continue();
+        if (_context.Batches.Open.HasRecords && (isRolling || _outbox.IsOpenBatchDue()))
+            _context.Seal();
+    }
+
+    /// <summary>Replies to every request in the machine, for an owner that stops for good (invariant T6).</summary>
+    public void Abandon(DaybookException why, PartitionOutput output)
+    {
+        var nothingWritten = PartitionErrors.NothingWritten(_context.Id, why);
+        _outbox.Output = output;
+        _outbox.Abandon(why, nothingWritten);
+        Request?[] waiting =
+        [
+            .. _coordinator.Undecided,
+            .. _context.Locks.Holders.Select(holder => holder.Request),
+            .. _roll.Held.OfType<Request>(),
+            .. _context.PendingRedecisions.Select(pending => pending.Request),
+            .. _context.AwaitingKeys,
+            _requests.Broken,
+        ];
+        foreach (var request in waiting.OfType<Request>())
+            _outbox.Fail(request, nothingWritten);
+    }
+
+    private void Process(PartitionInput input)
+    {
         if (_roll.Holds(input))
             return;
         Take(input);
@@ -81,59 +117,11 @@ internal sealed class PartitionMachine
         {
             if (_context.Locks.TryNext(out var grant))
                 Admit(grant);
-            else if (_context.Again.TryDequeue(out var again))
-                Decide(again.Request, again.Held);
+            else if (_context.PendingRedecisions.TryDequeue(out var pending))
+                Redecide(pending.Request, pending.Held);
             else
                 return;
         }
-    }
-
-    /// <summary>Has the open entry written, unless it should grow first.</summary>
-    public void EndTurn(PartitionOutput output)
-    {
-        _context.Output = output;
-        _coordinator.EndTurn();
-        _participant.EndTurn();
-        var (open, isRolling) = (_context.Batches.Open, _roll.Continue());
-        if (open.HasRecords && (isRolling || _context.Batches.InFlight == 0 || JoinsThoseInFlight(open)))
-            _context.Seal();
-    }
-
-    /// <summary>
-    /// The owner stops for good. What was handed to the ledger is in doubt; what was not is not written and never will be (invariant T6).
-    /// </summary>
-    public void Abandon(DaybookException why, PartitionOutput output)
-    {
-        var nothing = PartitionErrors.NothingWritten(_context.Id, why);
-        foreach (var batch in _context.Batches.Pending)
-        {
-            foreach (var request in batch.Replies.Select(reply => reply.Request).Concat(batch.Lookups.Select(lookup => lookup.Request)))
-                output.Replies.Add(new Reply(request,
-                    request is WriteRequest write ? new Outcome.InDoubt(write.Id, why.Message) : nothing));
-        }
-        var open = _context.Batches.Open;
-        var others = open.Replies.Select(reply => reply.Request)
-            .Concat(open.Lookups.Select(lookup => lookup.Request))
-            .Concat(_coordinator.Undecided)
-            .Concat(_context.Locks.Holders.OfType<Request>())
-            .Concat(_roll.Held.OfType<Request>())
-            .Concat(_context.Again.Select(again => again.Request));
-        foreach (var request in others)
-            output.Replies.Add(new Reply(request, nothing));
-        if (_requests.Broken is { } broken)
-            output.Replies.Add(new Reply(broken, nothing));
-    }
-
-    /// <summary>
-    /// Whether an entry leaves while others are in flight. One that nobody waits for does not. On an ordered store, messages leave when
-    /// their entry is accepted, so an entry with messages never waits.
-    /// </summary>
-    private bool JoinsThoseInFlight(Batch open)
-    {
-        var hasRoom = open.IsAwaited && _context.Batches.InFlight < _context.Limits.EntriesInFlight;
-        return _context.SharesOrder(_context.Id)
-            ? hasRoom || open.Messages.Count > 0
-            : hasRoom && open.Entry.Count >= _context.Limits.LeastPipelinedRecords;
     }
 
     private void Take(PartitionInput input)
@@ -143,17 +131,17 @@ internal sealed class PartitionMachine
             case TransactionMessage message: Receive(message); break;
             case WriteRequest { All: { } targets } write: _coordinator.Begin(write, targets); break;
             case WriteRequest write: _requests.Begin(write, _context.State.Streams.GetOrAdd(write.First.Stream.Value)); break;
-            case EntryDurable: _context.Durable(); break;
+            case EntryDurable: _outbox.OnEntryDurable(); _context.Cache.Durable = _context.Batches.Durable; break;
             case ReadRequest read: Read(read); break;
             case StateLoaded loaded: Loaded(loaded); break;
-            case OutcomeRequest question: Find(question); break;
-            case ResolutionRequest question: Find(question); break;
+            case KeysLoaded loaded: Loaded(loaded); break;
+            case OutcomeRequest request: Find(request); break;
+            case ResolutionRequest request: Find(request); break;
             case SnapshotRequest snapshot: _requests.Begin(snapshot, _context.State.Streams.GetOrAdd(snapshot.Stream.Value)); break;
             case CaptureRequest capture: _maintenance.Capture(capture); break;
             case TruncationRequest truncation: _maintenance.Plan(truncation); break;
             case KeptStreamsRequest kept: _maintenance.List(kept); break;
-            case LockWaitsRequest waits: _maintenance.List(waits); break;
-            case InDoubtRequest doubt: _maintenance.List(doubt, _participant); break;
+            case IInspection inspection: inspection.Run(new PartitionInspector(_context, _participant), _outbox); break;
             case PeerUp up: _coordinator.PeerUp(up.Peer, up.Epoch); _participant.PeerUp(up.Peer, up.Epoch); break;
             case PeerDown down: _coordinator.PeerDown(down.Peer, down.Ended); _participant.PeerDown(down.Peer, down.Ended); break;
             case LedgerAged: _roll.Begin(); break;
@@ -166,12 +154,12 @@ internal sealed class PartitionMachine
         }
     }
 
-    private void Decide(WriteRequest again, StreamHead? held)
+    private void Redecide(WriteRequest request, StreamHead? held)
     {
         if (held is null)
-            Take(again);
+            Take(request);
         else
-            _coordinator.Widen(again, held);
+            _coordinator.Widen(request, held);
     }
 
     private void Receive(TransactionMessage message)
@@ -192,67 +180,78 @@ internal sealed class PartitionMachine
     private void Read(ReadRequest read)
     {
         if (_context.State.Streams.Find(read.Stream.Value) is not { } head)
-            _context.Output.Replies.Add(new Reply(read, StreamView.Empty, IsFromMemory: true));
+            _outbox.ReplyFromMemory(read, StreamView.Empty);
         else if (read.SkipsLock)
-            _context.ReplyWhenDurable(read, new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, null));
+            _outbox.ReplyWhenDurable(read, new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, null));
         else
             _requests.Begin(read, head);
     }
 
-    private void Find(OutcomeRequest question)
+    private void Find(OutcomeRequest request)
     {
-        if (_context.State.Commands.Find(question.Id) is { } at)
-            _context.AnswerFromRecord(question, at);
+        if (_context.State.Commands.Find(request.Id) is { } at)
+            _outbox.ReplyFromRecord(request!, at);
         else
-            _context.Output.Replies.Add(new Reply(question, null, IsFromMemory: true));
+            _outbox.ReplyFromMemory(request, null);
     }
 
-    private void Find(ResolutionRequest question)
+    private void Find(ResolutionRequest request)
     {
-        if (_context.State.Prepared.TryGetValue(question.Transaction, out var prepared))
-            _requests.Begin(question, _context.State.Streams.GetOrAdd(prepared.Writes[0].Stream.Value));
+        if (_context.State.Prepared.TryGetValue(request.Transaction, out var prepared))
+            _requests.Begin(request, _context.State.Streams.GetOrAdd(prepared.Writes[0].Stream.Value));
         else
-            _context.ReplyWhenDurable(question, _context.Batches.Open.Entry.Next.Plus(-1));
+            _outbox.ReplyWhenDurable(request, _context.Batches.Open.Entry.Next.Plus(-1));
     }
 
     private void Loaded(StateLoaded loaded)
     {
-        var holder = LockTable.HolderOf(loaded.Head)
-            ?? throw new InvalidOperationException($"Nobody waits for the state of '{loaded.Head.Name}'.");
+        var holder = _context.Locks.HolderOf(loaded.Head);
+        if (holder.IsNobody)
+            throw new InvalidOperationException($"Nobody waits for the state of '{loaded.Head.Name}'.");
         if (loaded.Error is null)
             _context.Cache.Put(loaded.Head, loaded.Model, loaded.State, isKnown: true);
-        if (holder is Branch branch)
+        if (holder.Branch is { } branch)
             Settle(branch, _branches.Loaded(branch, loaded.Error));
         else if (loaded.Error is { } error)
-            _requests.Fail((Request)holder, loaded.Head, error);
+            _requests.Fail(holder.Request!, loaded.Head, error);
         else
-            _requests.Run((Request)holder, loaded.Head);
+            _requests.Run(holder.Request!, loaded.Head);
+    }
+
+    private void Loaded(KeysLoaded loaded)
+    {
+        foreach (var (request, _) in loaded.Loads)
+        {
+            _context.AwaitingKeys.Remove(request);
+            if (loaded.Error is { } error)
+                _outbox.Fail(request, error);
+            else
+                _context.PendingRedecisions.Enqueue((request, null));
+        }
     }
 
     private void Admit(in LockGrant grant)
     {
-        if (grant.Holder is Branch branch)
+        if (grant.Holder.Branch is { } branch)
             Settle(branch, _branches.Admitted(branch, grant));
         else if (grant.Refusal is { } why)
-            _context.Output.Replies.Add(new Reply((Request)grant.Holder, why));
+            _outbox.Fail(grant.Holder.Request!, why);
         else
-            _requests.Run((Request)grant.Holder, grant.Head);
+            _requests.Run(grant.Holder.Request!, grant.Head);
     }
 
     private void Settle(Branch branch, bool isSettled)
     {
-        if (!isSettled)
-            return;
-        if (branch is CoordinatorTransaction own)
+        if (isSettled && branch is CoordinatorTransaction own)
             _coordinator.Settled(own);
-        else
-            _participant.Settled((ParticipantBranch)branch);
+        else if (isSettled && branch is ParticipantBranch other)
+            _participant.Settled(other);
     }
 
     private void Continue(LedgerId ledger)
     {
         _roll.End(ledger);
         while (_roll.TryTake(out var held))
-            Step(held!, _context.Output);
+            Process(held!);
     }
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.InteropServices;
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
@@ -21,8 +20,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private readonly Mailbox _mailbox = new();
     private readonly PartitionOutput _output = new();
     private readonly PartitionServices _services;
-    private readonly ILease _lease;
-    private readonly Action<TransactionMessage> _send;
+    private readonly OutputSender _sender;
+    private readonly OwnerGauges _gauges;
     private readonly Action<DaybookException> _failed;
     private readonly PartitionMachine _machine;
     private readonly HandlerWatch _watch;
@@ -31,25 +30,21 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private readonly AppendSettled _settled = new(); // in the mailbox once at most
     private readonly EntryDurable _durable = new();
     private readonly TickTimer _ticks;
-    private long _inDoubtSince;
-    private int _lockWaits;
     private readonly CancellationTokenSource _ended = new();
     private DaybookException? _failure;
     private StateSizeWarning? _largeStates;
     private int _scheduled;
-    private long _turn;
     private volatile bool _takenAway;
-    private volatile bool _waitsForPeers;
 
     public PartitionOwner(
         PartitionId id, ILease lease, Journal journal, PartitionState state, PartitionServices services,
         Action<TransactionMessage> send, Action<DaybookException> failed, Action<DaybookException> warn)
     {
         var next = journal.RecoveredNext;
-        (Id, Journal, _lease) = (id, journal, lease);
-        (_services, _send, _failed) = (services, send, failed);
+        (Id, Journal, _services, _failed) = (id, journal, services, failed);
+        (_sender, _gauges) = (new OutputSender(id, lease, services, send), new OwnerGauges(services.Time));
         Reads = new OwnerReads(id, journal, services, _ended.Token);
-        (Feed, Progress) = (new PartitionFeed(id, journal, next, services.Scheduler), new CommandProgress(services.Time));
+        Feed = new PartitionFeed(id, journal, next, services.Scheduler);
         if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
             OwnStreamAtTakeover = new StreamView(own.Version, own.Last, own.Snapshot, own.SnapshotVersion, null);
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
@@ -74,28 +69,18 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
 
     public PartitionFeed Feed { get; }
 
-    public CommandProgress Progress { get; }
-
     /// <summary>The partition's own stream as this owner found it; null when it had no events.</summary>
     public StreamView? OwnStreamAtTakeover { get; }
 
-    /// <summary>How long the oldest append has been waiting for the ledger, or the present turn for its end;
-    /// zero when neither is.</summary>
-    public TimeSpan StalledFor =>
-        Volatile.Read(ref _turn) is var turn and not 0 && _services.Time.GetElapsedTime(turn) is var running && running > _appends.Waiting
-        ? running
-        : _appends.Waiting;
+    /// <inheritdoc cref="OwnerGauges.MayWaitForPeers"/>
+    public bool MayWaitForPeers => _gauges.MayWaitForPeers;
 
-    /// <summary>How long the oldest transaction that is prepared here has been waiting for its decision; zero when none is (T11).</summary>
-    public TimeSpan InDoubtFor => Volatile.Read(ref _inDoubtSince) is var since and not 0
-        ? TimeSpan.FromTicks(Math.Max(1, _services.Time.GetUtcNow().UtcTicks - since))
-        : TimeSpan.Zero;
-
-    /// <summary>How many requests waited for a stream at the end of the last turn.</summary>
-    public int LockWaits => Volatile.Read(ref _lockWaits);
-
-    /// <summary>False when no transaction is under way here, and no turn that could begin one.</summary>
-    public bool MayWaitForPeers => Volatile.Read(ref _turn) != 0 || _waitsForPeers;
+    public PartitionStatus Status() => new(Id, Journal.Epoch, Feed.Head, new[] { _gauges.InTurnFor, _appends.Waiting }.Max(), null)
+    {
+        InDoubtFor = _gauges.InDoubtFor,
+        LockWaits = _gauges.LockWaits,
+        CommandsWaitingFor = _sender.Progress.WaitingFor,
+    };
 
     /// <summary>Lets the first turn begin, which takes up what was under way. Nothing that was posted before comes before that.</summary>
     public void Start() => Schedule();
@@ -139,8 +124,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     {
         try
         {
-            Volatile.Write(ref _turn, _services.Time.GetTimestamp());
-            Turn();
+            Turn(_gauges.TurnStarted = _services.Time.GetTimestamp());
         }
         catch (OwnershipLostException)
         {
@@ -153,22 +137,22 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
                 ?? new DaybookException(ErrorCode.StoreFailed, $"Partition {Id} stopped on an internal error: {ExceptionText.Of(e)}", e));
             RefuseMail();
         }
-        Volatile.Write(ref _turn, 0);
+        _gauges.TurnStarted = 0;
         Interlocked.Exchange(ref _scheduled, 0); // a full fence: a post after the look at the mailbox sees it
         if (!_mailbox.IsEmpty)
             Schedule();
     }
 
-    private void Turn()
+    private void Turn(long now)
     {
         _mailbox.Collect(); // before the time is read: a command is never older than the answer that it follows from
         if (_failure is null)
-            _machine.BeginTurn(_services.Time.GetUtcNow().UtcTicks, _services.Time.GetElapsedTime(0, _turn), _output);
+            _machine.BeginTurn(_services.Time.GetUtcNow().UtcTicks, _services.Time.GetElapsedTime(0, now), _output);
         for (var taken = 0; taken < MostInputs && _mailbox.Take() is { } input; taken++)
         {
-            _machine.Foresee(_mailbox.Next);
+            _machine.Prefetch(_mailbox.Next);
             if (input is WriteRequest)
-                Progress.Begin(_turn);
+                _sender.Progress.BeginInTurn(now);
             if (input is Ending ending)
                 Fail(ending.Why);
             else if (_failure is { } failure)
@@ -187,25 +171,16 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     {
         _machine.EndTurn(_output);
         CarryOut();
-        foreach (var message in _output.Messages) // together: each receiver then has many to deal with in one turn and one entry
-            _send(message is GrantMessage or VoteMessage { IsFromMemory: true } && !_lease.IsValid ? Refused(message) : message);
-        _output.Messages.Clear();
+        _sender.Send(_output.Messages);
         if (_output.LargeState is not null)
             (_largeStates ??= new(_services)).Take(_output);
         if (_failure is not null)
             return;
-        _waitsForPeers = _machine.NeedsTicks;
-        Volatile.Write(ref _inDoubtSince, _machine.InDoubtSince);
-        Volatile.Write(ref _lockWaits, _machine.LockWaits);
-        if (_waitsForPeers)
+        _gauges.Publish(_machine);
+        if (_machine.NeedsTicks)
             _ticks.Arm();
         _recoveryPoints.StartIfDue(_machine.Next);
     }
-
-    /// <summary>What is sent in place of an answer from memory while the lease is not valid (invariant F4).</summary>
-    private TransactionMessage Refused(TransactionMessage answer) =>
-        answer is GrantMessage grant ? grant.Refused(PartitionErrors.Unsure(Id))
-            : ((VoteMessage)answer).Refused(PartitionErrors.Unsure(Id));
 
     /// <summary>Carries out all but the messages.</summary>
     private void CarryOut()
@@ -219,64 +194,18 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             Feed.Advance(head);
         }
         foreach (var load in _output.Loads)
-            _ = LoadAsync(load);
+            _ = PostAsync(Reads.LoadAsync(load));
         _output.Loads.Clear();
+        if (_output.KeyLoads.Count > 0)
+            _ = PostAsync(Reads.LoadAsync([.. _output.KeyLoads]));
+        _output.KeyLoads.Clear();
         foreach (var lookup in _output.Lookups)
-            _ = AnswerAsync(lookup);
+            _ = _sender.SendAsync(Reads.AnswerAsync(lookup));
         _output.Lookups.Clear();
         if (_output.NextLedgerFrom is { } next)
             _ = RollAsync(next);
         _output.NextLedgerFrom = null;
-        Answer();
-    }
-
-    private void Answer()
-    {
-        if (_output.Replies.Count == 0)
-            return;
-        if (_services.Models.Now.Codec.Transforms)
-            BeginAgain();
-        var replies = CollectionsMarshal.AsSpan(_output.Replies);
-        foreach (ref var reply in replies)
-        {
-            if (reply.IsFromMemory && !_lease.IsValid)
-                reply = new Reply(reply.Request, PartitionErrors.Unsure(Id));
-            Progress.Replied(reply, _turn);
-        }
-        AnswerRun.Start(_services.Scheduler, replies);
-        _output.Replies.Clear();
-    }
-
-    /// <summary>Takes up anew what was refused for keys of data subjects that were not loaded. They are loaded beside the turns.</summary>
-    private void BeginAgain()
-    {
-        var refused = _output.Replies.FindAll(static reply => reply.Answer is LoadNeededException);
-        if (refused.Count == 0)
-            return;
-        _output.Replies.RemoveAll(static reply => reply.Answer is LoadNeededException);
-        _ = Progress.EndAfterAsync(BeginAgainAsync(refused), refused);
-    }
-
-    private async Task BeginAgainAsync(List<Reply> refused)
-    {
-        await _services.Scheduler.YieldAsync().ConfigureAwait(false);
-        try
-        {
-            await LoadNeededException.LoadAsync(refused.ConvertAll(static reply => (LoadNeededException)reply.Answer!),
-                _ended.Token).ConfigureAwait(false);
-        }
-        catch (Exception e) when (!_ended.IsCancellationRequested)
-        {
-            var why = e as DaybookException
-                ?? new DaybookException(ErrorCode.Unavailable, $"The keys of data subjects cannot be loaded: {ExceptionText.Of(e)}", e);
-            refused.ForEach(reply => AnswerRun.Start(_services.Scheduler, reply.Request, why));
-            return;
-        }
-        catch (Exception)
-        {
-            // The ownership has ended, and refuses what comes now.
-        }
-        refused.ForEach(reply => Post(reply.Request));
+        _sender.Send(_output.Replies, _gauges.TurnStarted);
     }
 
     private void Append(Batch batch)
@@ -320,10 +249,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         }
     }
 
-    private async Task LoadAsync(StateLoad load) => Post(await Reads.LoadAsync(load).ConfigureAwait(false));
-
-    private async Task AnswerAsync(RecordLookup lookup) => AnswerRun.Start(_services.Scheduler, lookup.Request,
-        Progress.Replied(new Reply(lookup.Request, await Reads.AnswerAsync(lookup).ConfigureAwait(false))));
+    private async Task PostAsync<TInput>(Task<TInput> loading)
+        where TInput : PartitionInput => Post(await loading.ConfigureAwait(false));
 
     private void Schedule()
     {
@@ -354,7 +281,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private void Refuse(PartitionInput input, DaybookException failure)
     {
         if (input is Request request)
-            AnswerRun.Start(_services.Scheduler, request, PartitionErrors.NothingWritten(Id, failure));
+            AnswerRun.Start(_services.Scheduler, new Reply(request, PartitionErrors.NothingWritten(Id, failure)));
     }
 
     /// <param name="failure">Answers everything that is pending.</param>
@@ -371,7 +298,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             _output.Replies.RemoveAll(other => other.Request == reply.Request);
             _output.Replies.Add(reply);
         }
-        Answer();
+        _sender.Send(_output.Replies, _gauges.TurnStarted);
         Feed.Stop(failure);
         _ticks.Dispose();
         _ended.Cancel();

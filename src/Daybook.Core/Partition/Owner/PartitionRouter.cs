@@ -95,7 +95,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         if (!Closing.HasBegun)
             _hosts[partition.Value].Post(input);
         else
-            (input as Request)?.Answer(BookClosing.Error());
+            (input as Request)?.Fail(BookClosing.Error());
     }
 
     /// <summary>Has all partitions that are owned here go on with another model. A later owner begins with it.</summary>
@@ -125,10 +125,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
         ? throw BookClosing.Error()
         : _hosts[partition.Value].Owner ?? throw _hosts[partition.Value].NoOwner();
 
-    public IReadOnlyList<PartitionStatus> Status() => Array.ConvertAll(_hosts, host => host.Owner is { } owner
-        ? new PartitionStatus(host.Id, owner.Journal.Epoch, owner.Feed.Head, owner.StalledFor, null) { InDoubtFor = owner.InDoubtFor,
-            LockWaits = owner.LockWaits, CommandsWaitingFor = owner.Progress.WaitingFor }
-        : host.StatusWithoutOwner());
+    public IReadOnlyList<PartitionStatus> Status() => Array.ConvertAll(_hosts, host => host.Owner?.Status() ?? host.StatusWithoutOwner());
 
     /// <summary>Ends all partitions together: another process waits to take them over.</summary>
     public async ValueTask DisposeAsync()
@@ -189,14 +186,14 @@ internal sealed class PartitionRouter : IAsyncDisposable
 
     private void AnnounceDown(PartitionId partition, Epoch ended) => Notify(partition, () => new PeerDown(partition, ended));
 
-    /// <summary>Gives news of a partition to the others that have a transaction under way. The rest need none, and with thousands of
+    /// <summary>Notifies the other partitions that have a transaction in flight. The rest need not know, and with thousands of
     /// partitions it would cost most of the time that the opening of a book takes.</summary>
-    private void Notify(PartitionId about, Func<PartitionInput> news)
+    private void Notify(PartitionId about, Func<PartitionInput> notification)
     {
         foreach (var host in _hosts)
         {
             if (host.Id != about && host.Owner is { MayWaitForPeers: true } owner)
-                owner.Post(news());
+                owner.Post(notification());
         }
     }
 }

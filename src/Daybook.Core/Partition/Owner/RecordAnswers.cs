@@ -7,22 +7,22 @@ namespace Daybook.Core.Partition;
 internal static class RecordAnswers
 {
     /// <returns>An outcome, or the error for a different command under the same id.</returns>
-    public static object For(Request request, Outcome outcome, in CommandHeader recorded, BookModel model)
+    public static Reply For(Request<Outcome> request, Outcome outcome, in CommandHeader recorded, BookModel model)
     {
         switch (request)
         {
             case RetryProbe probe:
-                return probe.Matches(recorded) ? outcome : probe.NotRecorded;
+                return probe.ReplyWith(probe.Matches(recorded) ? outcome : probe.NotRecorded);
             case WriteRequest other when RetryProbe.TenantsDiffer(recorded.Options.Tenant, other.Options.Tenant):
-                return new DaybookException(ErrorCode.CommandIdReused,
-                    $"The id {other.Id} belongs to a command of another tenant. Derive ids from the tenant, too; nothing was written.");
+                return new Reply(other, new DaybookException(ErrorCode.CommandIdReused,
+                    $"The id {other.Id} belongs to a command of another tenant. Derive ids from the tenant, too; nothing was written."));
             case WriteRequest other when CommandFingerprint.Differ(recorded.Fingerprint, other.Fingerprint):
-                return PartitionErrors.Reused(other, model.NameOf(recorded.Fingerprint));
+                return new Reply(other, PartitionErrors.Reused(other, model.NameOf(recorded.Fingerprint)));
             case WriteRequest retry:
                 retry.IsRetry = true;
-                return outcome;
+                return request.ReplyWith(outcome);
             default:
-                return outcome;
+                return request.ReplyWith(outcome);
         }
     }
 }

@@ -22,7 +22,7 @@ internal sealed class SpreadOwnership(Opening<StoredBook> storage, BookAgreement
         {
             await agreement.ReachAsync(considers: false, cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (PartitionErrors.IsLasting(e))
+        catch (DaybookException e) when (PartitionErrors.IsPermanent(e))
         {
             throw new DaybookException(ErrorCode.NotOwner, e.Message, e);
         }

@@ -59,7 +59,7 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
             return;
         }
         var transaction = Add(request, [request.First]);
-        LockTable.Pass(held, transaction);
+        context.Locks.Transfer(held, transaction);
         transaction.Widen(transaction.Targets, [held]);
         transaction.Granted(null);
         Widen(transaction);
@@ -78,7 +78,7 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     {
         if (!_active.TryGetValue(message.Transaction, out var transaction))
         {
-            // A lock that came after the end of its transaction: nobody else would ever let go of it.
+            // A lock that came after the end of its transaction: nobody else would ever release it.
             SendOutcome(message.Transaction, message.From);
             return;
         }
@@ -87,7 +87,7 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
         if (message.Error is not null)
             Fail(transaction, message.Error);
         else if (message.Targets.Length == 0)
-            BeginAgain(transaction);
+            Restart(transaction);
         else if (message.Targets.Length == transaction.Locking.Targets.Length) // else it is late, and has the streams that it had before
             Granted(transaction, message);
     }
@@ -133,7 +133,7 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     }
 
     /// <summary>A participant has no owner, and nobody knows for how long: what waits for its locks or its vote is over, and so are the
-    /// locks held for it. The news may come late: what a later owner has granted goes on.</summary>
+    /// locks held for it. The notification may be late: what a later owner has granted continues.</summary>
     public void PeerDown(PartitionId peer, Epoch? ended) => FailThoseOf(peer, ended?.Next, "has no owner at the moment");
 
     /// <summary>
@@ -144,9 +144,9 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     {
         foreach (var transaction in _active.Values.ToArray())
         {
-            if (transaction.Silence.Check())
-                SendAgain(transaction);
-            if (transaction.Silence.IsOver)
+            if (transaction.Resends.IsDue())
+                Resend(transaction);
+            if (transaction.Resends.IsExhausted)
                 Fail(transaction, new DaybookException(ErrorCode.NotOwner,
                     "A partition of the transaction does not answer; nothing was written."));
         }
@@ -164,8 +164,8 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     /// <summary>Aborts: nothing was decided, so nothing is written.</summary>
     private void Fail(CoordinatorTransaction transaction, DaybookException error)
     {
-        LetGo(transaction, committed: false);
-        context.Output.Replies.Add(new Reply(transaction.Request, error));
+        ReleaseLocks(transaction, committed: false);
+        context.Outbox.Fail(transaction.Request, error);
     }
 
     private void Granted(CoordinatorTransaction transaction, GrantMessage? grant)
@@ -184,9 +184,9 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
         ref var part = ref transaction.Locking;
         part.IsAsked = true;
         if (part.Partition != context.Id)
-            context.Output.Messages.Add(LockOf(transaction, part));
+            context.Outbox.Send(LockOf(transaction, part));
         else if (transaction.IsWidened && !locks.TryWiden(transaction, part.Targets))
-            BeginAgain(transaction);
+            Restart(transaction);
         else if (locks.Acquire(transaction))
             Settled(transaction);
     }
@@ -198,43 +198,42 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     {
         try
         {
-            var request = transaction.Request;
-            if (!request.Allows(transaction.Version))
+            if (transaction.Request.Allows(transaction.Version))
             {
-                request.Shrink(); // only a command of one aggregate expects a version, and is decided there
-                BeginAgain(transaction);
-            }
-            else if (Ask(transaction, out var decision) is { } writes)
-            {
-                transaction.Decided(writes);
-                Prepare(transaction);
-            }
-            else if (decision.IsRejected)
-            {
-                transaction.Rejection = decision;
-                Prepare(transaction);
+                transaction.CopyStates(_states);
+                CarryOut(transaction, decider.Decide(transaction.Request, transaction.Request.All, CollectionsMarshal.AsSpan(_states)));
             }
             else
             {
-                Widen(transaction);
+                transaction.Request.Shrink(); // only a command of one aggregate expects a version, and is decided there
+                Restart(transaction);
             }
         }
         catch (DaybookException e)
         {
             Fail(transaction, e);
         }
-    }
-
-    private List<StreamWrite>? Ask(CoordinatorTransaction transaction, out Decision decision)
-    {
-        transaction.CopyStates(_states);
-        try
-        {
-            return decider.Ask(transaction.Request, transaction.Request.All, CollectionsMarshal.AsSpan(_states), out decision);
-        }
         finally
         {
             _states.Clear();
+        }
+    }
+
+    private void CarryOut(CoordinatorTransaction transaction, in Verdict verdict)
+    {
+        switch (verdict.Kind)
+        {
+            case VerdictKind.Accepted or VerdictKind.Rejected:
+                transaction.Decided(verdict);
+                Prepare(transaction);
+                break;
+            case VerdictKind.NeedsStreams:
+                Widen(transaction);
+                break;
+            case VerdictKind.NeedsKeys:
+                ReleaseLocks(transaction, committed: false);
+                context.LoadKeys(transaction.Request, verdict.MissingKeys);
+                break;
         }
     }
 
@@ -255,11 +254,11 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
         LockNext(transaction);
     }
 
-    /// <summary>Gives all streams back, and takes those that the command needs now in the one order, where it may wait.</summary>
-    private void BeginAgain(CoordinatorTransaction transaction)
+    /// <summary>Releases all streams, and locks those that the command needs now in the global order, where it may wait.</summary>
+    private void Restart(CoordinatorTransaction transaction)
     {
-        LetGo(transaction, committed: false);
-        context.Again.Enqueue((transaction.Request, null));
+        ReleaseLocks(transaction, committed: false);
+        context.PendingRedecisions.Enqueue((transaction.Request, null));
     }
 
     /// <summary>Has every participant vote, also one that gets no event: its yes means that what was read there still stands.</summary>
@@ -270,7 +269,7 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
             if (part.Partition == context.Id)
                 continue;
             part.IsAwaited = true;
-            context.Output.Messages.Add(PrepareOf(transaction, part));
+            context.Outbox.Send(PrepareOf(transaction, part));
         }
         if (!transaction.IsAwaited)
             Conclude(transaction);
@@ -281,7 +280,7 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     {
         try
         {
-            LetGo(transaction, committed: !decider.AnswerDuplicate(transaction.Request) && Record(transaction));
+            ReleaseLocks(transaction, committed: !decider.AnswerDuplicate(transaction.Request) && Record(transaction));
         }
         catch (DaybookException e)
         {
@@ -293,15 +292,15 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     /// <returns>True when participants wait for it.</returns>
     private bool Record(CoordinatorTransaction transaction)
     {
-        if (transaction.Rejection is { } rejection)
+        if (transaction.Verdict.Kind == VerdictKind.Rejected)
         {
-            decider.Reject(transaction.Request, rejection);
+            decider.Reject(transaction.Request, transaction.Verdict);
             return false;
         }
         var participants = transaction.Participants();
         var own = transaction.Locked(transaction.OwnWrites);
         if (participants is [])
-            decider.Record(transaction.Request, own, transaction.ResultVersion);
+            decider.Record(transaction.Request, transaction.Verdict.RecordedResult, own, transaction.ResultVersion);
         else
             Commit(transaction, participants, own);
         return participants is not [];
@@ -313,22 +312,22 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     private void Commit(CoordinatorTransaction transaction, PartitionId[] participants, LockedWrites own)
     {
         var version = transaction.ResultVersion;
-        var at = recorder.Decision(transaction.Id, participants, transaction.Request, own, version);
+        var at = recorder.Decision(transaction.Id, participants, transaction.Request, transaction.Verdict.RecordedResult, own, version);
         context.State.Decided.Add(transaction.Id, participants);
         foreach (var participant in participants)
-            context.Batches.Open.Messages.Add(new DecisionMessage(transaction.Id, participant, commit: true));
+            context.Outbox.SendWhenSafe(new DecisionMessage(transaction.Id, participant, commit: true));
         decider.Accept(transaction.Request, at, version);
         decider.Apply(own, at);
     }
 
-    private void SendAgain(CoordinatorTransaction transaction)
+    private void Resend(CoordinatorTransaction transaction)
     {
         if (!transaction.IsLocked && transaction.Locking.Partition != context.Id)
-            context.Output.Messages.Add(LockOf(transaction, transaction.Locking));
+            context.Outbox.Send(LockOf(transaction, transaction.Locking));
         foreach (ref readonly var part in transaction.Parts)
         {
             if (part.IsAwaited)
-                context.Output.Messages.Add(PrepareOf(transaction, part));
+                context.Outbox.Send(PrepareOf(transaction, part));
         }
     }
 
@@ -345,12 +344,12 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     private void SendOutcome(TransactionId id, PartitionId participant)
     {
         if (id.CoordinatorEpoch <= context.Epoch)
-            context.SendAfterAll(new DecisionMessage(id, participant, context.State.Decided.ContainsKey(id)));
+            context.Outbox.SendWhenSafe(new DecisionMessage(id, participant, context.State.Decided.ContainsKey(id)));
     }
 
-    /// <summary>Gives back all locks; participants with events keep theirs when it was committed, until they receive the commit. Retries
-    /// find the record, or start anew.</summary>
-    private void LetGo(CoordinatorTransaction transaction, bool committed)
+    /// <summary>Releases all locks; participants with events keep theirs when it was committed, until they receive the commit. Retries
+    /// find the record, or start from scratch.</summary>
+    private void ReleaseLocks(CoordinatorTransaction transaction, bool committed)
     {
         if (_active.Remove(transaction.Id))
             _pool.Return(transaction);
@@ -359,9 +358,11 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
         foreach (ref readonly var part in transaction.Parts)
         {
             if (part.IsAsked && part.Partition != context.Id && !(committed && part.Writes is not []))
-                context.Output.Messages.Add(new DecisionMessage(transaction.Id, part.Partition, commit: false));
+                context.Outbox.Send(new DecisionMessage(transaction.Id, part.Partition, commit: false));
         }
-        foreach (var retry in transaction.Retries ?? Enumerable.Empty<WriteRequest>())
+        if (transaction.Retries is not { } retries)
+            return;
+        foreach (var retry in retries)
             Begin(retry, retry.All!);
     }
 

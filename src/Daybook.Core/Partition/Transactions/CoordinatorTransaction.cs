@@ -24,8 +24,8 @@ internal sealed class CoordinatorTransaction : Branch
     /// <summary>The request and its retries.</summary>
     public IEnumerable<WriteRequest> Requests => [Request, .. Retries ?? []];
 
-    /// <summary>Of the participants.</summary>
-    public Silence Silence;
+    /// <summary>When to ask the participants again.</summary>
+    public ResendBackoff Resends;
 
     /// <summary>Whether the streams of all parts are locked.</summary>
     public bool IsLocked
@@ -49,8 +49,8 @@ internal sealed class CoordinatorTransaction : Branch
 
     public override PartitionId FirstPartition => _parts[0].Partition;
 
-    /// <summary>The handler's refusal; null when it accepted.</summary>
-    public Decision? Rejection { get; set; }
+    /// <summary>What is recorded once all votes are in. The parts have its writes.</summary>
+    public Verdict Verdict { get; private set; }
 
     /// <summary>What was decided for the coordinator's own streams.</summary>
     public StreamWrite[] OwnWrites => TransactionPart.Of(Id.Coordinator, _parts).Writes;
@@ -77,7 +77,7 @@ internal sealed class CoordinatorTransaction : Branch
         base.Clear();
         Array.Clear(_parts);
         Array.Clear(_ownWrites);
-        (Request, Retries, Rejection, ResultVersion, Silence, IsWidened, _locking) = (null!, null, null, 0, default, false, 0);
+        (Request, Retries, Verdict, ResultVersion, Resends, IsWidened, _locking) = (null!, null, default, 0, default, false, 0);
     }
 
     /// <summary>Whether it waits for a partition, or has locks there of an owner before the given epoch;
@@ -92,7 +92,7 @@ internal sealed class CoordinatorTransaction : Branch
         return false;
     }
 
-    /// <summary>Goes on with more aggregates; those that are locked stay so.</summary>
+    /// <summary>Continues with more aggregates; those that are locked stay so.</summary>
     public void Widen(TransactionPart[] wider)
     {
         foreach (ref var part in wider.AsSpan())
@@ -103,11 +103,11 @@ internal sealed class CoordinatorTransaction : Branch
         (_parts, _locking, IsWidened) = (wider, 0, true);
     }
 
-    /// <summary>The streams of the part that was being locked are: goes on to the next.</summary>
+    /// <summary>Marks the current part as locked.</summary>
     /// <param name="grant">What the participant answered; null for the coordinator's own streams.</param>
     public void Granted(GrantMessage? grant)
     {
-        Silence.Break();
+        Resends.Reset();
         (Locking.Grant, Locking.IsLocked) = (grant, true);
     }
 
@@ -122,11 +122,13 @@ internal sealed class CoordinatorTransaction : Branch
         }
     }
 
-    /// <summary>Hands the decided events to the partitions they belong to.</summary>
-    /// <param name="writes">In the handler's order; none for an aggregate without events.</param>
-    public void Decided(List<StreamWrite> writes)
+    /// <summary>Keeps an acceptance or a rejection, and hands the events to the parts they belong to.</summary>
+    public void Decided(in Verdict verdict)
     {
-        var targets = Request.All!;
+        Verdict = verdict;
+        if (verdict.Kind == VerdictKind.Rejected)
+            return;
+        var (targets, writes) = (Request.All!, verdict.Writes);
         Span<int> places = targets.Length <= 64 ? stackalloc int[targets.Length] : new int[targets.Length];
         for (int i = 0, next = 0; i < places.Length; i++)
             places[i] = next < writes.Count && writes[next].Stream == targets[i].Stream ? next++ : -1;
@@ -156,7 +158,7 @@ internal sealed class CoordinatorTransaction : Branch
         if (TransactionPart.PlaceOf(from, _parts) is not (>= 0 and var place) || !_parts[place].IsAwaited)
             return false;
         _parts[place].IsAwaited = false;
-        Silence.Break();
+        Resends.Reset();
         return !IsAwaited;
     }
 }

@@ -6,7 +6,7 @@ namespace Daybook.Core.Partition;
 
 /// <summary>
 /// The participant's side. After its yes is durable it never decides alone: it holds its streams, even over restarts, and queries the
-/// coordinator (invariant T2). Before that it may let go at any time, and a prepare that comes later is refused (T5).
+/// coordinator (invariant T2). Before that it may release them at any time, and a prepare that comes later is refused (T5).
 /// </summary>
 internal sealed class Participant(PartitionContext context, BranchLocks locks, Decider decider, Recorder recorder)
 {
@@ -40,10 +40,10 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     {
         if (IsStale(message.Transaction))
             return;
-        Returned(message.Transaction.Coordinator);
+        OnCoordinatorAvailable(message.Transaction.Coordinator);
         if (_branches.TryGetValue(message.Transaction, out var known))
         {
-            known.Silence.Break();
+            known.Resends.Reset();
             if (known.IsGranted && known.Targets.Length < message.Targets.Length)
                 Widen(known, message.Targets);
             else if (known.IsGranted || known is { Error: not null, Loading: 0 })
@@ -64,37 +64,37 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     {
         branch.IsGranted = branch.Error is null;
         if (branch.IsGranted)
-            context.SendAfter(branch.SafeAfter(),
-                new GrantMessage(branch.Id, context.Id, context.Epoch, branch.Targets, branch.States(), null));
+            context.Outbox.SendWhenSafe(
+                new GrantMessage(branch.Id, context.Id, context.Epoch, branch.Targets, branch.States(), null), branch.SafeAfter());
         else
-            context.Output.Messages.Add(new GrantMessage(branch.Id, context.Id, context.Epoch, default, [], branch.Error));
+            context.Outbox.Send(new GrantMessage(branch.Id, context.Id, context.Epoch, default, [], branch.Error));
     }
 
     public void Prepare(PrepareMessage message)
     {
         if (!_branches.TryGetValue(message.Transaction, out var branch) || !branch.IsGranted || message.Epoch != context.Epoch
             // it was committed before, and its messages come once more (T5)
-            || !(branch.IsPrepared || branch.Locked(message.Writes).Follow()))
+            || !(branch.IsPrepared || branch.Locked(message.Writes).MatchCurrentVersions()))
         {
             Refuse(message.Transaction, new DaybookException(ErrorCode.NotOwner,
                 $"Partition {context.Id} no longer holds the locks of transaction {message.Transaction}; nothing was written."));
             return;
         }
-        branch.Silence.Break();
+        branch.Resends.Reset();
         if (message.Writes is [])
-            context.Output.Messages.Add(new VoteMessage(message.Transaction, context.Id, null) { IsFromMemory = true });
+            context.Outbox.Send(new VoteMessage(message.Transaction, context.Id, null) { IsFromMemory = true });
         else if (branch.IsPrepared || TryPrepare(branch, message))
-            context.SendAfter(branch.PreparedIn, new VoteMessage(message.Transaction, context.Id, null));
+            context.Outbox.SendWhenSafe(new VoteMessage(message.Transaction, context.Id, null), branch.PreparedIn);
     }
 
     public void Resolve(DecisionMessage message)
     {
-        Returned(message.Transaction.Coordinator);
+        OnCoordinatorAvailable(message.Transaction.Coordinator);
         if (!_branches.Remove(message.Transaction, out var branch))
         {
             // A repeated decision: its resolved record may still be in flight.
             if (message.Commit)
-                context.SendWhenDurable(new AppliedMessage(message.Transaction, context.Id));
+                context.Outbox.SendWhenDurable(new AppliedMessage(message.Transaction, context.Id));
             return;
         }
         if (branch.IsPrepared)
@@ -106,13 +106,13 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     public void PeerUp(PartitionId coordinator, Epoch epoch)
     {
         _coordinators[coordinator] = epoch;
-        Returned(coordinator);
+        OnCoordinatorAvailable(coordinator);
         foreach (var branch in BranchesOf(coordinator, branch => branch.Id.CoordinatorEpoch < epoch))
         {
             if (branch.IsPrepared)
                 Query(branch);
             else
-                LetGo(branch);
+                ReleaseLocks(branch);
         }
     }
 
@@ -128,10 +128,10 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
         if (ended is { } epoch)
         {
             if (_coordinators.TryGetValue(coordinator, out var known) && known > epoch)
-                return; // late news, of an owner before the last
+                return; // a late notification about an owner before the last
             _coordinators[coordinator] = epoch.Next;
             foreach (var branch in BranchesOf(coordinator, branch => branch.Id.CoordinatorEpoch <= epoch && !branch.IsPrepared))
-                LetGo(branch);
+                ReleaseLocks(branch);
         }
         _withoutOwner.Add(coordinator);
         foreach (var branch in BranchesOf(coordinator, branch => branch.IsPrepared))
@@ -144,7 +144,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
         InDoubtSince = 0;
         foreach (var branch in _branches.Values)
         {
-            if (branch.Silence.Check())
+            if (branch.Resends.IsDue())
                 Query(branch);
             if (branch.PreparedSince != 0 && (InDoubtSince == 0 || branch.PreparedSince < InDoubtSince))
                 InDoubtSince = branch.PreparedSince;
@@ -156,7 +156,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     {
         foreach (var branch in _branches.Values.Where(branch => branch.IsPrepared))
         {
-            branch.Silence.Break();
+            branch.Resends.Reset();
             Query(branch);
         }
     }
@@ -177,7 +177,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
         if (locks.TryWiden(branch, targets))
             Acquire(branch);
         else
-            context.Output.Messages.Add(new GrantMessage(branch.Id, context.Id, context.Epoch, default, [], null));
+            context.Outbox.Send(new GrantMessage(branch.Id, context.Id, context.Epoch, default, [], null));
     }
 
     private bool TryPrepare(ParticipantBranch branch, PrepareMessage message)
@@ -208,24 +208,24 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
         var at = recorder.Resolved(new ResolvedRecord(branch.Id, commit, prepared.At));
         if (!commit)
             return;
-        context.Batches.Open.DurableMessages.Add(new AppliedMessage(branch.Id, context.Id));
+        context.Outbox.SendWhenDurable(new AppliedMessage(branch.Id, context.Id));
         decider.Apply(branch.Locked(prepared.Writes), at);
         // the commit came only once it was durable, and a later owner would learn of it
         if (!context.SharesOrder(branch.Id.Coordinator))
             Array.ForEach(branch.Heads, static head => head.Hot!.SafeAfter = 0);
     }
 
-    private void LetGo(ParticipantBranch branch)
+    private void ReleaseLocks(ParticipantBranch branch)
     {
         _branches.Remove(branch.Id);
         locks.Release(branch);
         _pool.Return(branch);
     }
 
-    private void Query(ParticipantBranch branch) => context.Output.Messages.Add(new QueryMessage(branch.Id, context.Id));
+    private void Query(ParticipantBranch branch) => context.Outbox.Send(new QueryMessage(branch.Id, context.Id));
 
     private void Refuse(TransactionId transaction, DaybookException why) =>
-        context.Output.Messages.Add(new VoteMessage(transaction, context.Id, why));
+        context.Outbox.Send(new VoteMessage(transaction, context.Id, why));
 
     private void Suspend(ParticipantBranch branch)
     {
@@ -235,12 +235,12 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
             context.Locks.Suspend(head, why);
     }
 
-    private void Returned(PartitionId coordinator)
+    private void OnCoordinatorAvailable(PartitionId coordinator)
     {
         if (!_withoutOwner.Remove(coordinator))
             return;
         foreach (var head in BranchesOf(coordinator, branch => branch.IsPrepared).SelectMany(branch => branch.Heads))
-            LockTable.Resume(head);
+            context.Locks.Resume(head);
     }
 
     private ParticipantBranch[] BranchesOf(PartitionId coordinator, Predicate<ParticipantBranch> which) =>

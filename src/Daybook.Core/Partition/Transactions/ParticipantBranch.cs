@@ -20,8 +20,8 @@ internal sealed class ParticipantBranch : Branch
     /// <summary>A participant does not know of other participants.</summary>
     public override PartitionId FirstPartition => Id.Coordinator;
 
-    /// <summary>Of the coordinator.</summary>
-    public Silence Silence;
+    /// <summary>When to query the coordinator again.</summary>
+    public ResendBackoff Resends;
 
     /// <summary>Makes this the branch of a transaction.</summary>
     public ParticipantBranch For(TransactionId id, ReadOnlyMemory<Target> targets)
@@ -33,6 +33,6 @@ internal sealed class ParticipantBranch : Branch
     public override void Clear()
     {
         base.Clear();
-        (IsGranted, IsPrepared, PreparedIn, PreparedSince, Silence) = (false, false, 0, 0, default);
+        (IsGranted, IsPrepared, PreparedIn, PreparedSince, Resends) = (false, false, 0, 0, default);
     }
 }

@@ -12,8 +12,16 @@ internal static class PreparedStates
     /// <returns>The writes, each with its state if that can be folded from the cached one.</returns>
     public static StreamWrite[] Complete(PartitionContext context, Branch branch, StreamWrite[] writes)
     {
-        if (Array.TrueForAll(writes, static write => write.StateIsKnown))
-            return writes;
+        foreach (ref readonly var write in writes.AsSpan())
+        {
+            if (!write.StateIsKnown)
+                return FoldUnknown(context, branch, writes);
+        }
+        return writes;
+    }
+
+    private static StreamWrite[] FoldUnknown(PartitionContext context, Branch branch, StreamWrite[] writes)
+    {
         var (complete, next) = (new StreamWrite[writes.Length], 0);
         for (var locked = branch.Locked(writes); locked.TryNext(out var head, out var write);)
             complete[next++] = write.StateIsKnown ? write : Fold(context, head, write);

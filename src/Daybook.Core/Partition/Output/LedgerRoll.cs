@@ -2,7 +2,7 @@ namespace Daybook.Core.Partition;
 
 /// <summary>
 /// Takes a journal from one ledger to the next: holds new inputs back, lets everything in flight become durable, has the next ledger
-/// listed, and goes on. Only between entries, so offsets stay dense and no later entry is ever durable before an earlier one.
+/// listed, and continues. Only between entries, so offsets stay dense and no later entry is ever durable before an earlier one.
 /// </summary>
 internal sealed class LedgerRoll(PartitionContext context)
 {
@@ -16,7 +16,7 @@ internal sealed class LedgerRoll(PartitionContext context)
     /// <summary>Begins a roll before the ledger is full; an empty one stays.</summary>
     public void Begin() => _isUnderWay |= context.Batches.LedgerBytes > 0;
 
-    /// <summary>Keeps an input for later while a roll is under way; news of the ledger passes.</summary>
+    /// <summary>Keeps an input for later while a roll is under way; notifications from the ledger pass.</summary>
     public bool Holds(PartitionInput input)
     {
         if (!_isUnderWay || input is EntryDurable or LedgerChanged)
@@ -33,7 +33,7 @@ internal sealed class LedgerRoll(PartitionContext context)
         if (_isUnderWay && !_isAskedFor && context.Batches.Last is null)
         {
             _isAskedFor = true;
-            context.Output.NextLedgerFrom = context.Batches.Open.Entry.Next;
+            context.Outbox.RollLedger();
         }
         return _isUnderWay;
     }

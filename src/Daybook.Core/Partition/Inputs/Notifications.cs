@@ -12,11 +12,11 @@ internal sealed class Tick : PartitionInput;
 /// <summary>The oldest entry in flight is durable.</summary>
 internal sealed class EntryDurable : PartitionInput;
 
-/// <summary>The ledger has been written to for long enough: the journal is to go on in another one,
+/// <summary>The ledger has been written to for long enough: the journal is to continue in another one,
 /// unless this one is still empty.</summary>
 internal sealed class LedgerAged : PartitionInput;
 
-/// <summary>The next ledger stands in the manifest: entries go there from now on.</summary>
+/// <summary>The next ledger is in the manifest: entries go there from now on.</summary>
 /// <param name="ledger">The ledger.</param>
 internal sealed class LedgerChanged(LedgerId ledger) : PartitionInput
 {
@@ -31,6 +31,14 @@ internal sealed class StateLoaded(StreamHead head, AggregateModel model, object?
     public AggregateModel Model { get; } = model;
 
     public object? State { get; } = state;
+
+    public DaybookException? Error { get; } = error;
+}
+
+/// <summary>Keys were loaded, or could not be.</summary>
+internal sealed class KeysLoaded(KeyLoad[] loads, DaybookException? error) : PartitionInput
+{
+    public KeyLoad[] Loads { get; } = loads;
 
     public DaybookException? Error { get; } = error;
 }
@@ -53,10 +61,10 @@ internal sealed class PeerUp(PartitionId peer, Epoch epoch) : PartitionInput
     public Epoch Epoch { get; } = epoch;
 }
 
-/// <summary>The key of a data subject was erased: states that hold personal data are folded anew.</summary>
+/// <summary>The key of a data subject was erased: states that hold personal data are folded again.</summary>
 internal sealed class SubjectForgotten : PartitionInput;
 
-/// <summary>The book goes on with another model. States that it would not make are forgotten; commands under way keep the model that they
+/// <summary>The book switches to another model. States that it would not make are forgotten; commands in flight keep the model that they
 /// began with.</summary>
 /// <param name="model">The model.</param>
 internal sealed class ModelChanged(BookModel model) : PartitionInput

@@ -2,7 +2,7 @@ using Daybook.Core.Log;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>The records that go into one journal entry, and what may leave the partition once that entry is durable.</summary>
+/// <summary>The records that go into one journal entry, and what the <see cref="Outbox"/> holds back for it.</summary>
 /// <param name="number">Counts up from 1 within an ownership.</param>
 /// <param name="entry">The entry being built.</param>
 internal sealed class Batch(long number, EntryBuilder entry)
@@ -12,17 +12,20 @@ internal sealed class Batch(long number, EntryBuilder entry)
 
     public EntryBuilder Entry { get; } = entry;
 
-    /// <summary>Answers that become true with this entry.</summary>
+    /// <summary>Replies that become true with this entry.</summary>
     public List<Reply> Replies { get; } = [];
 
     /// <summary>Requests that the records of this entry will answer.</summary>
     public List<RecordLookup> Lookups { get; } = [];
 
-    /// <summary>Messages that rest on this entry.</summary>
+    /// <summary>Messages that depend on this entry.</summary>
     public List<TransactionMessage> Messages { get; } = [];
 
     /// <summary>Messages that wait for durability even where the store keeps one order.</summary>
     public List<TransactionMessage> DurableMessages { get; } = [];
+
+    /// <summary>The requests that wait for this entry.</summary>
+    public IEnumerable<Request> Requests => Replies.Select(reply => reply.Request).Concat(Lookups.Select(lookup => lookup.Request));
 
     /// <summary>True when there is anything to write.</summary>
     public bool HasRecords => Entry.Count > 0;

@@ -5,8 +5,8 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// What a partition's machine wants done. The driver carries it out in this order: entries, then replies, lookups and loads in any, and
-/// messages last, once the ledger has accepted the entries. It clears each list that it has carried out.
+/// What the <see cref="Outbox"/> has released. The driver carries it out in this order: entries, then replies, lookups and loads in any
+/// order, and messages last, once the ledger has accepted the entries. It clears each list that it has carried out.
 /// </summary>
 internal sealed class PartitionOutput
 {
@@ -16,7 +16,7 @@ internal sealed class PartitionOutput
     /// <summary>Records before this offset are durable; null when that has not changed.</summary>
     public JournalOffset? Head { get; set; }
 
-    /// <summary>Answers to requests.</summary>
+    /// <summary>Replies that may be delivered.</summary>
     public List<Reply> Replies { get; } = [];
 
     /// <summary>Requests that their command's record answers.</summary>
@@ -24,6 +24,9 @@ internal sealed class PartitionOutput
 
     /// <summary>States to fold from durable events. Each is reported back as <see cref="StateLoaded"/>.</summary>
     public List<StateLoad> Loads { get; } = [];
+
+    /// <summary>Keys to load, together. They are reported back as <see cref="KeysLoaded"/>.</summary>
+    public List<KeyLoad> KeyLoads { get; } = [];
 
     /// <summary>Messages to other partitions. Each may be lost, doubled or late.</summary>
     public List<TransactionMessage> Messages { get; } = [];
@@ -40,19 +43,18 @@ internal sealed class PartitionOutput
 /// <param name="Bytes">The size of its snapshot.</param>
 internal sealed record LargeState(string Stream, int Bytes);
 
-/// <summary>The answer to a request.</summary>
-/// <param name="Request">The request.</param>
-/// <param name="Answer">The answer, or the <see cref="DaybookException"/> that stands for it.</param>
-/// <param name="IsFromMemory">True when no append proves it: it counts only while the lease is valid (invariant F4).</param>
-internal readonly record struct Reply(Request Request, object? Answer, bool IsFromMemory = false);
-
-/// <summary>A request that the record of a command answers: a retry, or a question for its outcome (invariant J5).</summary>
+/// <summary>A request that the record of a command answers: a retry, or a request for its outcome (invariant J5).</summary>
 /// <param name="Request">A <see cref="WriteRequest"/> or an <see cref="OutcomeRequest"/>.</param>
-/// <param name="Record">Where the record stands.</param>
-internal readonly record struct RecordLookup(Request Request, Location Record);
+/// <param name="Record">Where the record is.</param>
+internal readonly record struct RecordLookup(Request<Outcome> Request, Location Record);
 
 /// <summary>A state to be folded.</summary>
 /// <param name="Head">The stream.</param>
 /// <param name="View">What to fold: nothing changes it meanwhile.</param>
 /// <param name="Model">How it folds.</param>
 internal readonly record struct StateLoad(StreamHead Head, StreamView View, AggregateModel Model);
+
+/// <summary>Keys to be loaded.</summary>
+/// <param name="Request">The command that waits for them.</param>
+/// <param name="Missing">Names and loads them.</param>
+internal readonly record struct KeyLoad(WriteRequest Request, LoadNeededException Missing);

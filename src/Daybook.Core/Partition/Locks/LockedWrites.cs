@@ -16,7 +16,7 @@ internal ref struct LockedWrites(ReadOnlySpan<StreamHead> heads, ReadOnlySpan<St
     public readonly int Count => _writes.Length;
 
     /// <summary>Whether each write begins where its stream ends. One that was decided on an earlier version does not.</summary>
-    public readonly bool Follow()
+    public readonly bool MatchCurrentVersions()
     {
         for (var rest = this; rest.TryNext(out var head, out var write);)
         {

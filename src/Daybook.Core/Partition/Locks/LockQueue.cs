@@ -20,21 +20,21 @@ internal enum WaiterKind
 /// hold none: its wait also delays all that wait for its other streams (Tian et al., Contention-Aware Lock Scheduling for Transactional
 /// Databases, VLDB 2018). A request behind such a transaction stays behind it.
 /// </summary>
-internal sealed class LockQueue
+internal sealed class LockQueue<TWaiter>
 {
     /// <summary>How many transactions may overtake one waiter. In a simulation of transfers, more did not raise the throughput.</summary>
     public const int MostOvertaking = 8;
 
-    private readonly Queue<object> _holdingOthers = [];
-    private readonly Queue<(object Waiter, long Due)> _rest = []; // due when _served has reached it
+    private readonly Queue<TWaiter> _holdingOthers = [];
+    private readonly Queue<(TWaiter Waiter, long Due)> _rest = []; // due when _served has reached it
     private long _served;
 
     public int Count => _holdingOthers.Count + _rest.Count;
 
     /// <summary>All waiters, in no particular order.</summary>
-    public IEnumerable<object> All => _holdingOthers.Concat(_rest.Select(static waiting => waiting.Waiter));
+    public IEnumerable<TWaiter> All => _holdingOthers.Concat(_rest.Select(static waiting => waiting.Waiter));
 
-    public void Enqueue(object waiter, WaiterKind kind)
+    public void Enqueue(TWaiter waiter, WaiterKind kind)
     {
         if (kind == WaiterKind.TransactionHoldingOthers)
             _holdingOthers.Enqueue(waiter);
@@ -43,7 +43,7 @@ internal sealed class LockQueue
     }
 
     /// <summary>Takes the waiter whose turn is next.</summary>
-    public bool TryDequeue([NotNullWhen(true)] out object? waiter)
+    public bool TryDequeue([MaybeNullWhen(false)] out TWaiter waiter)
     {
         if (_rest.TryPeek(out var first) && (first.Due <= _served || _holdingOthers.Count == 0))
         {

@@ -3,28 +3,29 @@ using Daybook.Core.Log;
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// Which request or transaction holds which stream, and which wait for it (<see cref="LockQueue"/>). It grants nothing by itself: a holder
-/// that gives a stream back asks <see cref="TryNext"/> for those whose turn has come.
+/// Which request or transaction holds which stream, and which wait for it (<see cref="LockQueue{TWaiter}"/>). It calls nobody back:
+/// after a release, <see cref="TryNext"/> returns the waiters whose turn has come.
 /// </summary>
 internal sealed class LockTable(StateCache cache)
 {
     private readonly Queue<LockGrant> _refused = [];
     private readonly Queue<StreamHead> _released = [];
+    private readonly List<StreamLock> _locks = []; // by number, in use or not
     private readonly Stack<StreamLock> _unused = [];
 
     /// <summary>All that hold a stream or wait for one.</summary>
-    public IEnumerable<object> Holders => cache.Hot.Select(LockOf).OfType<StreamLock>()
-        .SelectMany(held => held.Holder is { } holder ? held.Waiting.All.Prepend(holder) : held.Waiting.All);
+    public IEnumerable<LockHolder> Holders => cache.Hot.Select(LockOf).OfType<StreamLock>()
+        .SelectMany(held => held.Waiting.All.Prepend(held.Holder)).Where(holder => !holder.IsNobody);
 
     /// <summary>How many wait for a stream.</summary>
     public int Waiting { get; private set; }
 
     /// <summary>The streams that others wait for, with what holds them and how many wait.</summary>
-    public IEnumerable<(StreamHead Head, object? Holder, int Waiting)> Waits =>
+    public IEnumerable<(StreamHead Head, LockHolder Holder, int Waiting)> Waits =>
         from head in cache.Hot let held = LockOf(head) where held is { Waiting.Count: > 0 } select (head, held.Holder, held.Waiting.Count);
 
-    /// <summary>What holds a stream; null when nothing does.</summary>
-    public static object? HolderOf(StreamHead head) => LockOf(head)?.Holder;
+    /// <summary>Who holds a stream.</summary>
+    public LockHolder HolderOf(StreamHead head) => LockOf(head)?.Holder ?? default;
 
     /// <summary>Takes a stream, or waits for it.</summary>
     /// <param name="head">The stream.</param>
@@ -32,13 +33,13 @@ internal sealed class LockTable(StateCache cache)
     /// <param name="kind">Decides its place among the waiters.</param>
     /// <returns>True when it is taken; else <see cref="TryNext"/> will name the holder, with the stream or with the reason why it cannot
     /// have it.</returns>
-    public bool TryTake(StreamHead head, object holder, WaiterKind kind = WaiterKind.Request)
+    public bool TryTake(StreamHead head, LockHolder holder, WaiterKind kind = WaiterKind.Request)
     {
         if (LockOf(head) is not { } held)
         {
-            held = _unused.TryPop(out var unused) ? unused : new StreamLock();
+            held = _unused.TryPop(out var unused) ? unused : NewLock();
             held.Holder = holder;
-            cache.Warm(head).Lock = held;
+            cache.Warm(head).Lock = held.Number;
             return true;
         }
         if (held.Suspended is { } why)
@@ -51,12 +52,12 @@ internal sealed class LockTable(StateCache cache)
         return false;
     }
 
-    /// <summary>Gives a stream back, if the holder has it.</summary>
-    public void Release(StreamHead head, object holder)
+    /// <summary>Releases a stream, if the holder has it.</summary>
+    public void Release(StreamHead head, LockHolder holder)
     {
-        if (LockOf(head) is not { } held || !ReferenceEquals(held.Holder, holder))
+        if (LockOf(head) is not { } held || !held.Holder.Is(holder))
             return;
-        (held.Holder, held.Suspended) = (null, null);
+        (held.Holder, held.Suspended) = (default, null);
         if (head.Hot!.IsOutdated)
             head.Hot.Unload();
         if (held.Waiting.Count > 0)
@@ -65,14 +66,14 @@ internal sealed class LockTable(StateCache cache)
             Remove(head, held);
     }
 
-    /// <summary>Has another hold a stream in the place of its holder.</summary>
-    public static void Pass(StreamHead head, object holder)
+    /// <summary>Transfers the lock.</summary>
+    public void Transfer(StreamHead head, LockHolder holder)
     {
         if (LockOf(head) is { } held)
             held.Holder = holder;
     }
 
-    /// <summary>Nobody knows when the holder will give a stream back: all that wait for it, and all that come later, are refused.</summary>
+    /// <summary>Fails all present and future waiters, because nobody knows when the holder will release the stream.</summary>
     public void Suspend(StreamHead head, DaybookException why)
     {
         if (LockOf(head) is not { } held)
@@ -83,8 +84,8 @@ internal sealed class LockTable(StateCache cache)
             _refused.Enqueue(new LockGrant(waiter, head, why));
     }
 
-    /// <summary>The holder of a suspended stream will give it back in time: others may wait for it again.</summary>
-    public static void Resume(StreamHead head)
+    /// <summary>The holder of a suspended stream will release it in time: others may wait for it again.</summary>
+    public void Resume(StreamHead head)
     {
         if (LockOf(head) is { } held)
             held.Suspended = null;
@@ -97,7 +98,7 @@ internal sealed class LockTable(StateCache cache)
             return true;
         while (_released.TryDequeue(out var head))
         {
-            if (LockOf(head) is not { Holder: null } held)
+            if (LockOf(head) is not { Holder.IsNobody: true } held)
                 continue;
             if (held.Waiting.TryDequeue(out held.Holder))
             {
@@ -110,24 +111,25 @@ internal sealed class LockTable(StateCache cache)
         return false;
     }
 
+    private StreamLock NewLock()
+    {
+        _locks.Add(new StreamLock(_locks.Count + 1));
+        return _locks[^1];
+    }
+
     private void Remove(StreamHead head, StreamLock held)
     {
-        head.Hot!.Lock = null;
+        head.Hot!.Lock = 0;
         _unused.Push(held);
     }
 
-    private static StreamLock? LockOf(StreamHead head) => (StreamLock?)head.Hot?.Lock;
+    private StreamLock? LockOf(StreamHead head) => head.Hot is { IsLocked: true } hot ? _locks[hot.Lock - 1] : null;
 
-    private sealed class StreamLock
+    private sealed class StreamLock(int number)
     {
-        public readonly LockQueue Waiting = new();
-        public object? Holder;
+        public readonly int Number = number;
+        public readonly LockQueue<LockHolder> Waiting = new();
+        public LockHolder Holder;
         public DaybookException? Suspended;
     }
 }
-
-/// <summary>The end of a wait for a stream.</summary>
-/// <param name="Holder">The request, or the branch of a transaction, that waited.</param>
-/// <param name="Head">The stream.</param>
-/// <param name="Refusal">Why it cannot have the stream; null when it has it now.</param>
-internal readonly record struct LockGrant(object Holder, StreamHead Head, DaybookException? Refusal);
