@@ -1,4 +1,3 @@
-using Daybook.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -29,5 +28,5 @@ internal static class ServedBook
     public static DaybookHttpOptions? OptionsOf(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<DaybookHttpOptions>();
 
     private static IBookHost? HostOf(HttpContext context) =>
-        IBookHost.Of(Of(context)) ?? context.RequestServices.GetKeyedService<HostedBook>(OptionsOf(context)?.Book);
+        IBookHost.Of(Of(context)) ?? context.RequestServices.GetKeyedService<IBookHost>(OptionsOf(context)?.Book);
 }

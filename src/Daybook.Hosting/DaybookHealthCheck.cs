@@ -7,21 +7,11 @@ namespace Daybook.Hosting;
 /// a projection is stopped; yellow while one is parked (J9). The data name every partition and every projection that is not well, and
 /// the process that owns the book where that is known.
 /// </summary>
-internal sealed class DaybookHealthCheck(HostedBook hosted) : IHealthCheck
+internal sealed class DaybookHealthCheck(IBookHost host) : BookHealthCheck(host)
 {
     private static readonly TimeSpan s_stalled = TimeSpan.FromSeconds(10);
 
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
-    {
-        try
-        {
-            return Task.FromResult(Check(hosted.Opened));
-        }
-        catch (DaybookException e)
-        {
-            return Task.FromResult(HealthCheckResult.Unhealthy(e.Message));
-        }
-    }
+    protected override Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken) => Task.FromResult(Check(book));
 
     private static HealthCheckResult Check(Book book)
     {
@@ -43,32 +33,24 @@ internal sealed class DaybookHealthCheck(HostedBook hosted) : IHealthCheck
     private static string? Reason(IReadOnlyList<PartitionStatus> partitions) => partitions.FirstOrDefault(p => p.Error is not null)?.Error;
 }
 
-/// <summary>Whether the book gets on (<see cref="ProgressWatch"/>). For alerts: a process that fails this check may still take commands.
-/// A standby passes it.</summary>
-internal sealed class DaybookProgressCheck(HostedBook hosted, ProgressWatch watch) : IHealthCheck
+/// <summary>Whether the book makes progress (<see cref="ProgressWatch"/>). For alerts: a process that fails this check may still take
+/// commands. A standby passes it.</summary>
+internal sealed class DaybookProgressCheck(IBookHost host, ProgressWatch watch, CopyWatch copyWatch) : BookHealthCheck(host)
 {
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    protected override Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken)
     {
-        try
-        {
-            var book = hosted.Opened;
-            var stuck = watch.Look(book.Partitions, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToDictionary();
-            if (stuck.Count == 0)
-                return CheckDataAsync(book, cancellationToken);
-            return Task.FromResult(HealthCheckResult.Unhealthy(ProgressWatch.Summary(stuck.Count),
-                data: book.Findings.Describe().Concat(stuck).ToDictionary()));
-        }
-        catch (DaybookException e)
-        {
-            return Task.FromResult(HealthCheckResult.Unhealthy(e.Message));
-        }
+        var stuck = watch.Look(book.Partitions, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToDictionary();
+        return stuck.Count == 0
+            ? CheckDataAsync(book, cancellationToken)
+            : Task.FromResult(HealthCheckResult.Unhealthy(ProgressWatch.Summary(stuck.Count),
+                data: ProgressWatch.FindingsOf(book).Concat(stuck).ToDictionary()));
     }
 
     /// <summary>Missing copies, missing keys and unique conflicts are only degraded: another process would serve no better.</summary>
     private async Task<HealthCheckResult> CheckDataAsync(Book book, CancellationToken cancellationToken)
     {
-        var copies = await hosted.Copies.CheckAsync(book, cancellationToken).ConfigureAwait(false);
-        if (book.Findings.Describe() is not { Count: > 0 } found)
+        var copies = await copyWatch.CheckAsync(book, cancellationToken).ConfigureAwait(false);
+        if (ProgressWatch.FindingsOf(book) is not { Count: > 0 } found)
             return copies;
         var problems = string.Join(" ", found.Select(each => $"The {each.Key} {each.Value}"));
         return HealthCheckResult.Degraded(copies.Status == HealthStatus.Healthy ? problems : $"{problems} {copies.Description}",
@@ -77,19 +59,26 @@ internal sealed class DaybookProgressCheck(HostedBook hosted, ProgressWatch watc
 }
 
 /// <summary>Whether the process runs its book at all, be it as a standby. Red means that only a new start can help.</summary>
-internal sealed class DaybookLiveCheck(HostedBook hosted) : IHealthCheck
+internal sealed class DaybookLiveCheck(IBookHost host) : BookHealthCheck(host)
+{
+    protected override Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken) => Task.FromResult(
+        HealthCheckResult.Healthy(book.Partitions.All(p => p.Error is null) ? "The book is owned here." : "The book stands by."));
+}
+
+/// <summary>A check that is unhealthy while the book is not open.</summary>
+internal abstract class BookHealthCheck(IBookHost host) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         try
         {
-            return Task.FromResult(hosted.Opened.Partitions.All(p => p.Error is null)
-                ? HealthCheckResult.Healthy("The book is owned here.")
-                : HealthCheckResult.Healthy("The book stands by."));
+            return CheckAsync(host.Local!, cancellationToken);
         }
         catch (DaybookException e)
         {
             return Task.FromResult(HealthCheckResult.Unhealthy(e.Message));
         }
     }
+
+    protected abstract Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken);
 }

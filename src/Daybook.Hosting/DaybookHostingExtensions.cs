@@ -1,6 +1,6 @@
 using Daybook.Projections;
+using Daybook.Terminals;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -49,52 +49,40 @@ public static class DaybookHostingExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(configure);
         var services = builder.Services;
-        if (services.Any(service => service.ServiceType == typeof(HostedBook) && Equals(service.ServiceKey, key)))
+        if (services.Any(service => service.ServiceType == typeof(CopyWatch) && Equals(service.ServiceKey, key)))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{nameof(AddDaybook)} was called twice {(key is null ? "without a key" : $"with the key '{key}'")}. Put all handlers " +
                 $"and projections of a book into one call, or give a second book a key of its own: " +
                 $"builder.{nameof(AddDaybook)}(\"stock\", …).");
         var book = new DaybookBuilder();
         configure(book);
-        if (key is not null)
-            book.Seams = Observed(book.Seams, key);
-        services.TryAddSingleton(TimeProvider.System);
-        services.AddKeyedSingleton(key, (provider, _) =>
-            new HostedBook(book, provider, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>()));
-        services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<HostedBook>(key));
-        book.AddToHost(services, key);
-        services.AddKeyedSingleton(key, (_, _) => book.BuildModel());
-        services.AddKeyedSingleton(key, (_, _) => book.Setup.BuildCatalog());
-        services.AddKeyedSingleton<IDaybook>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));
-        services.AddKeyedSingleton<IReadModelSource>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));
-        services.AddKeyedSingleton<IBookHost>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));
-        services.AddKeyedSingleton<IBookStatus>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key));
-        services.AddKeyedSingleton<IEventStore>(key, (provider, _) => provider.GetRequiredKeyedService<HostedBook>(key).Streams);
-        services.AddKeyedSingleton<IProjections>(key,
-            (provider, _) => new HostedProjections(provider.GetRequiredKeyedService<HostedBook>(key)));
-        services.AddKeyedSingleton<IPersonalData>(key,
-            (provider, _) => new HostedPersonalData(provider.GetRequiredKeyedService<HostedBook>(key)));
-        book.AddReadModels(services, key);
+        services.AddSingleton<IHostedService>(provider => new HostedBook(provider.GetRequiredKeyedService<BookHost>(key)));
+        book.Setup.RegisterBook(services, key, LoggerOf);
         AddHealthChecks(services, key);
         return builder;
     }
 
-    private static Func<IServiceProvider?, BookSeams> Observed(Func<IServiceProvider?, BookSeams> seams, string key) =>
-        services => seams(services) with { ObservedAs = key };
+    private static ILogger LoggerOf(IServiceProvider services) =>
+        TerminalText.Escaping(services.GetRequiredService<ILoggerFactory>().CreateLogger<HostedBook>());
 
     private static void AddHealthChecks(IServiceCollection services, string? key)
     {
         var name = key is null ? "daybook" : $"daybook-{key}";
-        services.AddKeyedSingleton(key, (provider, _) => new ProgressWatch(provider.GetRequiredService<TimeProvider>()));
-        services.AddSingleton<IHostedService>(provider => new ProgressLog(provider.GetRequiredKeyedService<HostedBook>(key),
-            provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>().CreateLogger<ProgressLog>()));
+        services.AddKeyedSingleton(key, (provider, _) => new ProgressWatch(Time(provider)));
+        services.AddKeyedSingleton(key, (provider, _) => new CopyWatch(Time(provider), LoggerOf(provider),
+            provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None));
+        services.AddSingleton<IHostedService>(provider =>
+            new ProgressLog(Host(provider), Time(provider), provider.GetRequiredService<ILoggerFactory>().CreateLogger<ProgressLog>()));
         services.AddHealthChecks()
-            .Add(new HealthCheckRegistration(name, provider => new DaybookHealthCheck(provider.GetRequiredKeyedService<HostedBook>(key)),
-                null, ["ready"]))
-            .Add(new HealthCheckRegistration($"{name}-live",
-                provider => new DaybookLiveCheck(provider.GetRequiredKeyedService<HostedBook>(key)), null, ["live"]))
-            .Add(new HealthCheckRegistration($"{name}-progress", provider => new DaybookProgressCheck(
-                provider.GetRequiredKeyedService<HostedBook>(key), provider.GetRequiredKeyedService<ProgressWatch>(key)), null,
-                ["progress"]));
+            .Add(new HealthCheckRegistration(name, provider => new DaybookHealthCheck(Host(provider)), null, ["ready"]))
+            .Add(new HealthCheckRegistration($"{name}-live", provider => new DaybookLiveCheck(Host(provider)), null, ["live"]))
+            .Add(new HealthCheckRegistration($"{name}-progress", Progress, null, ["progress"]));
+
+        IBookHost Host(IServiceProvider provider) => provider.GetRequiredKeyedService<IBookHost>(key);
+
+        IHealthCheck Progress(IServiceProvider provider) => new DaybookProgressCheck(
+            Host(provider), provider.GetRequiredKeyedService<ProgressWatch>(key), provider.GetRequiredKeyedService<CopyWatch>(key));
+
+        static TimeProvider Time(IServiceProvider provider) => provider.GetRequiredService<TimeProvider>();
     }
 }

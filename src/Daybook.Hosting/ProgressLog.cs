@@ -8,7 +8,7 @@ namespace Daybook.Hosting;
 /// Logs what the <c>progress</c> check finds, even if nothing probes it: when work gets stuck, once a minute while it is, and when it
 /// continues. Partitions without an owner are left out; they log their own failures, and a standby owns none.
 /// </summary>
-internal sealed partial class ProgressLog(HostedBook hosted, TimeProvider time, ILogger<ProgressLog> logger) : IHostedService, IDisposable
+internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILogger<ProgressLog> logger) : IHostedService, IDisposable
 {
     private const int MostNamed = 5;
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(10);
@@ -35,7 +35,7 @@ internal sealed partial class ProgressLog(HostedBook hosted, TimeProvider time, 
     {
         try
         {
-            var book = hosted.Opened;
+            var book = host.Local!;
             var owned = book.Partitions.Where(partition => partition.IsOwned).ToList();
             var stuck = _watch.Look(owned, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToList();
             if (stuck.Count == 0 && _stuck.End(out var episode))

@@ -1,4 +1,3 @@
-using Daybook.Core.Features;
 using Daybook.Projections;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -33,12 +32,8 @@ internal static class ProjectionHealth
         ? $"reaction {id.Name[ProjectionId.ReactionPrefix.Length..]}"
         : $"projection {id.Name}";
 
-    private static bool IsRed(ProjectionStatus status) => (status.IsOverdue && !HasLateTimers(status))
+    private static bool IsRed(ProjectionStatus status) => (status.IsOverdue && !ProgressWatch.HasLateTimers(status))
         || status is { State: ProjectionState.Stopped } or { State: ProjectionState.Parked, ParkedAt: null };
-
-    /// <summary>They fail the progress check only: one unreachable service must not take all nodes out of the load balancer.</summary>
-    private static bool HasLateTimers(ProjectionStatus status) =>
-        status.Projection.Name == TimerWriter.Id.Name && status.State == ProjectionState.Retrying;
 
     private static string TextOf(ProjectionStatus status) => status.State is ProjectionState.Running or ProjectionState.CatchingUp
         ? $"lacks {status.Skipped} events that were skipped; rebuild it to have them"

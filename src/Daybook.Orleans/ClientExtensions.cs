@@ -1,13 +1,9 @@
-using Daybook.Core.Partition;
 using Daybook.Hosting;
-using Daybook.Orleans.Clients;
 using Daybook.Orleans.Grains;
 using Daybook.Orleans.Partitions;
 using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.Orleans;
 
@@ -39,28 +35,22 @@ public static class ClientExtensions
                 $"{nameof(AddDaybookClient)} is for hosts that are no silo.");
         var book = new DaybookBuilder().Configure(options => options.MaxRequestsInFlight = RequestsInFlight);
         configure(book);
-        if (book.DocumentTypes.Count > 0 && !book.HasProjectionSink)
+        if (book.DocumentTypes.Count > 0 && !book.Setup.HasProjectionSink)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "A client reads the documents of projections where the silos write them: call UsePostgresProjections(…) as they do.");
-        services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton<SendLog>();
         services.AddSingleton(provider => new GrainNetwork(
             provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<SendLog>()));
         OtherErrorsCodec.AddTo(services);
-        services.AddSingleton<IPartitionMover, GrainMover>();
-        services.AddSingleton(provider => new ClientBook(
-            book, provider, provider.GetRequiredService<GrainNetwork>(), provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<ILoggerFactory>()));
-        services.AddHostedService(provider => provider.GetRequiredService<ClientBook>());
-        services.AddSingleton(_ => book.BuildModel());
-        services.AddSingleton(_ => book.Setup.BuildCatalog());
-        services.AddSingleton<IDaybook>(provider => provider.GetRequiredService<ClientBook>());
-        services.AddSingleton<IEventStore>(provider => provider.GetRequiredService<ClientBook>().Streams);
-        services.AddSingleton<IProjections>(provider => provider.GetRequiredService<ClientBook>());
-        services.AddSingleton<IReadModelSource>(provider => provider.GetRequiredService<ClientBook>());
-        services.AddSingleton<IBookHost>(provider => provider.GetRequiredService<ClientBook>());
-        book.AddReadModels(services, null);
+        services.AddHostedService(provider => new HostedBook(provider.GetRequiredService<BookHost>()));
+        book.Setup.RegisterClient(services, provider => provider.GetRequiredService<GrainNetwork>(), DescribeAsync);
         return builder;
+    }
+
+    private static async Task<(Guid Book, int Partitions)> DescribeAsync(IServiceProvider services)
+    {
+        var described = await services.GetRequiredService<IGrainFactory>().GetGrain<IRelayGrain>(0).DescribeAsync().ConfigureAwait(false);
+        return (described.Book, described.Partitions);
     }
 }

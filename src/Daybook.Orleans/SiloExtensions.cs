@@ -1,6 +1,3 @@
-using Daybook.Core.Partition;
-using Daybook.Core.Rpc;
-using Daybook.Hosting;
 using Daybook.Orleans.Caching;
 using Daybook.Orleans.Grains;
 using Daybook.Orleans.Partitions;
@@ -17,9 +14,6 @@ namespace Daybook.Orleans;
 /// <summary>Puts a book on a cluster of silos.</summary>
 public static class SiloExtensions
 {
-    /// <summary>Sending an entry to three bookies and flushing it there costs more than deciding many records.</summary>
-    private const int LeastPipelinedRecords = 16;
-
     /// <summary>
     /// Spreads the partitions of the book over the silos of the cluster that the host belongs to (<c>UseOrleans</c>). Each silo owns some;
     /// any of them takes any command, and sends it to the owner. The store must be one that several machines reach, such as that of
@@ -31,32 +25,23 @@ public static class SiloExtensions
     public static DaybookBuilder OnSilos(this DaybookBuilder book)
     {
         ArgumentNullException.ThrowIfNull(book);
-        book.Seams = services =>
-        {
-            var network = ServiceOf<SiloNetwork>(services);
-            return new BookSeams
-            {
-                Network = network,
-                Transport = codec => new NetworkTransport(network, codec),
-                CachePeers = ServiceOf<SiloCache>(services),
-                Limits = static limits => limits with { LeastPipelinedRecords = LeastPipelinedRecords },
-            };
-        };
-        book.AddToHost += (services, key) =>
+        book.Setup.JoinCluster(ServiceOf<SiloNetwork>, ServiceOf<SiloCache>);
+        book.Setup.AddServices((services, key) =>
         {
             if (key is not null)
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"The book '{key}' cannot be spread over silos: a cluster has one book. Add it without a key, or keep it on one " +
                     "machine.");
             AddTo(services, book);
-        };
+        });
         return book;
     }
 
     private static void AddTo(IServiceCollection services, DaybookBuilder book)
     {
-        services.AddSingleton(
-            provider => new SiloPartitions(provider.GetRequiredService<HostedBook>(), book.Options.Partitions, book.Scheduler));
+        services.AddSingleton(provider => new SiloPartitions(
+            provider.GetRequiredService<IBookHost>(), book.Setup.Options.Partitions, book.Scheduler,
+            provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton<SendLog>();
         services.AddSingleton(provider => new GrainNetwork(
             provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),
@@ -65,7 +50,6 @@ public static class SiloExtensions
         services.AddSingleton<BookSilos>();
         services.AddSingleton<IGrainPropertiesProvider, BookSiloMark>();
         OtherErrorsCodec.AddTo(services);
-        services.AddSingleton<IPartitionMover, GrainMover>();
         services.AddSingleton<SiloCache>();
         services.AddGrainService<CacheService>();
         services.AddSingleton<RemoteSilos>();

@@ -177,7 +177,7 @@ public sealed class ToolTests
     public async Task Quarantined_command_of_a_plugin_is_found_through_a_node()
     {
         await using var shop = await RunningShop.StartAsync(configure: book =>
-            book.AddToHost += (services, key) => services.AddKeyedSingleton<IPlugins>(key, new FailingPlugin()));
+            book.Setup.AddServices((services, key) => services.AddKeyedSingleton<IPlugins>(key, new FailingPlugin())));
         var (code, output) = await RunAsync("plugins", "list", "--book", Node(shop));
         Assert.Equal(1, code);
         Assert.Matches("stock +1\\.2 +Add, Take +Take: less than nothing", output);

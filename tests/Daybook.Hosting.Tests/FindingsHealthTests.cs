@@ -24,7 +24,7 @@ public sealed class FindingsHealthTests
         await using var host = await StartAsync(typeof(Handlers), older);
         await ExpectDegradedAsync(host, "key store", "'guest/2'");
 
-        await ((IOpenedBook)host.Book).Opened.PersonalData.ForgetAsync(StreamId.For("guest", "2"));
+        await IBookHost.Of(host.Book)!.Local!.PersonalData.ForgetAsync(StreamId.For("guest", "2"));
         Assert.Equal(HealthStatus.Healthy, (await host.HealthAsync("progress")).Status);
     }
 

@@ -49,7 +49,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     internal BookModel Model => _client.Models.Now;
 
     /// <summary>The projections: their progress, and what is to be done with parked ones.</summary>
-    public IProjections Projections => field ??= new RoutedProjections(_projections, _client);
+    public IProjections Projections => field ??= new RoutedProjections(this);
 
     /// <summary>What its events have about whom, and how somebody is forgotten.</summary>
     public IPersonalData PersonalData { get; internal set; } = null!;
@@ -192,6 +192,8 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     }
 
     Book IBookHost.Local => this;
+
+    IPartitionNetwork? IBookHost.Network => Node.Network;
 
     ReadModels IBookHost.ReadModels => ReadModels;
 

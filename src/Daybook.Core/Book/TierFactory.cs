@@ -1,7 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
-using Daybook.Tiering;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;

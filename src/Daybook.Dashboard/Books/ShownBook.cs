@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Core.Partition;
 using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -26,7 +25,7 @@ internal sealed class ShownBook(IServiceProvider services, string? key)
     public ISupervisedSink? Builds => ServiceOf<IReadModelSource>()?.Builds;
 
     /// <summary>Moves its partitions; null in a book that one process owns.</summary>
-    public IPartitionMover? Mover => ServiceOf<IPartitionMover>();
+    public IPartitionNetwork? Mover => ServiceOf<IBookHost>()?.Network;
 
     /// <summary>A service of the book that it may have or not.</summary>
     public T? ServiceOf<T>()

@@ -1,4 +1,3 @@
-using Daybook.Tiering;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using Orleans.Services;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Daybook.Orleans.Partitions;
-using Daybook.Tiering;
 using Orleans.Runtime.Services;
 
 namespace Daybook.Orleans.Caching;

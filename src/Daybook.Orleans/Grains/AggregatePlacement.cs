@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Daybook.Orleans.Partitions;
 using Orleans.Metadata;
 using Orleans.Placement;
@@ -57,11 +56,11 @@ internal sealed class AggregateDirector(SiloPartitions partitions, BookSilos boo
     /// <summary>The places are many to compute, and silos change rarely.</summary>
     private SiloAddress[] PlacesOn(SiloAddress[] silos)
     {
-        var moved = partitions.Moved.Now;
+        var moved = partitions.Node.Moved;
         if (_last is not { } last || last.Moved != moved || !last.Silos.AsSpan().SequenceEqual(silos))
             _last = last = new Placed(silos, moved, PartitionPlaces.Of(partitions.Count, silos, moved));
         return last.Places;
     }
 
-    private sealed record Placed(SiloAddress[] Silos, ImmutableSortedDictionary<int, string> Moved, SiloAddress[] Places);
+    private sealed record Placed(SiloAddress[] Silos, IReadOnlyDictionary<int, string> Moved, SiloAddress[] Places);
 }

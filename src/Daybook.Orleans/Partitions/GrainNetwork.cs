@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Partitions;
@@ -43,14 +42,29 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
 
     public IPartitionGrain GrainOf(PartitionId partition) => LinkTo(partition).Grain;
 
-    public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] question, TimeSpan patience)
+    public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
     {
-        var (letter, answer) = _open.Add(partition, question, patience);
+        var (letter, answer) = _open.Add(partition, request, timeout);
         LinkTo(partition).Questions.Add(letter);
         return new ValueTask<byte[]>(answer);
     }
 
     public void Send(PartitionId to, byte[] message) => LinkTo(to).Messages.Add(message);
+
+    public async ValueTask MoveAsync(PartitionId partition, PartitionId beside, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _grains.GetGrain<IRelayGrain>(0).MoveAsync(partition.Value, beside.Value).WaitAsync(cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is OrleansException or TimeoutException)
+        {
+            throw new DaybookException(ErrorCode.Unavailable,
+                $"The silo that has partition {beside} does not answer, so it is not known whether partition {partition} moves " +
+                $"there: {e.Message}", e);
+        }
+    }
 
     public Task AnswerAsync(Letter[] answers)
     {

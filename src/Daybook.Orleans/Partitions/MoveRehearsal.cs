@@ -33,8 +33,7 @@ internal sealed class MoveRehearsal(IGrainFactory grains, BookSilos silos, SiloP
     public async Task<IRehearsalGrain[]> RunWithAsync(SiloAddress other)
     {
         var moved = await Task.WhenAll(MoveAsync(silos.Self, other), MoveAsync(other, silos.Self)).ConfigureAwait(false);
-        foreach (var aggregate in partitions.Book.Model.Aggregates)
-            _ = aggregate.Fingerprint; // computed at its first use
+        partitions.Node.WarmUp();
         return moved;
     }
 

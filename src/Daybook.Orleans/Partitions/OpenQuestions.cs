@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Common;
-using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Partitions;
@@ -66,8 +64,7 @@ internal sealed class OpenQuestions(Scheduler scheduler, TimeProvider time)
     {
         var usual = Volatile.Read(ref _usualTicks);
         Volatile.Write(ref _usualTicks, usual + ((time.GetElapsedTime(question.Since).Ticks - usual) / Smoothing));
-        var decoder = new RecordDecoder(answer);
-        if (question.IsRepeated && MessageBodies.ReadError(ref decoder) is { } error)
+        if (question.IsRepeated && BookNode.ErrorOf(answer) is { } error)
             question.Answer.TrySetException(new InDoubtException(error.Code,
                 $"The answer to a question was lost on the way. It was sent again, and failed: {error.Message}"));
         else

@@ -30,7 +30,7 @@ internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos, SendL
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        Stay = new Stay(silo.Book.Time);
+        Stay = new Stay(silo.Time);
         silo.Take(Partition, this);
         return Task.CompletedTask;
     }
@@ -42,7 +42,8 @@ internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos, SendL
 
     public Task<BookDescription> DescribeAsync() => Task.FromResult(silo.Describe());
 
-    public Task BringAsync(int partition) => silo.Moved.MoveAsync(new PartitionId(partition), silos.Self, silos.Active()).AsTask();
+    public Task BringAsync(int partition) => silo.Node.RecordMoveAsync(
+        new PartitionId(partition), PartitionPlaces.AddressOf(silos.Self), silos.Active().Select(PartitionPlaces.AddressOf)).AsTask();
 
     public Task AskAsync(IAnswers asker, Letter[] questions)
     {

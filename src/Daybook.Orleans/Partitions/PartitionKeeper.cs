@@ -94,10 +94,9 @@ internal sealed partial class PartitionKeeper(
         if (!silos.Contains(book.Self))
             return;
         await rehearsal.RunAsync(silos).ConfigureAwait(false);
-        await partitions.Moved.RefreshAsync(stopping).ConfigureAwait(false);
-        if (partitions.Moved.Damage is { } damage && _damage.Observe(out _))
+        if (await partitions.Node.RefreshMovedAsync(stopping).ConfigureAwait(false) is { } damage && _damage.Observe(out _))
             LogDamaged(damage.Message);
-        var places = partitions.Places = PartitionPlaces.Of(partitions.Count, silos, partitions.Moved.Now);
+        var places = partitions.Places = PartitionPlaces.Of(partitions.Count, silos, partitions.Node.Moved);
         var (missing, moving) = (new List<PartitionId>(), new List<Task>());
         for (var i = 0; i < places.Length; i++)
         {
@@ -126,7 +125,7 @@ internal sealed partial class PartitionKeeper(
         await scheduler.CancelAsync(patience).ConfigureAwait(false);
         var others = book.Active();
         others.Remove(book.Self);
-        var places = others.Count > 0 ? PartitionPlaces.Of(partitions.Count, others, partitions.Moved.Now) : null;
+        var places = others.Count > 0 ? PartitionPlaces.Of(partitions.Count, others, partitions.Node.Moved) : null;
         await Task.WhenAll(partitions.Active.Select(active => MoveAsync(active.Key, active.Value, places?[active.Key.Value])))
             .ConfigureAwait(false);
     }

@@ -19,6 +19,6 @@ internal sealed class PartitionDirector(SiloPartitions silo, BookSilos book) : I
     {
         var silos = book.Among(context.GetCompatibleSilos(target));
         var partition = (int)target.GrainIdentity.GetIntegerKey();
-        return Task.FromResult(PartitionPlaces.Of(Math.Max(silo.Count, partition + 1), silos, silo.Moved.Now)[partition]);
+        return Task.FromResult(PartitionPlaces.Of(Math.Max(silo.Count, partition + 1), silos, silo.Node.Moved)[partition]);
     }
 }

@@ -19,7 +19,7 @@ internal static class PartitionPlaces
         var places = new SiloAddress?[partitions];
         foreach (var (partition, address) in moved)
         {
-            if (partition < partitions && silos.FirstOrDefault(silo => MovedPartitions.AddressOf(silo) == address) is { } chosen)
+            if (partition < partitions && silos.FirstOrDefault(silo => AddressOf(silo) == address) is { } chosen)
                 Place(partition, chosen);
         }
         for (var partition = 0; partition < partitions; partition++)
@@ -38,6 +38,8 @@ internal static class PartitionPlaces
 
     /// <summary>How well a thing is placed on a silo; the best one should have it. By address, not generation:
     /// a silo that was started again gets what it had.</summary>
-    public static (ulong Hash, SiloAddress Silo) Score(SiloAddress silo, ulong thing) =>
-        (HashMix.Mix(HashMix.Chain(HashMix.Text(silo.Endpoint.ToString()), thing)), silo);
+    public static (ulong Hash, SiloAddress Silo) Score(SiloAddress silo, ulong thing) => (BookNode.WeightOf(AddressOf(silo), thing), silo);
+
+    /// <summary>Stays the same when the silo restarts.</summary>
+    public static string AddressOf(SiloAddress silo) => silo.Endpoint.ToString();
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Partitions;
@@ -17,8 +16,8 @@ internal sealed class SiloNetwork(GrainNetwork grains, SiloPartitions partitions
 {
     private readonly ConcurrentDictionary<SiloAddress, Outbox<PartitionMessage>> _messages = new();
 
-    public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] question, TimeSpan patience) =>
-        grains.AskAsync(partition, question, patience);
+    public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout) =>
+        grains.AskAsync(partition, request, timeout);
 
     public void Send(PartitionId to, byte[] message)
     {
@@ -27,6 +26,9 @@ internal sealed class SiloNetwork(GrainNetwork grains, SiloPartitions partitions
         else
             grains.Send(to, message);
     }
+
+    public ValueTask MoveAsync(PartitionId partition, PartitionId beside, CancellationToken cancellationToken) =>
+        grains.MoveAsync(partition, beside, cancellationToken);
 
     private Outbox<PartitionMessage> NewOutbox(SiloAddress silo) =>
         new(grains.Log.Watching<PartitionMessage>(silos.Of(silo).ReceiveAsync), scheduler);

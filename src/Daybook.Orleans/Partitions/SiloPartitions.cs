@@ -1,33 +1,28 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Log;
-using Daybook.Core.Rpc;
-using Daybook.Hosting;
 using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Partitions;
 
 /// <summary>The partitions whose grains are active in this silo.</summary>
-internal sealed class SiloPartitions(HostedBook book, int count, Scheduler scheduler)
+internal sealed class SiloPartitions(IBookHost host, int count, Scheduler scheduler, TimeProvider time)
 {
     private readonly ConcurrentDictionary<PartitionId, PartitionGrain> _active = new();
-    private readonly PartitionMap _map = new(count);
 
     /// <summary>The number of partitions of the book.</summary>
     public int Count => count;
 
     public Scheduler Scheduler => scheduler;
 
+    public TimeProvider Time => time;
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/> while the host is not running.</exception>
-    public Book Book => book.Opened;
+    public Book Book => host.Local!;
 
     /// <inheritdoc cref="Book"/>
-    public BookNode Node => Book.Node;
-
-    /// <summary>Those that operators have moved.</summary>
-    public MovedPartitions Moved => field ??= new MovedPartitions(() => Book.Storage.Value?.Coordinator);
+    public BookNode Node => host.Node;
 
     /// <summary>The partition of a stream.</summary>
-    public PartitionId Of(StreamId stream) => _map.Of(stream);
+    public PartitionId Of(StreamId stream) => Node.PartitionOf(stream);
 
     /// <summary>Whether the partition of a stream is active here.</summary>
     public bool Has(StreamId stream) => _active.ContainsKey(Of(stream));

@@ -40,4 +40,7 @@ public sealed record ClusterSettings
     internal TimeProvider? Clock { get; init; }
 
     internal ClusterBug Bug { get; init; }
+
+    /// <summary>Changes what is written to a coordination record, given its key, for a seeded bug.</summary>
+    internal Func<string, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Tamper { get; init; } = static (_, value) => value;
 }

@@ -3,7 +3,8 @@ using Daybook.Coordination;
 namespace Daybook.Testing.Clusters;
 
 /// <summary>The coordinator of a simulation as one of its processes sees it.</summary>
-internal sealed class ProcessCoordinator(ICoordinator records, SimulatedLeases leases, SimulatedSession session, Sabotage sabotage)
+internal sealed class ProcessCoordinator(
+    ICoordinator records, SimulatedLeases leases, SimulatedSession session, Func<string, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> tamper)
     : ICoordinator
 {
     public ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default) =>
@@ -15,7 +16,7 @@ internal sealed class ProcessCoordinator(ICoordinator records, SimulatedLeases l
 
     public ValueTask<CoordinationRecord> UpdateAsync(
         string key, ReadOnlyMemory<byte> value, long expectedVersion, CancellationToken cancellationToken = default) =>
-        ReachAsync(() => records.UpdateAsync(key, sabotage.Record(key, value), expectedVersion, cancellationToken), cancellationToken);
+        ReachAsync(() => records.UpdateAsync(key, tamper(key, value), expectedVersion, cancellationToken), cancellationToken);
 
     public async ValueTask DeleteAsync(string key, long expectedVersion, CancellationToken cancellationToken = default)
     {

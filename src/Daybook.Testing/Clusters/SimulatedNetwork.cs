@@ -1,4 +1,3 @@
-using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
 namespace Daybook.Testing.Clusters;
@@ -16,13 +15,13 @@ internal sealed class SimulatedNetwork(SimulatedProcess process, SimulatedWorld 
     /// <summary>A question without an answer counts as lost from then on; some are only late.</summary>
     private static readonly TimeSpan s_lost = TimeSpan.FromSeconds(1);
 
-    public async ValueTask<byte[]> AskAsync(PartitionId partition, byte[] question, TimeSpan patience)
+    public async ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
     {
         var answer = new Promise<byte[]>(process);
-        Carry(NodeOf(partition), node => _ = AnswerAsync(node, question, answer));
+        Carry(NodeOf(partition), node => _ = AnswerAsync(node, request, answer));
         try
         {
-            return await answer.Task.WaitAsync(patience < s_lost ? patience : s_lost, process.Time).ConfigureAwait(false);
+            return await answer.Task.WaitAsync(timeout < s_lost ? timeout : s_lost, process.Time).ConfigureAwait(false);
         }
         catch (TimeoutException e)
         {
@@ -30,20 +29,20 @@ internal sealed class SimulatedNetwork(SimulatedProcess process, SimulatedWorld 
         }
     }
 
-    public void Send(PartitionId to, byte[] message) => Carry(NodeOf(to), node => node.Book?.Node.Receive(message));
+    public void Send(PartitionId to, byte[] message) => Carry(NodeOf(to), node => node.Node?.Receive(message));
 
     private async Task AnswerAsync(SimulatedNode node, byte[] question, Promise<byte[]> answer)
     {
-        if (node.Book is not { } book)
+        if (node.Node is not { } book)
             return;
-        var bytes = await book.Node.AnswerAsync(question).ConfigureAwait(false);
+        var bytes = await book.AnswerAsync(question).ConfigureAwait(false);
         if (!world.Faults.Happens(world.Faults.Lost))
             process.Queue(() => answer.TrySetResult(bytes));
     }
 
     private SimulatedNode NodeOf(PartitionId partition) =>
         world.Random.Next(OneInSoManyGoesAstray) > 0
-            && world.Nodes.FirstOrDefault(node => node.Book?.Node.Owns(partition) == true) is { } owner
+            && world.Nodes.FirstOrDefault(node => node.Node?.Owns(partition) == true) is { } owner
             ? owner
             : world.Nodes[world.Random.Next(world.Nodes.Count)];
 

@@ -13,11 +13,14 @@ internal sealed class SimulatedNode(SimulatedWorld world)
     /// <summary>The open book; null while there is no process.</summary>
     public Book? Book { get; private set; }
 
+    /// <summary>The cluster's access to that book.</summary>
+    public BookNode? Node => Book is { } book ? IBookHost.Of(book).Node : null;
+
     /// <summary>Cancelled when the present process ends: its connections break.</summary>
     public CancellationToken Gone => _gone.Token;
 
     /// <summary>Whether it runs and owns a partition.</summary>
-    public bool Owns(PartitionId partition) => _process is { IsRunning: true } && Book?.Node.Owns(partition) == true;
+    public bool Owns(PartitionId partition) => _process is { IsRunning: true } && Node?.Owns(partition) == true;
 
     /// <summary>Whether it owns every partition and runs.</summary>
     public bool OwnsBook => _process is { IsRunning: true } && Book is { } book && book.Partitions.All(partition => partition.IsOwned);
@@ -35,7 +38,7 @@ internal sealed class SimulatedNode(SimulatedWorld world)
         _session = new SimulatedSession(_process, world.Scheduler) { TrustsDeadLeases = world.Settings.Bug == ClusterBug.TrustedDeadLease };
         Book = world.Open(_process, _session);
         for (var partition = 0; world.Settings.IsSpread && partition < world.Partitions; partition++)
-            Book.Node.Start(new PartitionId(partition)); // as if each had an activation everywhere: only leases decide
+            Node!.Start(new PartitionId(partition)); // as if each had an activation everywhere: only leases decide
     }
 
     /// <summary>Does something on a thread of the process, if there is one.</summary>
@@ -44,11 +47,11 @@ internal sealed class SimulatedNode(SimulatedWorld world)
     /// <summary>Gives a partition away in order, and is ready to take it back after a while.</summary>
     public async Task GiveAwayAsync(PartitionId partition, TimeSpan duration)
     {
-        if (Book is not { } book)
+        if (Node is not { } node)
             return;
-        await book.Node.StopAsync(partition).ConfigureAwait(false);
+        await node.StopAsync(partition).ConfigureAwait(false);
         await Task.Delay(duration, _process!.Time).ConfigureAwait(false);
-        book.Node.Start(partition);
+        node.Start(partition);
     }
 
     /// <summary>The process ends immediately, and what it had not made durable is lost in part.</summary>

@@ -1,7 +1,6 @@
 using System.Security.Authentication;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
-using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Servers;
@@ -186,15 +185,8 @@ public sealed class RetryTests
     private ServiceProvider Services() => new ServiceCollection().AddSingleton(_script).BuildServiceProvider();
 
     private BookClient ClientOf(Book book, bool isRemote) => !isRemote ? book.Client : BookClient.Remote(
-        new CurrentModel(Builder().BuildModel(), new InjectedObjects(Services())), book.Node.Book, new Network(book.Node),
+        new CurrentModel(Builder().BuildModel(), new InjectedObjects(Services())), book.Node.Book, new LoopbackNetwork(book.Node),
         new BookClosing(), book.Options, book.Scheduler, book.Time, observedAs: null);
-
-    private sealed class Network(BookNode node) : IPartitionNetwork
-    {
-        public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] question, TimeSpan patience) => node.AnswerAsync(question);
-
-        public void Send(PartitionId to, byte[] message) => node.Receive(message);
-    }
 
     private sealed class Script
     {

@@ -53,7 +53,7 @@ public sealed class SentValueTests
     {
         await using var book = await Builder().UseMemory().AddTimers().OpenAsync();
         Assert.IsType<Outcome.Accepted>(await book.Send(s_lossy));
-        await ExpectAsync(ErrorCode.InvalidArgument, DirectNetwork.ClientOf(book).SendAsync(s_lossy, Books.NewId(), null, default));
+        await ExpectAsync(ErrorCode.InvalidArgument, LoopbackNetwork.ClientOf(book).SendAsync(s_lossy, Books.NewId(), null, default));
         await ExpectAsync(ErrorCode.InvalidArgument,
             book.SendAsync("Pay", """{"fund":"a","sum":{"amount":25}}"""u8.ToArray(), Books.NewId()));
         await ExpectAsync(ErrorCode.HandlerFailed, book.Send(new PayLater("a")));

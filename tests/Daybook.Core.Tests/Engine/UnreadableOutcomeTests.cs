@@ -50,7 +50,7 @@ public sealed class UnreadableOutcomeTests
         Assert.Equal(first, await client.OutcomeOfAsync(_id, null, default));
     }
 
-    private static BookClient ClientOf(Book book, bool isRemote) => isRemote ? DirectNetwork.ClientOf(book) : book.Client;
+    private static BookClient ClientOf(Book book, bool isRemote) => isRemote ? LoopbackNetwork.ClientOf(book) : book.Client;
 
     private async Task ExpectInDoubtAsync(Func<ValueTask<Outcome>> send, ErrorCode? failure)
     {

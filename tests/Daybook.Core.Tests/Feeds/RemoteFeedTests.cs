@@ -48,7 +48,7 @@ public sealed class RemoteFeedTests
     }
 
     private static Task<FeedBatch> ReadAsync(Book book, JournalOffset from) =>
-        DirectNetwork.ClientOf(book).Partitions.ReadFeedAsync(default, from, 100, default).AsTask();
+        LoopbackNetwork.ClientOf(book).Partitions.ReadFeedAsync(default, from, 100, default).AsTask();
 
     private ValueTask<Book> OpenAsync() => Books.Builder(_ledgers, options: o => o.Partitions = 1).OpenAsync(time: _time);
 }

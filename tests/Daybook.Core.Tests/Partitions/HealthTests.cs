@@ -1,6 +1,7 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Transcripts;
 using Daybook.Ledgers;
@@ -74,7 +75,7 @@ public sealed class HealthTests
             Models = new CurrentModel(TranscriptBook.Model, new InjectedObjects(null)),
             Map = book.Map,
             Limits = book.Limits, CommandWindow = 100, Time = TimeProvider.System, Scheduler = Scheduler.ThreadPool,
-            Transport = new DirectTransport(),
+            Transport = new NetworkTransport(null!, send: null, carry: null),
             Logging = NullLoggerFactory.Instance,
         };
         host = new PartitionHost(

@@ -38,7 +38,7 @@ public sealed class SlowRequestTests : IPartitionNetwork
     public async Task Sender_knows_how_long_its_commands_have_been_waiting()
     {
         await using var book = await Books.Builder(_ledgers, options: o => o.Partitions = 1).OpenAsync(time: _time);
-        var (client, id, store) = (DirectNetwork.ClientOf(book), Books.NewId(), new TaskCompletionSource());
+        var (client, id, store) = (LoopbackNetwork.ClientOf(book), Books.NewId(), new TaskCompletionSource());
         var (remote, first) = ((RemotePartitions)client.Partitions, await book.SendAsync(new Open("a", 100), id));
         _ledgers.StuckReads = store.Task;
 
@@ -95,7 +95,7 @@ public sealed class SlowRequestTests : IPartitionNetwork
     {
         var builder = Books.Builder(_ledgers,
             options: o => (o.Partitions, o.CommandWindow, o.RequestTimeout) = (1, 1000, SlowResponses.Attempt * 2));
-        builder.Seams = _ => new BookSeams { Limits = limits => limits with { LedgerBytes = 5000 } };
+        builder.Setup.UseSeams(_ => new BookSeams { Limits = limits => limits with { LedgerBytes = 5000 } });
         await using var book = await builder.OpenAsync(time: _time);
         await book.Send(new Open("a", 100));
         for (var i = 0; i < Changes; i++)

@@ -55,12 +55,11 @@ internal sealed class TwoProcesses : IPartitionNetwork, IAsyncDisposable
         var builder = new DaybookBuilder().UseLedgers(_ => new(Ledgers)).UseCoordinator(_ => new(_coordinator)).AddHandlers(handlers)
             .Configure(options => (options.Partitions, options.HandlerTimeout, options.CommandWindow) = (2, Wait.Limit, 1000));
         more?.Invoke(builder);
-        builder.Seams = _ => new BookSeams
+        builder.Setup.UseSeams(_ => new BookSeams
         {
             Network = this,
-            Transport = codec => new NetworkTransport(this, codec),
             Limits = limits => limits with { LedgerBytes = 5000, RecoveryPointEvery = 200 },
-        };
+        });
         var book = _books[partition] = await builder.OpenAsync(logging: Log);
         book.Node.Start(new PartitionId(partition));
         await book.Node.FollowAsync(new PartitionId(partition), Wait.Limit);

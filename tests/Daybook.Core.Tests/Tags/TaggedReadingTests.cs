@@ -21,7 +21,7 @@ public sealed class TaggedReadingTests
             await book.PositionsOfAsync(accepted);
         }
         string[] expected = [.. Enumerable.Range(1, 6).Select(i => $"player/ann {i} {(i % 2 == 1 ? "played" : "paid")}")];
-        foreach (var streams in new[] { book.Streams, DirectNetwork.ClientOf(book).Streams })
+        foreach (var streams in new[] { book.Streams, LoopbackNetwork.ClientOf(book).Streams })
         {
             var read = await streams.ReadAllAsync(filter: s_players).ToListAsync();
             Assert.Equal(expected, read.Select(Text));

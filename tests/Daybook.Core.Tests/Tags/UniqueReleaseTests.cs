@@ -62,7 +62,7 @@ public sealed class UniqueReleaseTests
     {
         await NameAsync<Exact>(("1", "Ann"));
         var builder = Place(new()).AddAggregate<Personal>();
-        builder.Seams = _ => new BookSeams { IsChecked = false };
+        builder.Setup.UseSeams(_ => new BookSeams { IsChecked = false });
         await using var book = await builder.OpenAsync();
         Assert.IsType<Outcome.Rejected>(await NameAsync(book, "2", "Ann"));
         var proof = await book.PersonalData.EventsOfAsync(StreamId.For("user", "1")).ToListAsync();

@@ -136,7 +136,7 @@ public sealed class BookTelemetryTests : IDisposable
     public async Task Commands_of_several_books_are_told_apart_by_their_keys()
     {
         var builder = new DaybookBuilder().UseMemory().AddHandlers(typeof(BellHandlers));
-        builder.Seams = _ => new BookSeams { ObservedAs = "tower" };
+        builder.Setup.UseSeams(_ => new BookSeams { ObservedAs = "tower" });
         await using var book = await builder.OpenAsync();
         await book.SendAsync(new Ring("telemetry-c", false), CommandId.From("ring", "6"));
         Assert.Contains(_measurements, each => each.Tags == "daybook.command=Ring daybook.outcome=accepted daybook.book=tower");

@@ -1,7 +1,6 @@
 using System.Text;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
-using Daybook.Core.Rpc;
 using Daybook.Core.Tests.Engine;
 
 namespace Daybook.Core.Tests.Upgrading;
@@ -101,7 +100,7 @@ public sealed class KeyNamingTests
         await _book.WriteAsPreviewAsync(book => book.SendAsync(new Add<decimal>(2.50m, 1), _id).AsTask());
         await using var book = await _book.OpenAsync();
         var client = BookClient.Remote(new CurrentModel(_book.Builder().BuildModel(), new InjectedObjects(null)), book.Node.Book,
-            new Network(book.Node), new BookClosing(), book.Options, book.Scheduler, book.Time, observedAs: null);
+            new LoopbackNetwork(book.Node), new BookClosing(), book.Options, book.Scheduler, book.Time, observedAs: null);
         await client.SendAsync(new Add<decimal>(2.50m, 1), _id, null, default);
         await client.SendAsync(new AddToAll([2.50m, 3.0m]), Books.NewId(), null, default);
         Assert.Equal(new Cell(2), (await client.ReadAsync<Cell>(2.50m, null, default)).State);
@@ -178,11 +177,4 @@ public sealed class KeyNamingTests
         Assert.Contains("UseKeyNaming", (await Assert.ThrowsAsync<DaybookException>(use)).Message, StringComparison.Ordinal);
 
     private async Task<string> RecordAsync() => Encoding.UTF8.GetString((await _book.Records.ReadAsync("book/naming"))!.Value.Span);
-
-    private sealed class Network(BookNode node) : IPartitionNetwork
-    {
-        public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] question, TimeSpan patience) => node.AnswerAsync(question);
-
-        public void Send(PartitionId to, byte[] message) => node.Receive(message);
-    }
 }

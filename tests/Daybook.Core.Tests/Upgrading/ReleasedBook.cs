@@ -17,7 +17,7 @@ internal sealed class ReleasedBook(Func<DaybookBuilder, DaybookBuilder> model)
     {
         var builder = new DaybookBuilder().UseLedgers(_ => new(Ledgers)).UseCoordinator(_ => new(Records))
             .AddHandlers(typeof(CellHandlers<string>)).Configure(o => o.CommandWindow = 1000);
-        builder.Seams = _ => new() { Limits = limits => limits with { LedgerBytes = 20_000, RecoveryPointEvery = 100 } };
+        builder.Setup.UseSeams(_ => new() { Limits = limits => limits with { LedgerBytes = 20_000, RecoveryPointEvery = 100 } });
         return model(builder);
     }
 

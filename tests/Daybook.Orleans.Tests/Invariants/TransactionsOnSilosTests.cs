@@ -111,7 +111,7 @@ public sealed class TransactionsOnSilosTests : TwoSilos
     {
         Cluster.Messages.Copies = message => message is DecisionMessage ? 0 : 1;
         Assert.IsType<Outcome.Accepted>(await PayAsync(First[0], Second[0], "1"));
-        var partitions = (await ((IConnectedBook)Book).ConnectedAsync(default)).Partitions;
+        var partitions = (await IBookHost.Of(Book)!.ConnectedAsync(default)).Partitions;
         var participant = MemoryCluster.PartitionOf(Second[0]);
 
         var prepared = Assert.Single((await partitions.QueryAsync(new InDoubtQuery(participant, asksAgain: false), default)).Prepared);

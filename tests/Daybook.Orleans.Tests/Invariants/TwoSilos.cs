@@ -58,7 +58,6 @@ public abstract class TwoSilos : IAsyncLifetime
     /// <summary>Has even an entry of one record leave while another is in flight. A test then sees it among the held appends.</summary>
     private static void Pipelined(DaybookBuilder book)
     {
-        var usual = book.Seams;
-        book.Seams = services => usual(services) with { Limits = static limits => limits with { LeastPipelinedRecords = 1 } };
+        book.Setup.Adjust(seams => seams with { Limits = static limits => limits with { LeastPipelinedRecords = 1 } });
     }
 }

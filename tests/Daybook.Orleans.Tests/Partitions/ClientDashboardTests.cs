@@ -1,4 +1,3 @@
-using Daybook.Core.Partition;
 using Daybook.Dashboard;
 using Daybook.Orleans.Silo;
 using Daybook.Projections;
@@ -56,7 +55,7 @@ public sealed class ClientDashboardTests
 
         // The silos are in one process, so they have one name. What is moved goes to the silo of the partition that is named.
         var beside = MemoryCluster.PartitionOf(MemoryCluster.PursesOf(to).First());
-        await app.Services.GetRequiredService<IPartitionMover>().MoveAsync(partition, beside, CancellationToken.None);
+        await app.Services.GetRequiredService<IBookHost>().Network!.MoveAsync(partition, beside, CancellationToken.None);
         var book = app.Services.GetRequiredService<IDaybook>();
         for (var sent = 0; !MemoryCluster.StatusOf(to)[partition.Value].IsOwned; sent++)
             Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Fill(purse, 1), CommandId.From("moving", $"{sent}")));

@@ -1,6 +1,5 @@
-using System.Net;
+using Daybook.Core.Log;
 using Daybook.Memory;
-using Daybook.Orleans.Partitions;
 using Daybook.Servers.Fuzzing;
 
 namespace Daybook.Orleans.Tests.Partitions;
@@ -9,7 +8,7 @@ namespace Daybook.Orleans.Tests.Partitions;
 public sealed class MovedPartitionsTests
 {
     private const string Key = "places";
-    private static readonly SiloAddress s_silo = SiloAddress.New(IPAddress.Loopback, 11111, 7);
+    private const string Silo = "127.0.0.1:11111";
 
     private readonly MemoryCoordinator _coordinator = new();
 
@@ -17,12 +16,12 @@ public sealed class MovedPartitionsTests
     public async Task Last_places_stay_until_a_move_replaces_the_record()
     {
         var moved = new MovedPartitions(() => _coordinator);
-        await moved.MoveAsync(new PartitionId(1), s_silo, [s_silo]);
+        await moved.MoveAsync(new PartitionId(1), Silo, [Silo]);
         await OverwriteAsync("null"u8.ToArray());
         await moved.RefreshAsync(default);
         Assert.Equal((ErrorCode.Corrupted, 1), (moved.Damage?.Code, Assert.Single(moved.Now).Key));
 
-        await moved.MoveAsync(new PartitionId(2), s_silo, [s_silo]);
+        await moved.MoveAsync(new PartitionId(2), Silo, [Silo]);
         Assert.Null(moved.Damage);
         Assert.Equal(2, Assert.Single(moved.Now).Key);
     }

@@ -34,7 +34,7 @@ public sealed class PartitionPlacesTests
     {
         var silos = Enumerable.Range(0, 3).Select(Silo).ToArray();
         var to = silos.First(silo => !silo.Equals(PlacesOn(8, silos)[5]));
-        var moved = new Dictionary<int, string> { [5] = MovedPartitions.AddressOf(to) };
+        var moved = new Dictionary<int, string> { [5] = PartitionPlaces.AddressOf(to) };
 
         Assert.Equal(to, PartitionPlaces.Of(8, silos, moved)[5]);
         Assert.Equal(PlacesOn(8, [.. silos.Where(silo => !silo.Equals(to))]),

@@ -23,15 +23,7 @@ internal sealed class SiloMessages
     }
 
     /// <summary>Has the messages of a silo pass here.</summary>
-    public void Join(DaybookBuilder book)
-    {
-        var usual = book.Seams;
-        book.Seams = services =>
-        {
-            var seams = usual(services);
-            return seams with { Transport = codec => new Wire(this, seams.Transport(codec)) };
-        };
-    }
+    public void Join(DaybookBuilder book) => book.Setup.Adjust(seams => seams with { Transport = usual => new Wire(this, usual) });
 
     private sealed class Wire(SiloMessages messages, ITransport usual) : ITransport
     {

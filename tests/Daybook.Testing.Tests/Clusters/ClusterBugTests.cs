@@ -85,20 +85,22 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     {
         var settings = new ClusterSettings { FaultEvery = TimeSpan.FromSeconds(1), IsOrdered = isOrdered,
             Limit = limit ?? TimeSpan.FromMinutes(2), IsSpread = isSpread };
-        var book = new DaybookBuilder();
-        register(book);
+        var (seeded, sound, broken) = (Enum.Parse<ClusterBug>(bug), new DaybookBuilder(), new DaybookBuilder());
+        register(sound);
+        register(broken);
+        Sabotage.Install(seeded, broken);
         for (var seed = 0; seed < Seeds; seed++)
         {
-            if (Failure(seed, settings with { Bug = Enum.Parse<ClusterBug>(bug) }) is not { } found
+            if (Failure(seed, broken, settings with { Bug = seeded, Tamper = new Sabotage(seeded).Record }) is not { } found
                 || !found.Contains(how, StringComparison.Ordinal))
                 continue;
             output.WriteLine($"{bug}: {found}");
-            Assert.Null(Failure(seed, settings));
+            Assert.Null(Failure(seed, sound, settings));
             return;
         }
         Assert.Fail($"{Seeds} seeds with {bug} looked right.");
 
-        string? Failure(int seed, ClusterSettings settings) =>
+        string? Failure(int seed, DaybookBuilder book, ClusterSettings settings) =>
             Record.Exception(() => SimulatedCluster.Run(seed, book, test, settings)) is SimulationException e ? e.Message : null;
     }
 }

@@ -1,15 +1,16 @@
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
-using Daybook.Core.Rpc;
-using Daybook.Tiering;
 
 namespace Daybook;
 
 /// <summary>Parts of a book that have no option: a simulation and a cluster bring their own.</summary>
 internal sealed record BookSeams
 {
-    /// <summary>Makes what carries messages between partitions.</summary>
-    public Func<MessageCodec, ITransport> Transport { get; init; } = static _ => new DirectTransport();
+    /// <summary>Carries the messages between the partitions of this process as bytes; null to pass them by reference.</summary>
+    public Action<byte[], Action<byte[]>>? Carry { get; init; }
+
+    /// <summary>Wraps the transport of messages, for tests that observe or change them.</summary>
+    public Func<ITransport, ITransport> Transport { get; init; } = static transport => transport;
 
     /// <summary>Reaches partitions that other processes own. Null where one process owns the whole book.</summary>
     public IPartitionNetwork? Network { get; init; }

@@ -6,7 +6,6 @@ using Daybook.Core.Model;
 using Daybook.Ledgers;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -56,13 +55,6 @@ public sealed partial class DaybookBuilder
     /// <summary>The options as they are now.</summary>
     internal DaybookOptions Options => _options;
 
-    /// <summary>Makes the parts that a simulation or a cluster replaces; given the services of the host, if there is one.</summary>
-    internal Func<IServiceProvider?, BookSeams> Seams { get; set; } = static _ => new();
-
-    /// <summary>Keeps another book, which is only a rehearsal, in a folder and in the kind of store that this book has; null for a store
-    /// that other processes can open too.</summary>
-    internal Action<DaybookBuilder, string>? KeepRehearsal { get; set; }
-
     /// <summary>Opens the ledgers; null while none were chosen.</summary>
     internal Func<CancellationToken, ValueTask<ILedgerStore>>? Ledgers { get; private set; }
 
@@ -80,9 +72,6 @@ public sealed partial class DaybookBuilder
 
     /// <summary>The plugins of the book; null when it has none.</summary>
     internal IBookExtension? Extension { get; set; }
-
-    /// <summary>Registers what the book needs beside it in a host; given the key of the book, or null where it has none.</summary>
-    internal Action<IServiceCollection, string?> AddToHost { get; set; } = static (_, _) => { };
 
     internal DaybookBuilder Register(Action<BookModelBuilder> registration)
     {

@@ -296,7 +296,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     {
         _options.Validate();
         _logging = logging = TerminalText.Escaping(logging);
-        var seams = Seams(services);
+        var seams = Setup.SeamsFor(services);
         var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services, logging));
         if (Extension is not null)
             (models.Now, models.MayChange) =

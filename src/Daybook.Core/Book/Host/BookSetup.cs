@@ -2,13 +2,23 @@ using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Reflection;
 using Daybook.Core.Model;
+using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook;
 
 /// <summary>What the other packages of Daybook configure on a <see cref="DaybookBuilder"/>, and applications do not.</summary>
 internal sealed class BookSetup(DaybookBuilder builder)
 {
+    /// <summary>Sending an entry to three bookies and flushing it there costs more than deciding many records.</summary>
+    private const int LeastPipelinedRecordsInCluster = 16;
+
+    private readonly List<Action<IServiceCollection, string?>> _services = [];
+    private readonly List<Func<BookSeams, BookSeams>> _adjustments = [];
+    private Func<IServiceProvider?, BookSeams> _seams = static _ => new();
+
     /// <summary>The options so far.</summary>
     public DaybookOptions Options => builder.Options;
 
@@ -17,6 +27,9 @@ internal sealed class BookSetup(DaybookBuilder builder)
 
     /// <summary>Puts tiers under the ledgers; null for none.</summary>
     public TierFactory? Tiers => builder.Tiers;
+
+    /// <summary>Configures the book of a <see cref="WarmUp"/> to keep its data in a folder; null to keep it in memory.</summary>
+    public Action<DaybookBuilder, string>? WarmUpStore { get; private set; }
 
     /// <summary>Describes what the application has registered. Nothing can be registered afterwards.</summary>
     /// <exception cref="DaybookException">An option or registration is wrong; the message names it.</exception>
@@ -33,10 +46,67 @@ internal sealed class BookSetup(DaybookBuilder builder)
     public void UseTiers(TierFactory tiers) => builder.Tiers = tiers;
 
     /// <summary>Has the warm-up of a host use the same kind of store as the book, instead of memory.</summary>
-    /// <param name="useFolder">Configures another book to keep its data in the given folder.</param>
-    public void UseWarmUpStore(Action<DaybookBuilder, string> useFolder) => builder.KeepRehearsal = useFolder;
+    public void UseWarmUpStore(Action<DaybookBuilder, string> useFolder) => WarmUpStore = useFolder;
+
+    /// <summary>Has a cluster decide which partitions this process owns. Both functions get the services of the host, if any.</summary>
+    public void JoinCluster(Func<IServiceProvider?, IPartitionNetwork> network, Func<IServiceProvider?, ICachePeers> peers) =>
+        UseSeams(services => new BookSeams
+        {
+            Network = network(services),
+            CachePeers = peers(services),
+            Limits = static limits => limits with { LeastPipelinedRecords = LeastPipelinedRecordsInCluster },
+        });
 
     /// <summary>Adds services to the container of the host that the book is added to.</summary>
     /// <param name="add">Gets the services and the key of the book, if it has one.</param>
-    public void AddServices(Action<IServiceCollection, string?> add) => builder.AddToHost += add;
+    public void AddServices(Action<IServiceCollection, string?> add) => _services.Add(add);
+
+    /// <summary>Registers a <see cref="BookHost"/> that opens the book, and everything that applications inject from it.</summary>
+    /// <param name="services">The container.</param>
+    /// <param name="key">The key of the book; null for none.</param>
+    /// <param name="logger">Gets the log of the book's start and stop.</param>
+    public void RegisterBook(IServiceCollection services, string? key, Func<IServiceProvider, ILogger> logger)
+    {
+        if (key is not null)
+            Adjust(seams => seams with { ObservedAs = key });
+        _services.ForEach(add => add(services, key));
+        Register(services, key, (provider, time, logging) => new LocalBookHost(builder, provider, time, logging, logger(provider)));
+        services.AddKeyedSingleton(key, (provider, _) => (IBookStatus)provider.GetRequiredKeyedService<BookHost>(key));
+        services.AddKeyedSingleton(key, (provider, _) => (IPersonalData)provider.GetRequiredKeyedService<BookHost>(key));
+    }
+
+    /// <summary>Registers a <see cref="BookHost"/> that is a client of a cluster, and everything that applications inject from it.</summary>
+    /// <param name="services">The container.</param>
+    /// <param name="network">Reaches the cluster.</param>
+    /// <param name="describe">Asks the cluster which book it has.</param>
+    public void RegisterClient(
+        IServiceCollection services, Func<IServiceProvider, IPartitionNetwork> network,
+        Func<IServiceProvider, Task<(Guid Book, int Partitions)>> describe) => Register(services, null,
+        (provider, time, logging) => new RemoteBookHost(builder, provider, network(provider), () => describe(provider), time, logging));
+
+    /// <summary>Replaces the parts that depend on where the book runs: in a cluster or in a simulation.</summary>
+    public void UseSeams(Func<IServiceProvider?, BookSeams> seams) => _seams = seams;
+
+    /// <summary>Changes those parts, whichever were chosen.</summary>
+    public void Adjust(Func<BookSeams, BookSeams> adjust) => _adjustments.Add(adjust);
+
+    public BookSeams SeamsFor(IServiceProvider? services) => _adjustments.Aggregate(_seams(services), (seams, adjust) => adjust(seams));
+
+    private void Register(IServiceCollection services, string? key, Func<IServiceProvider, TimeProvider, ILoggerFactory, BookHost> create)
+    {
+        services.TryAddSingleton(TimeProvider.System);
+        services.AddKeyedSingleton(key, (provider, _) =>
+            create(provider, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>()));
+        services.AddKeyedSingleton(key, (_, _) => builder.BuildModel());
+        services.AddKeyedSingleton(key, (_, _) => BuildCatalog());
+        Add<IBookHost>(host => host);
+        Add<IDaybook>(host => host);
+        Add<IReadModelSource>(host => host);
+        Add(host => host.Streams);
+        Add<IProjections>(host => new RoutedProjections(host));
+        builder.Projections.Services.ForEach(add => add(services, key));
+
+        void Add<T>(Func<BookHost, T> of)
+            where T : class => services.AddKeyedSingleton(key, (provider, _) => of(provider.GetRequiredKeyedService<BookHost>(key)));
+    }
 }

@@ -9,6 +9,14 @@ internal interface IBookHost
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host is not running.</exception>
     Book? Local { get; }
 
+    /// <summary>The cluster's access to the partitions of this process.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host is not running. <see cref="ErrorCode.NotOwner"/>: the
+    /// process is a client.</exception>
+    BookNode Node => Local?.Node ?? throw new DaybookException(ErrorCode.NotOwner, "A client owns no partitions.");
+
+    /// <summary>Reaches the other processes of the book; null where one process owns all partitions.</summary>
+    IPartitionNetwork? Network { get; }
+
     /// <summary>The documents of the projections.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host is not running.</exception>
     ReadModels ReadModels { get; }
@@ -18,6 +26,9 @@ internal interface IBookHost
 
     /// <summary>The host of an opened or injected book; null for an application's own <see cref="IDaybook"/>.</summary>
     static IBookHost? Of(IDaybook book) => book as IBookHost;
+
+    /// <summary>The host of an opened book.</summary>
+    static IBookHost Of(Book book) => book;
 
     /// <summary>Waits until requests can be sent to the partitions, wherever they are owned.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host is not running. <see cref="ErrorCode.Unavailable"/>:

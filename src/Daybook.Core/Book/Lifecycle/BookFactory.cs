@@ -60,6 +60,8 @@ internal static partial class BookFactory
         var projections = parts.Own(new BookProjections(new ProjectionSet(models, storage), options.Partitions, closing));
         Func<Guid> id = () => IdOf(storage);
         var (codec, agreement) = (new MessageCodec(plan.Models, id), new BookAgreement(plan.Agree, storage));
+        var network = plan.Seams.Network;
+        Action<PartitionId, byte[]>? send = network is null ? null : network.Send;
         var services = new PartitionServices
         {
             Ownership = parts.Own<IBookOwnership>(plan.Seams.Network is null
@@ -73,7 +75,7 @@ internal static partial class BookFactory
             CommandWindow = options.CommandWindow,
             Time = time,
             Scheduler = plan.Scheduler,
-            Transport = plan.Seams.Transport(codec),
+            Transport = plan.Seams.Transport(new NetworkTransport(codec, send, plan.Seams.Carry)),
             Logging = logging,
         };
         projections.Unsent = plan.ReadModels.SendsTimers ? null : new UnsentTimers(services, logger);
@@ -83,12 +85,13 @@ internal static partial class BookFactory
             new JournalTruncation(router, services, projections.SettleAsync), agreement,
             new SubscriptionRecords(storage, closing, new SubscriptionSizeWarning(logger, time)));
         var feeds = new BookFeeds(storage, closing, options.Partitions, router.HeadOf, plan.Scheduler, time);
-        var (network, log) = (plan.Seams.Network, new RemoteLog(logging.CreateLogger(LogCategories.Rpc), time));
+        var log = new RemoteLog(logging.CreateLogger(LogCategories.Rpc), time);
         var remote = network is null ? null : RemotePartitions.For(plan.Models, options, id, network, closing, plan.Scheduler, time);
         var partitions = remote is null ? (IPartitionClient)local : new RoutedPartitions(router, local, remote);
         var client = BookClient.For(plan.Models, partitions, feeds, options, plan.Scheduler, time, plan.Seams.ObservedAs);
         var node = new BookNode(router, new PartitionServer(plan.Models, id, local, router.ArrivedAsync, time, log),
-            new MessageInbox(router, codec, log, network, remote?.Folds), id);
+            new MessageInbox(router, codec, log, send, remote?.Folds), new MovedPartitions(() => storage.Value?.Coordinator), plan.Models,
+            id) { Network = network };
         var book = new Book(client, local, node, router, projections, feeds, parts, options)
         {
             Storage = storage,

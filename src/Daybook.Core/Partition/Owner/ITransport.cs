@@ -13,11 +13,3 @@ internal interface ITransport
     /// <returns>False when no other process can have one, so that the message is lost.</returns>
     bool TrySendAway(TransactionMessage message);
 }
-
-/// <summary>Within a process every message arrives immediately, by reference.</summary>
-internal sealed class DirectTransport : ITransport
-{
-    public void Send(TransactionMessage message, Action<TransactionMessage> deliver) => deliver(message);
-
-    public bool TrySendAway(TransactionMessage message) => false;
-}

@@ -11,10 +11,10 @@ namespace Daybook.Core.Rpc;
 /// <param name="router">Delivers messages.</param>
 /// <param name="codec">Reads them.</param>
 /// <param name="log">Logs those that are refused.</param>
-/// <param name="network">Reaches their senders; null in a book that one process owns.</param>
+/// <param name="send">Reaches their senders; null in a book that one process owns.</param>
 /// <param name="folds">Folds states of another shape; null in such a book.</param>
 internal sealed class MessageInbox(
-    PartitionRouter router, MessageCodec codec, RemoteLog log, IPartitionNetwork? network, ForeignFolds? folds)
+    PartitionRouter router, MessageCodec codec, RemoteLog log, Action<PartitionId, byte[]>? send, ForeignFolds? folds)
 {
     private readonly ConcurrentDictionary<(TransactionId, PartitionId), bool> _folding = new();
 
@@ -55,7 +55,7 @@ internal sealed class MessageInbox(
         {
             using var encoder = new RecordEncoder();
             codec.Write(encoder, refusal.Message, refusal.Book);
-            network?.Send(refusal.Message.To, encoder.WrittenSpan.ToArray());
+            send?.Invoke(refusal.Message.To, encoder.WrittenSpan.ToArray());
         }
         else if (router.Owns(refusal.Message.To) && refusal.Book == codec.Book)
         {

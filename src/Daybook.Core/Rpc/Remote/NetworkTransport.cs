@@ -3,17 +3,36 @@ using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>Carries messages by reference within the process, and as bytes to others.</summary>
-internal sealed class NetworkTransport(IPartitionNetwork network, MessageCodec codec) : ITransport
+/// <summary>Carries messages between partitions as bytes.</summary>
+/// <param name="codec">Encodes them.</param>
+/// <param name="send">Sends one to another process; null if there is none.</param>
+/// <param name="carry">Takes one within this process and calls back to deliver it, any number of times; null to pass it by
+/// reference.</param>
+internal sealed class NetworkTransport(MessageCodec codec, Action<PartitionId, byte[]>? send, Action<byte[], Action<byte[]>>? carry)
+    : ITransport
 {
-    public void Send(TransactionMessage message, Action<TransactionMessage> deliver) => deliver(message);
+    public void Send(TransactionMessage message, Action<TransactionMessage> deliver)
+    {
+        if (carry is null)
+            deliver(message);
+        else
+            carry(Encode(message), Decoding(deliver));
+    }
 
     public bool TrySendAway(TransactionMessage message)
     {
+        send?.Invoke(message.To, Encode(message));
+        return send is not null;
+    }
+
+    private Action<byte[]> Decoding(Action<TransactionMessage> deliver) => frame => deliver(codec.Read(frame));
+
+    private byte[] Encode(TransactionMessage message)
+    {
         var encoder = EncoderPool.Take();
         codec.Write(encoder, message);
-        network.Send(message.To, encoder.WrittenSpan.ToArray());
+        var frame = encoder.WrittenSpan.ToArray();
         EncoderPool.Return(encoder);
-        return true;
+        return frame;
     }
 }

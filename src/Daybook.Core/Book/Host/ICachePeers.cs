@@ -1,4 +1,4 @@
-namespace Daybook.Tiering;
+namespace Daybook;
 
 /// <summary>The processes of a book that cache its moved ledgers together: each object of an under-store is cached by one of
 /// them.</summary>

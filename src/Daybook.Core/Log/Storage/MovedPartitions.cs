@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Daybook.Coordination;
 
-namespace Daybook.Orleans.Partitions;
+namespace Daybook.Core.Log;
 
 /// <summary>
 /// The partitions that operators have moved, each with the address of its silo. They are in a record of the book, which every silo reads
@@ -14,7 +15,7 @@ internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
 {
     private const string Key = "places";
 
-    /// <summary>As this silo has read them last.</summary>
+    /// <summary>The address that each moved partition was moved to, as last read.</summary>
     public ImmutableSortedDictionary<int, string> Now { get; private set; } = ImmutableSortedDictionary<int, string>.Empty;
 
     /// <summary>Null unless the record is damaged. <see cref="Now"/> then stays as it was, so partitions are still placed.</summary>
@@ -29,19 +30,19 @@ internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
     /// <summary>Moves a partition. Forgets the others that were moved to silos which are no longer there, and replaces a
     /// damaged record.</summary>
     /// <param name="partition">The partition.</param>
-    /// <param name="to">Its new silo.</param>
-    /// <param name="silos">Those that are there.</param>
-    public async ValueTask MoveAsync(PartitionId partition, SiloAddress to, IReadOnlyCollection<SiloAddress> silos)
+    /// <param name="to">The address of its new silo.</param>
+    /// <param name="silos">The addresses of the active silos.</param>
+    public async ValueTask MoveAsync(PartitionId partition, string to, IEnumerable<string> silos)
     {
         var opened = coordinator()
             ?? throw new DaybookException(ErrorCode.Unavailable, "The store of the book is not open on that silo yet; nothing was moved.");
-        var present = silos.Select(AddressOf).ToHashSet();
+        var present = silos.ToHashSet();
         while (true)
         {
             var record = await opened.ReadAsync(Key).ConfigureAwait(false);
             var moved = (TryRead(record)?.Where(each => present.Contains(each.Value)) ?? []).ToImmutableSortedDictionary()
-                .SetItem(partition.Value, AddressOf(to));
-            var bytes = JsonSerializer.SerializeToUtf8Bytes(moved);
+                .SetItem(partition.Value, to);
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(moved, MovedJson.Default.Addresses);
             try
             {
                 Take(record is null
@@ -55,9 +56,6 @@ internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
             }
         }
     }
-
-    /// <summary>A silo that was started again has the same.</summary>
-    public static string AddressOf(SiloAddress silo) => silo.Endpoint.ToString();
 
     private void Take(CoordinationRecord? record)
     {
@@ -74,7 +72,7 @@ internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
         try
         {
             var moved = record is null ? ImmutableSortedDictionary<int, string>.Empty
-                : JsonSerializer.Deserialize<ImmutableSortedDictionary<int, string>>(record.Value.Span);
+                : JsonSerializer.Deserialize(record.Value.Span, MovedJson.Default.Addresses);
             return moved is not null && moved.All(each => each is { Key: >= 0, Value: not null }) ? moved : null;
         }
         catch (JsonException)
@@ -83,3 +81,6 @@ internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
         }
     }
 }
+
+[JsonSerializable(typeof(ImmutableSortedDictionary<int, string>), TypeInfoPropertyName = "Addresses")]
+internal sealed partial class MovedJson : JsonSerializerContext;

@@ -1,7 +1,8 @@
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
+using Daybook.Testing.Clusters;
 
-namespace Daybook.Testing.Clusters;
+namespace Daybook.Testing.Tests.Clusters;
 
 /// <summary>Commits the seeded bugs of transactions: sends what a broken partition would send.</summary>
 internal sealed class SabotagedTransport(ClusterBug bug, ITransport transport) : ITransport

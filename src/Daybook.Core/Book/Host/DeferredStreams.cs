@@ -3,12 +3,11 @@ using System.Runtime.CompilerServices;
 namespace Daybook;
 
 /// <summary>The streams of a book that may not be open yet when they are injected.</summary>
-/// <param name="open">Waits for the book, for a while.</param>
-internal sealed class OpeningStreams(Func<CancellationToken, ValueTask<IEventStore>> open) : IEventStore
+internal sealed class DeferredStreams(IBookHost host) : IEventStore
 {
     public async ValueTask<Outcome> AppendAsync(
         StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options = null,
-        CancellationToken cancellationToken = default) => await (await open(cancellationToken).ConfigureAwait(false))
+        CancellationToken cancellationToken = default) => await (await OpenAsync(cancellationToken).ConfigureAwait(false))
             .AppendAsync(stream, expected, events, id, options, cancellationToken).ConfigureAwait(false);
 
     public IAsyncEnumerable<RecordedEvent> ReadAsync(
@@ -29,24 +28,27 @@ internal sealed class OpeningStreams(Func<CancellationToken, ValueTask<IEventSto
         ReadAsync(streams => streams.SubscribeAsync(name, filter, from, cancellationToken), cancellationToken);
 
     public async ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
-        await (await open(cancellationToken).ConfigureAwait(false)).ParkedAsync(name, cancellationToken).ConfigureAwait(false);
+        await (await OpenAsync(cancellationToken).ConfigureAwait(false)).ParkedAsync(name, cancellationToken).ConfigureAwait(false);
 
     public async ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
-        await (await open(cancellationToken).ConfigureAwait(false)).ReplayAsync(parked, cancellationToken).ConfigureAwait(false);
+        await (await OpenAsync(cancellationToken).ConfigureAwait(false)).ReplayAsync(parked, cancellationToken).ConfigureAwait(false);
 
     public async ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
-        await (await open(cancellationToken).ConfigureAwait(false)).DropAsync(parked, cancellationToken).ConfigureAwait(false);
+        await (await OpenAsync(cancellationToken).ConfigureAwait(false)).DropAsync(parked, cancellationToken).ConfigureAwait(false);
 
     public IAsyncEnumerable<StreamSummary> StreamsAsync(string category, CancellationToken cancellationToken = default) =>
         ReadAsync(streams => streams.StreamsAsync(category, cancellationToken), cancellationToken);
 
     public async ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default) =>
-        await (await open(cancellationToken).ConfigureAwait(false)).HeadAsync(cancellationToken).ConfigureAwait(false);
+        await (await OpenAsync(cancellationToken).ConfigureAwait(false)).HeadAsync(cancellationToken).ConfigureAwait(false);
+
+    private async ValueTask<IEventStore> OpenAsync(CancellationToken cancellationToken) =>
+        (await host.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Streams;
 
     private async IAsyncEnumerable<T> ReadAsync<T>(Func<IEventStore, IAsyncEnumerable<T>> read,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var streams = await open(cancellationToken).ConfigureAwait(false);
+        var streams = await OpenAsync(cancellationToken).ConfigureAwait(false);
         await foreach (var found in read(streams).WithCancellation(cancellationToken).ConfigureAwait(false))
             yield return found;
     }

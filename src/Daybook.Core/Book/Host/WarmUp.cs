@@ -3,29 +3,27 @@ using Daybook.Core.Model;
 using Daybook.Memory;
 using Daybook.Projections;
 
-namespace Daybook.Hosting;
+namespace Daybook;
 
 /// <summary>
-/// What a host does once in a process, a standby while it waits, an owner when it has settled, a silo before it joins: it opens a small
-/// book, runs a command, a transaction and a projection, closes it and takes it over again. That compiles most of the code of a takeover,
-/// which a cold process would do between the end of the old owner and its own first answer. The book of the host is not touched. A program
-/// without reflection is compiled ahead of time, or cannot make the small book, and rehearses nothing.
+/// Compiles the code of a takeover before one happens: opens a small separate book, runs a command, a transaction and a projection, closes
+/// it and takes it over again. A cold process would compile all that while commands wait. A program without reflection skips it, since
+/// it is compiled ahead of time or cannot build the small book.
 /// </summary>
-internal static class Rehearsal
+internal static class WarmUp
 {
-    /// <summary>Rehearses one takeover.</summary>
     /// <param name="keep">Keeps the small book in a folder; null to keep it in memory.</param>
     /// <param name="isSilo">Whether commands and messages travel as bytes, as they do between processes.</param>
     /// <param name="cancellationToken">Ends it.</param>
     public static async Task RunAsync(Action<DaybookBuilder, string>? keep, bool isSilo, CancellationToken cancellationToken)
     {
         if (TypeReflection.IsSupported)
-            await RehearseAsync(keep, isSilo, cancellationToken).ConfigureAwait(false);
+            await TakeOverAsync(keep, isSilo, cancellationToken).ConfigureAwait(false);
     }
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    private static async Task RehearseAsync(Action<DaybookBuilder, string>? keep, bool isSilo, CancellationToken cancellationToken)
+    private static async Task TakeOverAsync(Action<DaybookBuilder, string>? keep, bool isSilo, CancellationToken cancellationToken)
     {
         if (keep is null)
         {
@@ -53,12 +51,12 @@ internal static class Rehearsal
         {
             var builder = new DaybookBuilder().AddHandlers(typeof(Handlers)).AddProjection<Names, Part>()
                 .Configure(options => (options.CommandWindow, options.SnapshotEvery) = (1_000, 2));
-            var seams = new BookSeams { ObservedAs = null };
-            builder.Seams = _ => isSilo ? seams with { Transport = Loopback.Transport } : seams;
+            builder.Setup.UseSeams(_ => new() { ObservedAs = null, Carry = isSilo ? (bytes, deliver) => deliver(bytes) : null });
             keep(builder);
             var book = await builder.OpenAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
             await using var closing = book.ConfigureAwait(false);
-            var moved = await SendAsync(isSilo ? Loopback.ClientOf(book) : book.Client, owner, cancellationToken).ConfigureAwait(false);
+            var client = isSilo ? LoopbackNetwork.ClientOf(book) : book.Client;
+            var moved = await SendAsync(client, owner, cancellationToken).ConfigureAwait(false);
             await book.Projections.WaitForAsync("rehearsed", moved.Position, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -75,7 +73,7 @@ internal static class Rehearsal
 
         async Task<Outcome.Accepted> Send<TCommand>(TCommand command, string id)
             where TCommand : notnull => (Outcome.Accepted)await book
-            .SendAsync(command, CommandId.From(nameof(Rehearsal), id), null, cancellationToken).ConfigureAwait(false);
+            .SendAsync(command, CommandId.From(nameof(WarmUp), id), null, cancellationToken).ConfigureAwait(false);
     }
 
     private sealed record Open(string Part);

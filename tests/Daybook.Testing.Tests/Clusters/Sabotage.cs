@@ -1,9 +1,9 @@
 using Daybook.Coordination;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
-using Daybook.Core.Partition;
+using Daybook.Testing.Clusters;
 
-namespace Daybook.Testing.Clusters;
+namespace Daybook.Testing.Tests.Clusters;
 
 /// <summary>Commits the seeded bugs that lie between a process and the rest of the world.</summary>
 internal sealed class Sabotage(ClusterBug bug)
@@ -11,10 +11,12 @@ internal sealed class Sabotage(ClusterBug bug)
     private const int Ahead = 10;
     private bool _isAhead;
 
-    public PartitionLimits Limit(PartitionLimits limits) => bug == ClusterBug.NoResend ? limits with { ResendAfter = TimeSpan.FromDays(1) }
-        : limits;
-
-    public ITransport Carry(ITransport transport) => new SabotagedTransport(bug, transport);
+    /// <summary>Breaks the messages between partitions in all books of a builder.</summary>
+    public static void Install(ClusterBug bug, DaybookBuilder book) => book.Setup.Adjust(seams => seams with
+    {
+        Limits = bug == ClusterBug.NoResend ? limits => seams.Limits(limits) with { ResendAfter = TimeSpan.FromDays(1) } : seams.Limits,
+        Transport = transport => new SabotagedTransport(bug, transport),
+    });
 
     /// <summary>What is written to a record of the coordinator.</summary>
     public ReadOnlyMemory<byte> Record(string key, ReadOnlyMemory<byte> value) => bug switch

@@ -1,0 +1,78 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+
+namespace Daybook;
+
+/// <summary>
+/// What a cluster does with the book in one of its processes: it chooses which partitions the process owns, and delivers the bytes that
+/// others have sent through their <see cref="IPartitionNetwork"/>.
+/// </summary>
+internal sealed class BookNode(
+    PartitionRouter router, PartitionServer server, MessageInbox inbox, MovedPartitions moved, CurrentModel models, Func<Guid> book)
+{
+    /// <summary>The id of the book.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>
+    public Guid Book => book();
+
+    /// <inheritdoc cref="IBookHost.Network"/>
+    public required IPartitionNetwork? Network { get; init; }
+
+    /// <inheritdoc cref="MovedPartitions.Now"/>
+    public IReadOnlyDictionary<int, string> Moved => moved.Now;
+
+    /// <summary>The weight of an item at an address, for rendezvous hashing. It is the same in every process and release.</summary>
+    public static ulong WeightOf(string address, ulong item) => HashMix.Mix(HashMix.Chain(HashMix.Text(address), item));
+
+    /// <summary>The error in a response from <see cref="AnswerAsync"/>; null if the request succeeded.</summary>
+    public static DaybookException? ErrorOf(byte[] response)
+    {
+        var decoder = new RecordDecoder(response);
+        return MessageBodies.ReadError(ref decoder);
+    }
+
+    public PartitionId PartitionOf(StreamId stream) => router.Map.Of(stream);
+
+    /// <inheritdoc cref="PartitionRouter.Owns"/>
+    public bool Owns(PartitionId partition) => router.Owns(partition);
+
+    /// <inheritdoc cref="PartitionRouter.Start(PartitionId)"/>
+    public void Start(PartitionId partition) => router.Start(partition);
+
+    /// <inheritdoc cref="PartitionRouter.FollowAsync"/>
+    public ValueTask<bool> FollowAsync(PartitionId partition, TimeSpan limit) => router.FollowAsync(partition, limit);
+
+    /// <inheritdoc cref="PartitionRouter.PrepareToStopAsync"/>
+    public ValueTask PrepareToStopAsync(PartitionId partition) => router.PrepareToStopAsync(partition);
+
+    /// <inheritdoc cref="PartitionRouter.StopAsync"/>
+    public ValueTask StopAsync(PartitionId partition) => router.StopAsync(partition);
+
+    /// <summary>Handles a request from another process. Never throws: an error is encoded in the response.</summary>
+    public ValueTask<byte[]> AnswerAsync(byte[] request) => server.AnswerAsync(request);
+
+    /// <summary>Delivers a message between partitions. Never throws.</summary>
+    /// <returns>Why it could not be read, if so: it is damaged, belongs to another book, or came before the store was open.</returns>
+    public DaybookException? Receive(ReadOnlySpan<byte> message) => inbox.Receive(message);
+
+    /// <summary>Reads <see cref="Moved"/> again.</summary>
+    /// <returns>Null unless their record is damaged.</returns>
+    public async ValueTask<DaybookException?> RefreshMovedAsync(CancellationToken cancellationToken)
+    {
+        await moved.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        return moved.Damage;
+    }
+
+    /// <inheritdoc cref="MovedPartitions.MoveAsync"/>
+    public ValueTask RecordMoveAsync(PartitionId partition, string to, IEnumerable<string> present) =>
+        moved.MoveAsync(partition, to, present);
+
+    /// <summary>Computes the fingerprints of states now, so that the first transaction across processes does not.</summary>
+    public void WarmUp()
+    {
+        foreach (var aggregate in models.Now.Aggregates)
+            _ = aggregate.Fingerprint;
+    }
+}

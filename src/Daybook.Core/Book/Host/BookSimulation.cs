@@ -1,0 +1,48 @@
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+
+namespace Daybook;
+
+/// <summary>
+/// Starts the books of one simulated cluster. Their limits are random and smaller than the options allow, so that snapshots, recovery
+/// points, ledger rolls and expiry happen within a short run.
+/// </summary>
+internal sealed class BookSimulation
+{
+    private readonly DaybookBuilder _builder;
+    private readonly Func<PartitionLimits, PartitionLimits> _limits;
+    private BookModel? _model;
+
+    public BookSimulation(DaybookBuilder builder, Random random)
+    {
+        _builder = builder;
+        if (builder.Retention is { } retention)
+            retention.Every = TimeSpan.FromMilliseconds(20);
+        var (snapshots, points, ledger, flying) = (random.Next(2, 8), random.Next(10, 60), random.Next(2_000, 20_000), random.Next(1, 5));
+        _limits = limits => limits with
+        {
+            SnapshotEvery = snapshots, RecoveryPointEvery = points, LedgerBytes = ledger, EntriesInFlight = flying, CachedStates = 3,
+            LeastPipelinedRecords = flying == 2 ? 3 : 1,
+        };
+    }
+
+    /// <summary>Starts the book in one process.</summary>
+    /// <param name="time">The clock of the process.</param>
+    /// <param name="carry">Takes each message between partitions of the process, and calls back to deliver it.</param>
+    /// <param name="network">Reaches the other processes; null if one of them owns all partitions.</param>
+    public Book Start(TimeProvider time, Action<byte[], Action<byte[]>> carry, IPartitionNetwork? network)
+    {
+        _builder.Setup.UseSeams(_ => new BookSeams
+        {
+            Model = _model,
+            Limits = _limits,
+            Carry = carry,
+            Network = network,
+            ObservedAs = null, // metrics are collected on other threads
+            IsChecked = false, // the processes share one model, and with it the keys in memory
+        });
+        var book = _builder.Start(time: time);
+        _model = book.Model;
+        return book;
+    }
+}

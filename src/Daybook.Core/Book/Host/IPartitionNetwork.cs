@@ -1,0 +1,20 @@
+namespace Daybook;
+
+/// <summary>What a book needs from a cluster: carrying bytes to the owners of partitions. They arrive at a <see cref="BookNode"/>.</summary>
+internal interface IPartitionNetwork
+{
+    /// <summary>Sends a request to the process that owns a partition, and returns its response.</summary>
+    /// <exception cref="DaybookException">No response came within the timeout. The request may still have been received.</exception>
+    ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout);
+
+    /// <summary>Sends a message between partitions. It may be lost, duplicated, delayed or reordered.</summary>
+    void Send(PartitionId to, byte[] message);
+
+    /// <summary>Asks for a partition to move to the process that owns another one. It serves until its new owner takes it over.</summary>
+    /// <param name="partition">The partition to move.</param>
+    /// <param name="beside">A partition that the new owner has now.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="DaybookException">The move could not be requested.</exception>
+    ValueTask MoveAsync(PartitionId partition, PartitionId beside, CancellationToken cancellationToken) =>
+        throw new DaybookException(ErrorCode.InvalidArgument, "This cluster does not move partitions.");
+}

@@ -1,0 +1,184 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook;
+
+/// <summary>
+/// A book that starts and stops with its host. Starting waits briefly for it, so that permanent errors fail the start; a slower book
+/// continues to open in the background. Calls wait a few seconds for that, unless the process is a standby.
+/// </summary>
+internal sealed partial class LocalBookHost(
+    DaybookBuilder builder, IServiceProvider services, TimeProvider time, ILoggerFactory logging, ILogger logger)
+    : BookHost, IBookStatus, IPersonalData, IOpenedBook, IAsyncDisposable
+{
+    private static readonly TimeSpan s_startTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_openTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_warmUpDelay = TimeSpan.FromSeconds(1);
+    private static int s_isWarm;
+
+    private readonly CancellationTokenSource _stopping = new();
+    private Book? _book;
+    private Task _watching = Task.CompletedTask;
+
+    public override Book Local => Volatile.Read(ref _book)
+        ?? throw new DaybookException(ErrorCode.Closed, "The book is not open: the host has not started yet, or is stopping.");
+
+    public Book Opened => Local;
+
+    public override IPartitionNetwork? Network => Volatile.Read(ref _book)?.Node.Network;
+
+    public override ReadModels ReadModels => Local.ReadModels;
+
+    public IReadOnlyList<PartitionStatus> Partitions => Local.Partitions;
+
+    public string? ReadModelsError => Local.ReadModelsError;
+
+    public ValueTask ReadyAsync(CancellationToken cancellationToken = default) => Local.ReadyAsync(cancellationToken);
+
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (!builder.Setup.Options.StandBy)
+        {
+            _book = await builder.OpenAsync(services, time, logging, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+        var book = _book = builder.Start(services, time, logging);
+        await ReadyOrStandingByAsync(book, cancellationToken).ConfigureAwait(false);
+        // A silo gets partitions as soon as it joins the cluster, and each of them stalls until its code is compiled.
+        if (!book.Beginning.IsWhole)
+            await WarmUpAsync(book, cancellationToken).WaitAsync(s_openTimeout, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _watching = WatchAsync(book, _stopping.Token);
+    }
+
+    /// <summary>Closes the book. If that takes longer than the host allows, its leases end with its session.</summary>
+    public override async Task StopAsync(CancellationToken cancellationToken)
+    {
+        var closing = DisposeAsync().AsTask();
+        var late = builder.Scheduler.DelayAsync(Timeout.InfiniteTimeSpan, time, cancellationToken);
+        if (await Task.WhenAny(closing, late).ConfigureAwait(false) == closing)
+            await closing.ConfigureAwait(false);
+        else
+            LogNotClosed(logger);
+    }
+
+    public override async ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken) =>
+        (await OpenedAsync(cancellationToken).ConfigureAwait(false)).Client;
+
+    public async ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default)
+    {
+        var book = await OpenedAsync(cancellationToken).ConfigureAwait(false);
+        return await book.PersonalData.ForgetAsync(subject, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async IAsyncEnumerable<PersonalEvent> EventsOfAsync(
+        StreamId subject, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var book = await OpenedAsync(cancellationToken).ConfigureAwait(false);
+        await foreach (var found in book.PersonalData.EventsOfAsync(subject, cancellationToken).ConfigureAwait(false))
+            yield return found;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _book, null) is not { } book)
+            return;
+        Client = null;
+        await builder.Scheduler.CancelAsync(_stopping).ConfigureAwait(false);
+        await book.DisposeAsync().ConfigureAwait(false);
+        await _watching.ConfigureAwait(false);
+    }
+
+    /// <summary>Waits until the book is ready or stands by, or until the timeout.</summary>
+    private async ValueTask<Book> OpenedAsync(CancellationToken cancellationToken)
+    {
+        var book = Local;
+        if (!book.Beginning.IsOver)
+        {
+            Task over = Task.WhenAny(book.Beginning.Ready, book.Beginning.StandingBy);
+            await over.WaitAsync(s_callTimeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        else if (Client is null)
+        {
+            Client = book.Client; // if the book is being closed right now, this client throws Closed itself
+        }
+        return book;
+    }
+
+    /// <exception cref="DaybookException">The error is permanent, so the host cannot start.</exception>
+    private async Task ReadyOrStandingByAsync(Book book, CancellationToken cancellationToken)
+    {
+        var ready = book.ReadyAsync(cancellationToken).AsTask();
+        Task over = Task.WhenAny(ready, book.Beginning.StandingBy);
+        await over.WaitAsync(s_startTimeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!ready.IsFaulted && !book.Beginning.HasFailed)
+            return;
+        try
+        {
+            await ready.ConfigureAwait(false);
+        }
+        catch
+        {
+            await DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Logs once that the book stands by and once that it is ready, and warms the process up.</summary>
+    private async Task WatchAsync(Book book, CancellationToken stopping)
+    {
+        try
+        {
+            var ready = book.ReadyAsync(stopping).AsTask();
+            var late = builder.Scheduler.DelayAsync(s_openTimeout, time, stopping);
+            if (await Task.WhenAny(ready, book.Beginning.StandingBy, late).ConfigureAwait(false) == ready)
+            {
+                await ready.ConfigureAwait(false);
+                if (!book.Beginning.IsWhole)
+                    return;
+                await builder.Scheduler.DelayAsync(s_warmUpDelay, time, stopping).ConfigureAwait(false);
+                await WarmUpAsync(book, stopping).ConfigureAwait(false);
+                return;
+            }
+            LogStandsBy(logger, book.Partitions.FirstOrDefault(p => !p.IsOwned)?.Error ?? book.ReadModelsError);
+            await Task.WhenAll(LogReadyAsync(ready, book), WarmUpAsync(book, stopping)).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+        }
+        catch (DaybookException e)
+        {
+            if (!stopping.IsCancellationRequested)
+                LogFailed(logger, e.Message);
+        }
+    }
+
+    /// <summary>A warm-up only makes takeovers faster, so its failures are ignored.</summary>
+    private async Task WarmUpAsync(Book book, CancellationToken stopping)
+    {
+        if (Interlocked.Exchange(ref s_isWarm, 1) == 0)
+            await WarmUp.RunAsync(builder.Setup.WarmUpStore, isSilo: !book.Beginning.IsWhole, stopping)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await book.Beginning.RehearseAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task LogReadyAsync(Task ready, Book book)
+    {
+        await ready.ConfigureAwait(false);
+        LogReady(logger, book.Partitions.Count);
+    }
+
+    [LoggerMessage(2001, LogLevel.Warning, "This process stands by: it serves read models, and refuses commands as NotOwner. {Reason}")]
+    private static partial void LogStandsBy(ILogger logger, string? reason);
+
+    [LoggerMessage(2002, LogLevel.Information, "This process owns the book, all {Partitions} partitions")]
+    private static partial void LogReady(ILogger logger, int partitions);
+
+    [LoggerMessage(2003, LogLevel.Error, "The book cannot be owned here: {Reason}")]
+    private static partial void LogFailed(ILogger logger, string reason);
+
+    [LoggerMessage(2004, LogLevel.Warning,
+        "The book could not be closed in the time that the host allows; its leases end with the process")]
+    private static partial void LogNotClosed(ILogger logger);
+}
