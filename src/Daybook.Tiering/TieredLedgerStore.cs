@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Files;
 using Daybook.Ledgers;
 using Daybook.Tiering.Copies;
@@ -41,10 +40,8 @@ public sealed class TieredLedgerStore : ILedgerStore, IAsyncDisposable
             options.Time, options.Logger);
         _pages = new LedgerPages(_copies, options.UnderStore, disk, options.Peers, options.MemoryPages, options.Scheduler);
         options.Peers?.Serve(_pages.ServeAsync);
-        Offload = new LedgerOffload(
-            ledgers, options.UnderStore, new UnderStoreRoot(coordinator, options.UnderStore, options.Scheduler), _copies, options.Scheduler,
-            options.Time);
-        Offloader = new Offloader(coordinator, _copies, Offload, options);
+        Offload = new LedgerOffload(ledgers, options.UnderStore, _copies, options.Scheduler, options.Time);
+        Offloader = new Offloader(_copies, Offload, options);
     }
 
     /// <inheritdoc/>
@@ -71,8 +68,7 @@ public sealed class TieredLedgerStore : ILedgerStore, IAsyncDisposable
         CancellationToken cancellationToken = default)
     {
         var writer = await _ledgers.CreateAsync(metadata, cancellationToken).ConfigureAwait(false);
-        if (LedgerOrigin.TryRead(metadata.Span) is { Purpose: LedgerPurpose.Journal } origin)
-            Offloader.Own(origin);
+        Offloader.NoteCreated(metadata.Span);
         return writer;
     }
 

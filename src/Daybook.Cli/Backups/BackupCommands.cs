@@ -139,7 +139,7 @@ internal static class BackupCommands
     {
         var before = await new BackupObjects(under).ReadAllAsync(cancellationToken).ConfigureAwait(false);
         var copied = before.SelectMany(
-            backup => backup.Manifest.Copies.Select(copy => copy.Ledger)
+            backup => backup.Manifest.Copies().Select(copy => copy.Ledger)
                 .Where(ledger => !backup.Manifest.CutLedgers.Contains(ledger.Value)));
         return await Meter.EntriesOfAsync(book.Ledgers, copied.ToHashSet(), cancellationToken).ConfigureAwait(false);
     }
@@ -147,7 +147,7 @@ internal static class BackupCommands
     private static async Task<long> ToRestoreAsync(IUnderStore under, string? name, CancellationToken cancellationToken) =>
         (await new BackupObjects(under).ReadAllAsync(cancellationToken).ConfigureAwait(false)).LastOrDefault(backup =>
             name is null || backup.Name == name)
-            .Manifest?.Copies.Sum(copy => copy.Copy.Entries) ?? 0;
+            .Manifest?.Copies().Sum(copy => copy.Copy.Entries) ?? 0;
 
     private static RestoreOptions At(string? text)
     {

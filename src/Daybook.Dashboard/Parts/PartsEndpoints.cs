@@ -1,5 +1,6 @@
 using Daybook.AspNetCore;
 using Daybook.Core.Consumers;
+using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;

@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Tiering.Backups;
 
 /// <summary>Finds the backup that somebody wants to restore.</summary>
@@ -6,7 +8,7 @@ internal static class BackupChoice
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchObject"/> when there is none, <see cref="ErrorCode.InvalidArgument"/>
     /// when none goes so far or it cannot be known which is meant, <see cref="ErrorCode.OtherBook"/> for a position of a book that has
     /// none.</exception>
-    public static async ValueTask<(string Name, BackupManifest Manifest)> FindAsync(BackupObjects objects, RestoreOptions options,
+    public static async ValueTask<(string Name, BookImage Manifest)> FindAsync(BackupObjects objects, RestoreOptions options,
         CancellationToken cancellationToken)
     {
         var place = objects.Under.Place;
@@ -35,7 +37,7 @@ internal static class BackupChoice
         return options is { Position: null, Time: null } ? reaching[^1] : reaching[0];
     }
 
-    private static BackupManifest Expect(string name, BackupManifest backup, RestoreOptions options, string place)
+    private static BookImage Expect(string name, BookImage backup, RestoreOptions options, string place)
     {
         if (options.Position is { } position && position.Book != backup.Book)
             throw new DaybookException(ErrorCode.OtherBook,
@@ -43,12 +45,12 @@ internal static class BackupChoice
         return Reaches(backup, options) ? backup : throw Beyond(name, backup, place);
     }
 
-    private static bool Reaches(BackupManifest backup, RestoreOptions options) =>
+    private static bool Reaches(BookImage backup, RestoreOptions options) =>
         (options.Time is null || options.Time <= backup.Taken)
         && (options.Position is null
             || backup.Ends.Zip(options.Position.Places.ToArray()).All(partition => partition.Second.Next.Value <= partition.First));
 
-    private static DaybookException Beyond(string name, BackupManifest backup, string place) => new(ErrorCode.InvalidArgument,
+    private static DaybookException Beyond(string name, BookImage backup, string place) => new(ErrorCode.InvalidArgument,
         $"Backup {name} in {place} does not go so far. It ends at {backup.Taken.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}, at " +
         $"position {backup.Position}.");
 }

@@ -18,10 +18,9 @@ public static class BackupExtensions
     public static async ValueTask<Backup> BackUpAsync(this IDaybook book, IUnderStore under, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(under);
-        var opened = OpenedBook.Of(book);
-        var storage = await opened.Storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
-        return await new BookBackup(storage.Ledgers, storage.Coordinator, opened.HeadOf, opened.Scheduler, opened.Time).RunAsync(under,
-            cancellationToken).ConfigureAwait(false);
+        var hosted = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);
+        return await new BookBackup(hosted.Storage.Ledgers, hosted.Storage.Coordinator, hosted.HeadOf, hosted.Scheduler, hosted.Time)
+            .RunAsync(under, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -46,7 +45,7 @@ public static class BackupExtensions
         var (_, backup) = await BackupChoice.FindAsync(new BackupObjects(under), options, cancellationToken).ConfigureAwait(false);
         var stores = await ChosenStores.OpenAsync(builder, cancellationToken).ConfigureAwait(false);
         await using var closing = stores.ConfigureAwait(false);
-        return await new BookRestore(stores.Ledgers, stores.Coordinator, under, builder.Scheduler).RunAsync(backup, options,
+        return await new BackupRestore(stores.Ledgers, stores.Coordinator, under, builder.Scheduler).RunAsync(backup, options,
             cancellationToken).ConfigureAwait(false);
     }
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using Daybook.Core.Log;
 
 namespace Daybook.Tiering.Backups;
 
@@ -36,9 +37,9 @@ internal sealed class BackupObjects(IUnderStore under)
     }
 
     /// <summary>The manifests of all whole backups, oldest first. One that is dropped meanwhile is left out.</summary>
-    public async ValueTask<IReadOnlyList<(string Name, BackupManifest Manifest)>> ReadAllAsync(CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyList<(string Name, BookImage Manifest)>> ReadAllAsync(CancellationToken cancellationToken)
     {
-        var manifests = new List<(string Name, BackupManifest Manifest)>();
+        var manifests = new List<(string Name, BookImage Manifest)>();
         foreach (var (name, _) in (await ListAsync(cancellationToken).ConfigureAwait(false)).Where(backup => backup.IsWhole))
         {
             try
@@ -54,7 +55,7 @@ internal sealed class BackupObjects(IUnderStore under)
     }
 
     /// <summary>The newest whole backup of a book that can be read; null when there is none.</summary>
-    public async ValueTask<BackupManifest?> FindNewestAsync(Guid book, CancellationToken cancellationToken)
+    public async ValueTask<BookImage?> FindNewestAsync(Guid book, CancellationToken cancellationToken)
     {
         foreach (var (name, _) in (await ListAsync(cancellationToken).ConfigureAwait(false)).Where(backup => backup.IsWhole).Reverse())
         {
@@ -73,7 +74,7 @@ internal sealed class BackupObjects(IUnderStore under)
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchObject"/>, <see cref="ErrorCode.Corrupted"/>,
     /// <see cref="ErrorCode.NewerFormat"/>.</exception>
-    public async ValueTask<BackupManifest> ReadAsync(string name, CancellationToken cancellationToken)
+    public async ValueTask<BookImage> ReadAsync(string name, CancellationToken cancellationToken)
     {
         try
         {
@@ -111,7 +112,7 @@ internal sealed class BackupObjects(IUnderStore under)
     }
 
     /// <summary>Makes a backup whole.</summary>
-    public async ValueTask CompleteAsync(string name, BackupManifest manifest, CancellationToken cancellationToken)
+    public async ValueTask CompleteAsync(string name, BookImage manifest, CancellationToken cancellationToken)
     {
         var bytes = manifest.ToBytes();
         if (bytes.Length > ManifestObjectBytes)
@@ -140,7 +141,7 @@ internal sealed class BackupObjects(IUnderStore under)
         await under.DeleteAsync(MarkOf(name), cancellationToken).ConfigureAwait(false);
         if ((await ListAsync(cancellationToken).ConfigureAwait(false)).Any(backup => !backup.IsWhole))
             return;
-        var needed = (await ReadAllAsync(cancellationToken).ConfigureAwait(false)).SelectMany(backup => backup.Manifest.Copies)
+        var needed = (await ReadAllAsync(cancellationToken).ConfigureAwait(false)).SelectMany(backup => backup.Manifest.Copies())
             .ToLookup(copy => copy.Ledger.ToString(), copy => copy.Copy);
         foreach (var each in copied)
         {

@@ -62,7 +62,7 @@ public sealed class BackupPlace(IUnderStore under)
     {
         try
         {
-            foreach (var (ledger, copy) in (await _objects.ReadAsync(backup, cancellationToken).ConfigureAwait(false)).Copies)
+            foreach (var (ledger, copy) in (await _objects.ReadAsync(backup, cancellationToken).ConfigureAwait(false)).Copies())
             {
                 if (!needed.TryGetValue(copy.Objects, out var known))
                     needed[copy.Objects] = known = new NeededLedger(ledger, copy, []);

@@ -16,8 +16,8 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
     {
         var found = new List<string>();
         await foreach (var ledger in ledgers.ListAsync(cancellationToken).ConfigureAwait(false))
-            await CheckAsync(ledger, "Restore the book from a backup.", found, () => ReadAsync(ledger, cancellationToken))
-                .ConfigureAwait(false);
+            await CheckAsync(ledger, "Restore the book from a backup.", found,
+                () => JournalCheck.VerifyLedgerAsync(ledgers, ledger, cancellationToken)).ConfigureAwait(false);
         if (under is null)
             return found;
         var (copies, objects) = (new LedgerCopies(coordinator), new CopiedObjects(under));
@@ -39,17 +39,6 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
         catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchObject)
         {
             found.Add($"Ledger {ledger}: {e.Message} {cure}");
-        }
-    }
-
-    private async ValueTask ReadAsync(LedgerId ledger, CancellationToken cancellationToken)
-    {
-        var reader = await ledgers.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
-        var isOfJournal = LedgerOrigin.TryRead(reader.Metadata.Span) is { Purpose: not LedgerPurpose.Plugin };
-        await foreach (var entry in reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
-        {
-            if (isOfJournal)
-                JournalReader.Verified(ledger, entry);
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using Daybook.Coordination;
 using Daybook.Core.Log;
@@ -8,11 +7,13 @@ namespace Daybook.Tiering.Copies;
 /// <summary>The coordinator's records of copied ledgers. They are the truth about where a ledger is.</summary>
 internal sealed class LedgerCopies(ICoordinator coordinator)
 {
+    public OffloadedLedgers Records { get; } = new(coordinator);
+
     /// <summary>The record of a ledger and its version; null when there is none.</summary>
     public async ValueTask<(LedgerCopy Copy, long Version)?> ReadAsync(LedgerId ledger, CancellationToken cancellationToken)
     {
-        var record = await coordinator.ReadAsync(KeyOf(ledger), cancellationToken).ConfigureAwait(false);
-        return record is null ? null : (LedgerCopy.Parse(KeyOf(ledger), record.Value.Span), record.Version);
+        var record = await Records.ReadAsync(ledger, cancellationToken).ConfigureAwait(false);
+        return record is null ? null : (LedgerCopy.Parse(record.Key, record.Value.Span), record.Version);
     }
 
     /// <summary>The copy that a ledger can be read from; null when there is none.</summary>
@@ -22,7 +23,7 @@ internal sealed class LedgerCopies(ICoordinator coordinator)
     /// <returns>The version of the record now.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/> when somebody else wrote it.</exception>
     public ValueTask<long> WriteAsync(LedgerId ledger, LedgerCopy copy, long? version, CancellationToken cancellationToken) =>
-        SettledWrite.WriteAsync(coordinator, KeyOf(ledger), copy.ToBytes(), version, cancellationToken);
+        Records.WriteAsync(ledger, copy.ToBytes(), version, cancellationToken);
 
     /// <summary>Notes that a ledger is deleted, for good.</summary>
     /// <returns>The copy; null when it was never copied, not even in part.</returns>
@@ -44,20 +45,13 @@ internal sealed class LedgerCopies(ICoordinator coordinator)
         return null;
     }
 
-    /// <summary>Forgets a ledger that has no objects any more.</summary>
-    public ValueTask DeleteAsync(LedgerId ledger, long version, CancellationToken cancellationToken) =>
-        coordinator.DeleteAsync(KeyOf(ledger), version, cancellationToken);
-
     /// <summary>All ledgers with a record in some state.</summary>
     public async IAsyncEnumerable<LedgerId> ListAsync(CopyState state, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        foreach (var key in await coordinator.ListAsync(OffloadedLedgers.Prefix, cancellationToken).ConfigureAwait(false))
+        foreach (var ledger in await Records.ListAsync(cancellationToken).ConfigureAwait(false))
         {
-            var ledger = new LedgerId(long.Parse(key.AsSpan(OffloadedLedgers.Prefix.Length + 1), CultureInfo.InvariantCulture));
             if (await ReadAsync(ledger, cancellationToken).ConfigureAwait(false) is { Copy: var copy } && copy.State == state)
                 yield return ledger;
         }
     }
-
-    private static string KeyOf(LedgerId ledger) => OffloadedLedgers.KeyOf(ledger);
 }

@@ -9,9 +9,10 @@ namespace Daybook.Tiering.Offloading;
 /// the ledger from its own store. Whatever ends in between, the ledger can be read,
 /// and the objects that nothing refers to go with the next attempt, or with the ledger.
 /// </summary>
-internal sealed class LedgerOffload(ILedgerStore ledgers, IUnderStore under, UnderStoreRoot root, LedgerCopies copies, Scheduler scheduler,
-    TimeProvider time)
+internal sealed class LedgerOffload(ILedgerStore ledgers, IUnderStore under, LedgerCopies copies, Scheduler scheduler, TimeProvider time)
 {
+    private static readonly byte[] s_rootMarker = "A Daybook keeps ledgers here.\n"u8.ToArray();
+
     private readonly CopiedObjects _objects = new(under);
 
     /// <inheritdoc cref="CopiedObjects.Rest"/>
@@ -72,7 +73,7 @@ internal sealed class LedgerOffload(ILedgerStore ledgers, IUnderStore under, Und
             return;
         if (!copy.IsShared)
             await DeleteObjectsAsync(copy.Objects[..copy.Objects.LastIndexOf('/')], except: null, cancellationToken).ConfigureAwait(false);
-        await copies.DeleteAsync(ledger, version, cancellationToken).ConfigureAwait(false);
+        await copies.Records.DeleteAsync(ledger, version, cancellationToken).ConfigureAwait(false);
     }
 
     /// <param name="ledger">The ledger.</param>
@@ -82,7 +83,7 @@ internal sealed class LedgerOffload(ILedgerStore ledgers, IUnderStore under, Und
     /// <returns>False when somebody else copied or deleted the ledger meanwhile.</returns>
     private async ValueTask<bool> CopyAsync(LedgerId ledger, long? version, bool isAgain, CancellationToken cancellationToken)
     {
-        var top = $"{await root.FindAsync(cancellationToken).ConfigureAwait(false)}/{ledger}";
+        var top = $"{await FindRootAsync(cancellationToken).ConfigureAwait(false)}/{ledger}";
         var begun = new LedgerCopy { State = CopyState.Begun, Objects = $"{top}/{scheduler.NewId():N}" };
         try
         {
@@ -100,6 +101,18 @@ internal sealed class LedgerOffload(ILedgerStore ledgers, IUnderStore under, Und
         }
         await DeleteObjectsAsync(top, except: begun.Objects, cancellationToken).ConfigureAwait(false);
         return true;
+    }
+
+    /// <summary>The prefix of all objects of the book. A marker object there proves that this is the same under-store as before: an
+    /// unmounted disk or another bucket must not take the only copy of anything.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchObject"/>: it is a different one.</exception>
+    private async ValueTask<string> FindRootAsync(CancellationToken cancellationToken)
+    {
+        var proposed = scheduler.NewId().ToString("N");
+        var root = await copies.Records.EstablishRootAsync(
+            proposed, () => under.PutAsync($"{proposed}/book", s_rootMarker, cancellationToken), cancellationToken).ConfigureAwait(false);
+        await under.ReadAsync($"{root}/book", 0, new byte[s_rootMarker.Length], cancellationToken).ConfigureAwait(false);
+        return root;
     }
 
     private async ValueTask<LedgerCopy> StoreAsync(LedgerId ledger, LedgerCopy begun, CancellationToken cancellationToken)

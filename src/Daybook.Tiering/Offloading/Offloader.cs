@@ -1,6 +1,3 @@
-using System.Collections.Concurrent;
-using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Daybook.Tiering.Copies;
@@ -12,15 +9,12 @@ namespace Daybook.Tiering.Offloading;
 /// Moves the closed ledgers of those journals that this process writes. The journal's manifest names them all,
 /// so that an owner finds what an earlier one has left.
 /// </summary>
-internal sealed partial class Offloader(ICoordinator coordinator, LedgerCopies copies, LedgerOffload offload, TieringOptions options)
-    : IAsyncDisposable
+internal sealed partial class Offloader(LedgerCopies copies, LedgerOffload offload, TieringOptions options) : IAsyncDisposable
 {
     private readonly Scheduler _scheduler = options.Scheduler;
     private readonly TimeProvider _time = options.Time;
     private readonly BackgroundPace _pace = new(options.Scheduler, options.Time);
-    private readonly ConcurrentDictionary<string, Epoch> _owned = new();
     private readonly Dictionary<LedgerId, DateTimeOffset> _due = []; // when a ledger that was copied may leave its store
-    private readonly Dictionary<string, ManifestRecord> _manifests = [];
     private readonly AsyncLock _working = new(options.Scheduler);
     private readonly CancellationTokenSource _closing = new();
     private readonly Lock _starting = new();
@@ -28,10 +22,11 @@ internal sealed partial class Offloader(ICoordinator coordinator, LedgerCopies c
     private Task _running = Task.CompletedTask;
     private volatile bool _mayCollect = true;
 
-    /// <summary>Notes that this process creates a ledger of a journal, so that it is the journal's owner.</summary>
-    public void Own(LedgerOrigin origin)
+    /// <summary>Starts the background work when this process creates its first ledger of a journal.</summary>
+    public void NoteCreated(ReadOnlySpan<byte> metadata)
     {
-        _owned[JournalIdentity.KeyOf(new PartitionId(origin.Partition))] = origin.Epoch;
+        if (!copies.Records.NoteCreated(metadata))
+            return;
         lock (_starting)
         {
             if (_running.IsCompleted && !_closing.IsCancellationRequested)
@@ -50,8 +45,8 @@ internal sealed partial class Offloader(ICoordinator coordinator, LedgerCopies c
         using var turn = await _working.EnterAsync(cancellationToken).ConfigureAwait(false);
         offload.Rest = rests ? _pace.RestAsync : static _ => default;
         _pace.Begin();
-        foreach (var (journal, epoch) in _owned)
-            await WorkAsync(journal, epoch, cancellationToken).ConfigureAwait(false);
+        await foreach (var journal in copies.Records.ReadClosedAsync(cancellationToken).ConfigureAwait(false))
+            await WorkAsync(journal, cancellationToken).ConfigureAwait(false);
         if (!_mayCollect)
             return;
         _mayCollect = false;
@@ -102,33 +97,22 @@ internal sealed partial class Offloader(ICoordinator coordinator, LedgerCopies c
         }
     }
 
-    private async ValueTask WorkAsync(string journal, Epoch epoch, CancellationToken cancellationToken)
+    private async ValueTask WorkAsync(IEnumerable<(LedgerId Ledger, bool IsReplayed)> journal, CancellationToken cancellationToken)
     {
-        if (!_manifests.TryGetValue(journal, out var record))
-            _manifests[journal] = record = new ManifestRecord(coordinator, journal);
-        if (await record.ReadWholeAsync(cancellationToken).ConfigureAwait(false) is not { } manifest)
-            return;
-        if (manifest.Epoch > epoch)
-        {
-            _owned.TryRemove(new(journal, epoch)); // another process owns it now
-            _manifests.Remove(journal);
-            return;
-        }
         DaybookException? damaged = null;
-        foreach (var (link, next) in manifest.Ledgers.Zip(manifest.Ledgers.Skip(1))) // the last one is being written
+        foreach (var (ledger, isReplayed) in journal)
         {
             // What the next owner replays stays in the store, so that no takeover waits for the under-store.
-            var isReplayed = manifest.RecoveryPoint is not { } point || point.Offset < next.First;
-            if (_due.TryGetValue(link.Stored, out var due) && (isReplayed || due > _time.GetUtcNow()))
+            if (_due.TryGetValue(ledger, out var due) && (isReplayed || due > _time.GetUtcNow()))
                 continue;
             try
             {
-                if (await MoveAsync(link.Stored, isReplayed, cancellationToken).ConfigureAwait(false) is { } leaves)
-                    _due[link.Stored] = leaves;
+                if (await MoveAsync(ledger, isReplayed, cancellationToken).ConfigureAwait(false) is { } leaves)
+                    _due[ledger] = leaves;
             }
             catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
             {
-                _due[link.Stored] = DateTimeOffset.MaxValue; // it was truncated meanwhile
+                _due[ledger] = DateTimeOffset.MaxValue; // it was truncated meanwhile
             }
             catch (DaybookException e) when (e.Code == ErrorCode.Corrupted)
             {

@@ -1,7 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
-using Daybook.Tiering.Promotion;
 
 namespace Daybook.Tiering;
 
@@ -23,35 +22,25 @@ public static class PromotionExtensions
     public static async ValueTask PromoteAsync(this IDaybook book, DaybookBuilder target, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(target);
-        var leaving = await LeavingBook.OfAsync(book, cancellationToken).ConfigureAwait(false);
+        var leaving = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);
         await using var closing = leaving.ConfigureAwait(false);
         if (!leaving.Storage.Ledgers.ListsLocally)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "Only a book in a folder can be promoted. Make a backup of this one, and restore it into a folder or where it shall go.");
-        await PromoteAsync(leaving.Storage, target, leaving.PrepareAsync, leaving.StopAsync, cancellationToken).ConfigureAwait(false);
+        var stores = await ChosenStores.OpenAsync(target, cancellationToken).ConfigureAwait(false);
+        await using var opened = stores.ConfigureAwait(false);
+        await leaving.Storage.PromoteAsync(stores, leaving.PrepareAsync, leaving.StopAsync, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The same for a book that no process has open. One that was interrupted at its last step is only ended.</summary>
-    internal static async ValueTask PromoteClosedAsync(ILedgerStore ledgers, ICoordinator records, DaybookBuilder target,
-        CancellationToken cancellationToken)
-    {
-        await using (var stores = await ChosenStores.OpenAsync(target, cancellationToken).ConfigureAwait(false))
-        {
-            if (await BookSuccession.TryFinishAsync(records, stores.Coordinator, cancellationToken).ConfigureAwait(false))
-                return;
-        }
-        var id = await BookIdentity.EstablishAsync(records, target.Scheduler.NewRandom(), cancellationToken).ConfigureAwait(false);
-        var book = new StoredBook(ledgers, records) { Id = id };
-        await PromoteAsync(book, target, static () => Task.CompletedTask, static () => Task.CompletedTask,
-            cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <inheritdoc cref="BookPromotion"/>
-    internal static async ValueTask PromoteAsync(StoredBook from, DaybookBuilder target, Func<Task> prepare, Func<Task> stop,
-        CancellationToken cancellationToken)
+    /// <summary>The same for a book that no process has open. A promotion that was interrupted at its last step is only finished.</summary>
+    internal static async ValueTask PromoteClosedAsync(
+        ILedgerStore ledgers, ICoordinator records, DaybookBuilder target, CancellationToken cancellationToken)
     {
         var stores = await ChosenStores.OpenAsync(target, cancellationToken).ConfigureAwait(false);
-        await using var closing = stores.ConfigureAwait(false);
-        await new BookPromotion(from, stores.Ledgers, stores.Coordinator).RunAsync(prepare, stop, cancellationToken).ConfigureAwait(false);
+        await using var opened = stores.ConfigureAwait(false);
+        if (await new StoredBook(ledgers, records).ResumeMoveAsync(stores, target.Scheduler, cancellationToken).ConfigureAwait(false)
+            is { } book)
+            await book.PromoteAsync(stores, static () => Task.CompletedTask, static () => Task.CompletedTask, cancellationToken)
+                .ConfigureAwait(false);
     }
 }

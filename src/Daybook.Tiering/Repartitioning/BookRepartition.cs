@@ -1,7 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Reactions;
 using Daybook.Scheduling;
-using Daybook.Tiering.Backups;
 
 namespace Daybook.Tiering.Repartitioning;
 
@@ -31,8 +30,9 @@ internal sealed class BookRepartition(StoredBook from, int partitions, StoredBoo
     /// <param name="cancellationToken">Stops it; the book stays where it is.</param>
     public async ValueTask RunAsync(Func<Task<IReadOnlyList<ReactionProgress>>> stop, CancellationToken cancellationToken)
     {
-        var place = new NewPlace(to.Ledgers, to.Coordinator, _book);
-        await place.TakeAsync(cancellationToken).ConfigureAwait(false);
+        var place = new NewBook(to, _book, CopyKind.Repartition);
+        await place.ClaimAsync(await place.FindEarlierAsync(cancellationToken).ConfigureAwait(false), cancellationToken)
+            .ConfigureAwait(false);
         var old = Enumerable.Range(0, partitions).Select(i => new SourceJournal(from.Ledgers, from.Coordinator, new PartitionId(i)))
             .ToArray();
         var epoch = await PrepareAsync(old, cancellationToken).ConfigureAwait(false);
@@ -47,7 +47,8 @@ internal sealed class BookRepartition(StoredBook from, int partitions, StoredBoo
         await FollowAsync(old, events, cancellationToken).ConfigureAwait(false);
         await events.CompleteAsync(cancellationToken).ConfigureAwait(false);
         await EachAsync(journals, journal => journal.TakeRecoveryPointAsync(cancellationToken)).ConfigureAwait(false);
-        await place.NameLedgersAsync(journals, cancellationToken).ConfigureAwait(false);
+        await EachAsync(journals, journal => place.WriteManifestAsync(journal.Partition, journal.Manifest, cancellationToken))
+            .ConfigureAwait(false);
         await FollowAsync(old, events, cancellationToken).ConfigureAwait(false);
         var succession = await BookSuccession.PrepareAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
         await using var ending = succession.ConfigureAwait(false);
@@ -56,12 +57,18 @@ internal sealed class BookRepartition(StoredBook from, int partitions, StoredBoo
         await CatchUpAsync(old, events, cancellationToken).ConfigureAwait(false);
         events.End();
         await EachAsync(journals, journal => journal.EndAsync(cancellationToken)).ConfigureAwait(false);
-        await place.NameLedgersAsync(journals, cancellationToken).ConfigureAwait(false);
+        await EachAsync(journals, journal => place.WriteManifestAsync(journal.Partition, journal.Manifest, cancellationToken))
+            .ConfigureAwait(false);
         var former = new FormerPositions { Book = from.Id, Partitions = partitions, Marks = events.Marks };
         former = former with { Reactions = reactions.GroupBy(reaction => reaction.Name).ToDictionary(reaction => reaction.Key,
             reaction => StartOf(reaction, former)) };
-        await place.KeepNamingAsync(naming, cancellationToken).ConfigureAwait(false);
-        await place.DescribeAsync(journals.Length, former, from.Coordinator, cancellationToken).ConfigureAwait(false);
+        await place.WriteAsync(BookKeys.Naming, NamingRecord.ToBytes(naming), cancellationToken).ConfigureAwait(false);
+        await place.WriteAsync(BookKeys.Partitions, new PartitionsRecord(journals.Length).ToBytes(), cancellationToken)
+            .ConfigureAwait(false);
+        await former.WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
+        var carried = await BookKeys.ReadCarriedAsync(from.Coordinator, CopyKind.Repartition, cancellationToken).ConfigureAwait(false);
+        await place.CarryAsync(carried, new MovedSubscriptions(former, _book, new PartitionMap(journals.Length)).Move, cancellationToken)
+            .ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // from here on the new book has it
         await place.ReplaceAsync(succession).ConfigureAwait(false);
     }
@@ -89,7 +96,7 @@ internal sealed class BookRepartition(StoredBook from, int partitions, StoredBoo
             await journal.RefreshAsync(cancellationToken).ConfigureAwait(false);
             await journal.RememberAsync(options.CommandWindow, cancellationToken).ConfigureAwait(false);
         }
-        return new Epoch(journals.Max(journal => journal.Epoch.Value) + BookRestore.Epochs);
+        return new Epoch(journals.Max(journal => journal.Epoch.Value) + NewBook.EpochGap);
     }
 
     /// <summary>Places records until few are left, unless more come than can be placed.</summary>

@@ -1,5 +1,3 @@
-using Daybook.Coordination;
-using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 
 namespace Daybook.Tiering.Repartitioning;
@@ -7,17 +5,14 @@ namespace Daybook.Tiering.Repartitioning;
 /// <summary>Has subscriptions with a name go on in the new book where they were in the old one. Some events may come again.</summary>
 internal sealed class MovedSubscriptions(FormerPositions former, Guid book, PartitionMap map)
 {
-    /// <summary>The record of a subscription, without those who shared it.</summary>
-    public byte[] Move(CoordinationRecord record)
+    public SubscriptionState Move(SubscriptionState state)
     {
-        var state = SubscriptionState.Parse(record);
         var position = BookPosition.Parse(state.Position);
-        return (state with
+        return state with
         {
             Position = former.Find(position, book).ToString(),
-            Members = [],
             Parked = [.. state.Parked.Select(parked => Move(parked, position))],
-        }).ToBytes();
+        };
     }
 
     /// <summary>An event that was set aside is looked for from its offset on.</summary>

@@ -2,7 +2,6 @@ using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
 using Daybook.Reactions;
-using Daybook.Tiering.Promotion;
 using Daybook.Tiering.Repartitioning;
 
 namespace Daybook.Tiering;
@@ -33,7 +32,7 @@ public static class RepartitionExtensions
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(target);
-        var leaving = await LeavingBook.OfAsync(book, cancellationToken).ConfigureAwait(false);
+        var leaving = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);
         await using var closing = leaving.ConfigureAwait(false);
         await RepartitionAsync(leaving.Storage.Ledgers, leaving.Storage.Coordinator, target, partitions, StopAsync, progress,
             cancellationToken).ConfigureAwait(false);

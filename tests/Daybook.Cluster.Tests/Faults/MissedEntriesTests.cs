@@ -4,7 +4,6 @@ using Daybook.Cluster.Tests.Support;
 using Daybook.Hosting;
 using Daybook.Servers.BookKeeper;
 using Daybook.Servers.Debian;
-using Daybook.Tiering;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -97,7 +96,7 @@ public sealed class MissedEntriesTests
         return host;
     }
 
-    private static Book BookOf(IHost host) => OpenedBook.Of(host.Services.GetRequiredService<IDaybook>());
+    private static Book BookOf(IHost host) => IBookHost.Of(host.Services.GetRequiredService<IDaybook>())!.Local!;
 
     private static async Task<HealthReportEntry> HealthAsync(IHost host) =>
         (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["daybook-progress"];

@@ -1,6 +1,5 @@
 using System.Text;
 using Daybook.Coordination;
-using Daybook.Core.Consumers;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;

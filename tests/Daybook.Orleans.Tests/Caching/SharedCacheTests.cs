@@ -103,9 +103,9 @@ public sealed class SharedCacheTests : IAsyncLifetime, IDisposable
         await MemoryCluster.BookOf(_cluster.Silos[0]).OutcomeOfAsync(CommandId.From("note", "unknown"));
         foreach (var tiers in _tiers)
             await tiers.OffloadAsync();
-        var kept = await _cluster.Ledgers.ListAsync().Select(ledger => OffloadedLedgers.KeyOf(ledger)).ToHashSetAsync();
-        return !kept.Contains(OffloadedLedgers.KeyOf(await FirstLedgerAsync()))
-            && (await _cluster.Coordinator.ListAsync(OffloadedLedgers.Prefix)).Count(record => !kept.Contains(record)) >= 6;
+        var kept = await _cluster.Ledgers.ListAsync().Select(ledger => BookKeys.OffloadedLedger(ledger)).ToHashSetAsync();
+        return !kept.Contains(BookKeys.OffloadedLedger(await FirstLedgerAsync()))
+            && (await _cluster.Coordinator.ListAsync(BookKeys.Offloaded)).Count(record => !kept.Contains(record)) >= 6;
     }
 
     private void AddTiers(DaybookBuilder builder)

@@ -1,5 +1,4 @@
 using Daybook.Coordination;
-using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Testing.Clusters;
 

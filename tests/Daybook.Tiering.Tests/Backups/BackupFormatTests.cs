@@ -45,7 +45,8 @@ public sealed class BackupFormatTests
             await _under.PutAsync(each, bytes);
         var read = await new BackupObjects(_under).ReadAsync(name, default);
         Assert.Equal(Guid.Parse("00112233-4455-6677-8899-aabbccddeeff"), read.Book);
-        Assert.Equal("""{"format":1,"naming":"Exact","mixed":false}"""u8.ToArray(), read.RecordOf("book/naming"));
+        Assert.Equal("""{"format":1,"naming":"Exact","mixed":false}"""u8.ToArray(),
+            read.Carried().Single(record => record.Key == "book/naming").Value.ToArray());
 
         var (written, buffer) = (new MemoryUnderStore(), new byte[1024]);
         await new BackupObjects(written) { ManifestObjectBytes = pinned[1].Bytes.Length }.CompleteAsync(name, read, default);
@@ -72,7 +73,7 @@ public sealed class BackupFormatTests
         {
             var manifest = BackupManifest.Parse("here", "it", [.. bytes[..12], .. BitConverter.GetBytes(Crc32C.Compute(json)), .. json]);
             var into = new AgedBook();
-            await new BookRestore(into.Ledgers, into.Coordinator, _under, Scheduler.ThreadPool).RunAsync(manifest, new(), default);
+            await new BackupRestore(into.Ledgers, into.Coordinator, _under, Scheduler.ThreadPool).RunAsync(manifest, new(), default);
         });
     }
 
@@ -90,7 +91,7 @@ public sealed class BackupFormatTests
             };
             await under.PutAsync(copy.IndexName, index);
             await under.PutAsync(copy.NameOf(0), bytes.AsMemory(index.Length));
-            await records.CreateAsync(OffloadedLedgers.KeyOf(default), copy.ToBytes());
+            await records.CreateAsync(BookKeys.OffloadedLedger(default), copy.ToBytes());
             await new CopiedObjects(under).VerifyAsync(copy, default);
             await using var tiers = new TieredLedgerStore(new MemoryLedgerStore(), records, new TieringOptions { UnderStore = under });
             var reader = await tiers.OpenAsync(default);
@@ -106,7 +107,7 @@ public sealed class BackupFormatTests
         return bytes;
     }
 
-    private async Task<BackupManifest> BackUpAsync()
+    private async Task<BookImage> BackUpAsync()
     {
         await using var book = await (await new AgedBook().AgeAsync(2)).Builder().OpenAsync();
         return await new BackupObjects(_under).ReadAsync((await book.BackUpAsync(_under)).Name, default);

@@ -72,7 +72,7 @@ public sealed class BadBackupTests : IDisposable
                     await JarBooks.FillAsync(book, 1);
                 backups.Add((await book.BackUpAsync(_under)).Name);
                 var manifest = await new BackupObjects(_under).ReadAsync(backups[^1], default);
-                copies.Add([.. manifest.Copies.SelectMany(copy => copy.Copy.Names)]);
+                copies.Add([.. manifest.Copies().SelectMany(copy => copy.Copy.Names)]);
             }
         }
         var link = copies[1].Except(copies[0]).First(copies[2].Contains);
@@ -119,7 +119,7 @@ public sealed class BadBackupTests : IDisposable
                 await (key == BookKeys.Partitions ? records.CreateAsync(BookIdentity.Key, "another restore"u8.ToArray()).AsTask()
                     : Task.CompletedTask));
         var (_, backup) = await BackupChoice.FindAsync(new BackupObjects(_under), new RestoreOptions(), default);
-        var restore = new BookRestore(new MemoryLedgerStore(), overtaken, _under, Scheduler.ThreadPool);
+        var restore = new BackupRestore(new MemoryLedgerStore(), overtaken, _under, Scheduler.ThreadPool);
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await restore.RunAsync(backup, new RestoreOptions(), default));
         Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
         Assert.Contains("a restore that is under way", refused.Message, StringComparison.Ordinal);

@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Core.Consumers;
 
 /// <summary>A partition that a subscriber holds: offers its events in order, again after a refusal,

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 

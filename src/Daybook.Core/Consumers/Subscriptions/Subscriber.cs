@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Core.Consumers;
 
 /// <summary>

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Consumers;

@@ -1,25 +1,76 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Where the coordinator keeps what is known of ledgers that left their store for an under-store.
-/// Only <c>Daybook.Tiering</c> reads them.</summary>
-internal static class OffloadedLedgers
+/// <summary>Which ledgers of a book may move to an under-store, and the records of those that did. <c>Daybook.Tiering</c> defines the
+/// content of the records.</summary>
+internal sealed class OffloadedLedgers(ICoordinator coordinator)
 {
-    /// <summary>Under which the records are.</summary>
-    public const string Prefix = "offloaded";
+    private readonly ConcurrentDictionary<int, (Epoch Epoch, ManifestRecord Manifest)> _owned = new();
 
-    public static string KeyOf(LedgerId ledger) => $"{Prefix}/{ledger}";
+    /// <summary>Null for a ledger that was never copied.</summary>
+    public ValueTask<CoordinationRecord?> ReadAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+        coordinator.ReadAsync(BookKeys.OffloadedLedger(ledger), cancellationToken);
 
-    /// <summary>Refuses a book whose ledgers have moved, since they would look lost to a reader of the ledger store alone.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/> when ledgers were moved.</exception>
-    public static async ValueTask ExpectNoneAsync(ICoordinator coordinator, CancellationToken cancellationToken)
+    /// <returns>The new version of the record.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/>: somebody else wrote it.</exception>
+    public ValueTask<long> WriteAsync(LedgerId ledger, byte[] value, long? version, CancellationToken cancellationToken) =>
+        SettledWrite.WriteAsync(coordinator, BookKeys.OffloadedLedger(ledger), value, version, cancellationToken);
+
+    public ValueTask DeleteAsync(LedgerId ledger, long version, CancellationToken cancellationToken) =>
+        coordinator.DeleteAsync(BookKeys.OffloadedLedger(ledger), version, cancellationToken);
+
+    /// <summary>The ledgers that have a record.</summary>
+    public async ValueTask<IReadOnlyList<LedgerId>> ListAsync(CancellationToken cancellationToken) =>
+        [.. (await coordinator.ListAsync(BookKeys.Offloaded, cancellationToken).ConfigureAwait(false)).Select(BookKeys.LedgerOf)];
+
+    /// <summary>Throws for a book whose ledgers have moved, since they would look lost to a reader of the ledger store alone.</summary>
+    public async ValueTask ExpectNoneAsync(CancellationToken cancellationToken)
     {
-        var moved = await coordinator.ListAsync(Prefix, cancellationToken).ConfigureAwait(false);
-        if (moved.Count > 0)
+        if (await ListAsync(cancellationToken).ConfigureAwait(false) is [var first, ..] moved)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Ledgers of this book are in an under-store ({moved.Count}, among them {moved[0][(Prefix.Length + 1)..]}). Open it with " +
-                "WithTiers and the same "
-                + "under-store; commands of 'daybook' take it as --under PLACE.");
+                $"Ledgers of this book are in an under-store ({moved.Count}, among them {first}). Open it with WithTiers and the same " +
+                "under-store; commands of 'daybook' take it as --under PLACE.");
+    }
+
+    /// <summary>The prefix of the book's objects in its under-store.</summary>
+    /// <param name="proposed">The prefix for a book that has none.</param>
+    /// <param name="prepare">Runs before <paramref name="proposed"/> is recorded.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    public async ValueTask<string> EstablishRootAsync(string proposed, Func<ValueTask> prepare, CancellationToken cancellationToken)
+    {
+        if (await coordinator.ReadAsync(BookKeys.UnderStore, cancellationToken).ConfigureAwait(false) is null)
+            await prepare().ConfigureAwait(false);
+        return await BookIdentity.ReadOrCreateAsync(coordinator, BookKeys.UnderStore, proposed, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Notes a ledger that this process has created. Creating one for a journal shows that it owns the journal.</summary>
+    /// <returns>Whether the ledger belongs to a journal.</returns>
+    public bool NoteCreated(ReadOnlySpan<byte> metadata)
+    {
+        if (LedgerOrigin.TryRead(metadata) is not { Purpose: LedgerPurpose.Journal } origin)
+            return false;
+        _owned.AddOrUpdate(origin.Partition,
+            partition => (origin.Epoch, new ManifestRecord(coordinator, BookKeys.Manifest(new PartitionId(partition)))),
+            (_, known) => (origin.Epoch, known.Manifest));
+        return true;
+    }
+
+    /// <summary>For each journal that this process still owns, all ledgers but the last, and whether the next owner replays them.</summary>
+    public async IAsyncEnumerable<IEnumerable<(LedgerId Ledger, bool IsReplayed)>> ReadClosedAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var owned in _owned)
+        {
+            if (await owned.Value.Manifest.ReadWholeAsync(cancellationToken).ConfigureAwait(false) is not { } manifest)
+                continue;
+            if (manifest.Epoch > owned.Value.Epoch)
+                _owned.TryRemove(owned);
+            else
+                yield return manifest.Ledgers.Zip(manifest.Ledgers.Skip(1),
+                    (link, next) => (link.Stored, manifest.RecoveryPoint is not { } point || point.Offset < next.First));
+        }
     }
 }

@@ -1,3 +1,6 @@
+using System.Globalization;
+using Daybook.Coordination;
+
 namespace Daybook.Core.Log;
 
 /// <summary>Every key that a book uses in its coordinator. The layout of each record is in docs/journal-format.md.</summary>
@@ -33,7 +36,79 @@ internal static class BookKeys
     public const string SuccessionLease = "succession";
     public const string PromotionLease = "promotion";
 
+    /// <summary>
+    /// What each kind of copy does with each record. A rebuilt record is written from the copy's own ledgers and id. A record that is not
+    /// listed stays behind: <see cref="UnderStore"/>, <see cref="Offloaded"/>, <see cref="Placements"/>, and the checks, which must run
+    /// again on a copy.
+    /// </summary>
+    private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
+    [
+        (Subscriptions, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
+        (Naming, false, CopyKind.BeforeCut | CopyKind.Promotion), // re-partitioning rebuilds it
+        (Shapes, true, CopyKind.AfterCut | CopyKind.Promotion | CopyKind.Repartition),
+        (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
+        (Journals, true, CopyKind.Rebuilt),
+        (ChainPages, true, CopyKind.Rebuilt),
+        (Former, true, CopyKind.Rebuilt), // by re-partitioning only
+        (Former, false, CopyKind.Rebuilt),
+        (Partitions, false, CopyKind.Rebuilt),
+    ];
+
     public static string PartitionLease(PartitionId partition) => $"partitions/{partition}";
 
     public static string Manifest(PartitionId partition) => $"{Journals}/{partition}";
+
+    public static PartitionId PartitionOf(string manifest) =>
+        new(int.Parse(manifest.AsSpan(Journals.Length + 1), CultureInfo.InvariantCulture));
+
+    public static LedgerId LedgerOf(string offloaded) =>
+        new(long.Parse(offloaded.AsSpan(Offloaded.Length + 1), CultureInfo.InvariantCulture));
+
+    public static string OffloadedLedger(LedgerId ledger) => $"{Offloaded}/{ledger}";
+
+    public static bool IsCarried(string key, CopyKind kind) =>
+        s_copied.Any(row => (row.CarriedBy & kind) != 0 && (row.IsPrefix ? CoordinationKey.IsChild(row.Key, key) : row.Key == key));
+
+    /// <summary>Reads the records that a kind of copy carries.</summary>
+    public static ValueTask<List<CoordinationRecord>> ReadCarriedAsync(
+        ICoordinator coordinator, CopyKind kind, CancellationToken cancellationToken) =>
+        ReadAsync(coordinator, carriedBy => (carriedBy & kind) != 0, cancellationToken);
+
+    /// <summary>Reads all records that a promotion or re-partitioning can have written to its target, except the id.</summary>
+    public static ValueTask<List<CoordinationRecord>> ReadCopiedAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
+        ReadAsync(coordinator, _ => true, cancellationToken);
+
+    private static async ValueTask<List<CoordinationRecord>> ReadAsync(
+        ICoordinator coordinator, Func<CopyKind, bool> includes, CancellationToken cancellationToken)
+    {
+        var records = new List<CoordinationRecord>();
+        foreach (var (name, isPrefix, _) in s_copied.Where(row => includes(row.CarriedBy)))
+        {
+            foreach (var key in isPrefix ? await coordinator.ListAsync(name, cancellationToken).ConfigureAwait(false) : [name])
+            {
+                if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
+                    records.Add(record);
+            }
+        }
+        return records;
+    }
+}
+
+/// <summary>The ways to copy a book.</summary>
+[Flags]
+internal enum CopyKind
+{
+    /// <summary>No copy carries the record as it is.</summary>
+    Rebuilt = 0,
+
+    /// <summary>A backup reads the record before it cuts the journals, so that the record is not ahead of them.</summary>
+    BeforeCut = 1,
+
+    /// <summary>A backup reads the record after the cut, so that the record covers all events in it.</summary>
+    AfterCut = 2,
+
+    /// <summary>Backup, restore and clone.</summary>
+    Backup = BeforeCut | AfterCut,
+    Promotion = 4,
+    Repartition = 8,
 }

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Ledgers;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
@@ -117,7 +118,47 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
         }
     }
 
+    /// <summary>The record of the plugins that all processes serve; null if there is none.</summary>
+    public ValueTask<CoordinationRecord?> ReadPluginsAsync(CancellationToken cancellationToken) =>
+        Coordinator.ReadAsync(BookKeys.Plugins, cancellationToken);
+
+    /// <summary>Replaces a version of that record, or creates it if the version is null.</summary>
+    public ValueTask<CoordinationRecord> WritePluginsAsync(byte[] value, long? version, CancellationToken cancellationToken) =>
+        WriteAsync(BookKeys.Plugins, value, version, cancellationToken);
+
+    /// <summary>Creates a ledger for the files of a plugin. It belongs to no partition, so no owner deletes it.</summary>
+    public ValueTask<ILedgerWriter> CreatePluginLedgerAsync(CancellationToken cancellationToken) =>
+        Ledgers.CreateAsync(new LedgerOrigin { Purpose = LedgerPurpose.Plugin, Book = Id, Partition = -1 }.ToBytes(), cancellationToken);
+
+    /// <summary>The record of the partitions that operators have moved; null if there is none.</summary>
+    public ValueTask<CoordinationRecord?> ReadPlacementsAsync(CancellationToken cancellationToken) =>
+        Coordinator.ReadAsync(BookKeys.Placements, cancellationToken);
+
+    /// <inheritdoc cref="WritePluginsAsync"/>
+    public ValueTask<CoordinationRecord> WritePlacementsAsync(byte[] value, long? version, CancellationToken cancellationToken) =>
+        WriteAsync(BookKeys.Placements, value, version, cancellationToken);
+
+    /// <summary>The book with its <see cref="Id"/>. One that 0.1.0-preview has left without an id gets one.</summary>
+    public async ValueTask<StoredBook> IdentifyAsync(Scheduler scheduler, CancellationToken cancellationToken) =>
+        this with { Id = await BookIdentity.EstablishAsync(Coordinator, scheduler.NewRandom(), cancellationToken).ConfigureAwait(false) };
+
+    /// <summary>Finishes a promotion or re-partitioning that was interrupted after this book had ended.</summary>
+    /// <returns>Null if it did; otherwise the book, identified and ready to move.</returns>
+    public async ValueTask<StoredBook?> ResumeMoveAsync(StoredBook to, Scheduler scheduler, CancellationToken cancellationToken) =>
+        await BookSuccession.TryFinishAsync(Coordinator, to.Coordinator, cancellationToken).ConfigureAwait(false)
+            ? null
+            : await IdentifyAsync(scheduler, cancellationToken).ConfigureAwait(false);
+
+    /// <inheritdoc cref="BookPromotion"/>
+    public ValueTask PromoteAsync(StoredBook to, Func<Task> prepare, Func<Task> stop, CancellationToken cancellationToken) =>
+        new BookPromotion(this, to).RunAsync(prepare, stop, cancellationToken);
+
     public ValueTask DisposeAsync() => Parts.DisposeAsync();
+
+    private ValueTask<CoordinationRecord> WriteAsync(string key, byte[] value, long? version, CancellationToken cancellationToken) =>
+        version is { } known
+            ? Coordinator.UpdateAsync(key, value, known, cancellationToken)
+            : Coordinator.CreateAsync(key, value, cancellationToken);
 
     private async ValueTask<IReadOnlyList<FoundLedger>> AuditAsync(bool hasTiers, CancellationToken cancellationToken)
     {
@@ -127,7 +168,7 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
         }
         catch (DaybookException mismatch) when (!hasTiers && mismatch.Code == ErrorCode.Corrupted)
         {
-            await OffloadedLedgers.ExpectNoneAsync(Coordinator, cancellationToken).ConfigureAwait(false);
+            await new OffloadedLedgers(Coordinator).ExpectNoneAsync(cancellationToken).ConfigureAwait(false);
             throw;
         }
     }

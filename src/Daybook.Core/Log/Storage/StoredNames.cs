@@ -16,7 +16,7 @@ internal static class StoredNames
         StoredBook storage, IEnumerable<string> names, CancellationToken cancellationToken)
     {
         if (!storage.Ledgers.ListsLocally
-            || (await storage.Coordinator.ListAsync(OffloadedLedgers.Prefix, cancellationToken).ConfigureAwait(false)).Count > 0)
+            || (await storage.Coordinator.ListAsync(BookKeys.Offloaded, cancellationToken).ConfigureAwait(false)).Count > 0)
             return [];
         var (unused, bytes) = (names.Select(name => (Name: name, Bytes: AsStored(name))).ToList(), 0L);
         await foreach (var id in storage.Ledgers.ListAsync(cancellationToken).ConfigureAwait(false))

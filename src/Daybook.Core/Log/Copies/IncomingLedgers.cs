@@ -1,8 +1,7 @@
 using Daybook.Coordination;
-using Daybook.Core.Log;
 using Daybook.Ledgers;
 
-namespace Daybook.Tiering.Backups;
+namespace Daybook.Core.Log;
 
 /// <summary>
 /// Creates the ledgers of a restored or promoted book, in the order of their ids. They keep their ids in a store that has never had a
@@ -65,6 +64,17 @@ internal sealed class IncomingLedgers
         }
     }
 
+    /// <summary>Copies a ledger up to an end, and closes the copy.</summary>
+    public async ValueTask CopyAsync(ILedgerReader from, LedgerEnd end, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
+    {
+        var writer = await CreateAsync(from.Id, metadata, cancellationToken).ConfigureAwait(false);
+        await using var closing = writer.ConfigureAwait(false);
+        await writer.AppendAllAsync(from.ReadAsync(new EntryId(0), new EntryId(end.Entries - 1), cancellationToken)).ConfigureAwait(false);
+        if (!end.Rest.IsEmpty)
+            await writer.AppendAsync(end.Rest).ConfigureAwait(false);
+        await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     public ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken) =>
         _store.DeleteAsync(InStore(ledger), cancellationToken);
 
@@ -96,7 +106,7 @@ internal sealed class IncomingLedgers
     /// <summary>Removes the mark that stands in for the book's id, if it is all that was written.</summary>
     private async ValueTask WithdrawAsync()
     {
-        if ((await _coordinator.ListAsync(OffloadedLedgers.Prefix).ConfigureAwait(false)).Count == 0
+        if ((await _coordinator.ListAsync(BookKeys.Offloaded).ConfigureAwait(false)).Count == 0
             && await _coordinator.ReadAsync(BookIdentity.Key).ConfigureAwait(false) is { } mark)
             await _coordinator.DeleteAsync(mark.Key, mark.Version).ConfigureAwait(false);
     }

@@ -1,6 +1,6 @@
 using Daybook.Ledgers;
 
-namespace Daybook.Tiering.Backups;
+namespace Daybook.Core.Log;
 
 /// <summary>Copies entries from ledger to ledger.</summary>
 internal static class LedgerAppends

@@ -2,25 +2,39 @@ using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Reactions;
+using Daybook.Scheduling;
 
-namespace Daybook.Tiering.Promotion;
+namespace Daybook;
 
-/// <summary>A book that moves to other stores: it works on until its partitions are stopped, and is closed then,
-/// however the move ends.</summary>
-internal sealed class LeavingBook : IAsyncDisposable
+/// <summary>
+/// The storage of a book that is running in this process, for a backup or a move to other stores. Once a move has stopped the partitions,
+/// disposing of this closes the book, however the move ends.
+/// </summary>
+internal sealed class HostedStorage : IAsyncDisposable
 {
     private readonly Book _book;
     private bool _isStopped;
 
-    private LeavingBook(Book book, StoredBook storage) => (_book, Storage) = (book, storage);
+    private HostedStorage(Book book, StoredBook storage) => (_book, Storage) = (book, storage);
 
     public StoredBook Storage { get; }
 
-    public static async ValueTask<LeavingBook> OfAsync(IDaybook book, CancellationToken cancellationToken)
+    public Scheduler Scheduler => _book.Scheduler;
+
+    public TimeProvider Time => _book.Time;
+
+    /// <summary>Waits until the stores are open.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos.</exception>
+    public static async ValueTask<HostedStorage> OfAsync(IDaybook book, CancellationToken cancellationToken)
     {
-        var opened = OpenedBook.Of(book);
-        return new LeavingBook(opened, await opened.Storage.OpenedAsync(cancellationToken).ConfigureAwait(false));
+        ArgumentNullException.ThrowIfNull(book);
+        var local = IBookHost.Of(book)?.Local ?? throw new DaybookException(ErrorCode.InvalidArgument,
+            "This process has no access to the ledgers of the book. Make the call in a process that opens the book, such as a silo.");
+        return new HostedStorage(local, await local.Storage.OpenedAsync(cancellationToken).ConfigureAwait(false));
     }
+
+    /// <summary>The end of a journal that this process writes; null for others.</summary>
+    public JournalOffset? HeadOf(PartitionId partition) => _book.HeadOf(partition);
 
     /// <summary>Has all partitions write what their next owners need, while they still serve.</summary>
     public Task PrepareAsync() => EachAsync(_book.Node.PrepareToStopAsync);

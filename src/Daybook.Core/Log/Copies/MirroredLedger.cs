@@ -1,7 +1,6 @@
 using Daybook.Ledgers;
-using Daybook.Tiering.Backups;
 
-namespace Daybook.Tiering.Promotion;
+namespace Daybook.Core.Log;
 
 /// <summary>The copy of a ledger that may still be written.</summary>
 internal sealed class MirroredLedger(ILedgerWriter writer) : IAsyncDisposable

@@ -1,7 +1,6 @@
 using Daybook.Ledgers;
-using Daybook.Tiering.Backups;
 
-namespace Daybook.Tiering.Promotion;
+namespace Daybook.Core.Log;
 
 /// <summary>Makes another store have the same ledgers while they are written.</summary>
 /// <param name="from">The store that is written. It lists a ledger as soon as it gives its id away.</param>

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Daybook.Core.Consumers;
+namespace Daybook.Core.Log;
 
 /// <summary>The failed attempts at an event that is neither done nor parked.</summary>
 /// <param name="Partition">The partition of the event. Its holder maintains the record.</param>

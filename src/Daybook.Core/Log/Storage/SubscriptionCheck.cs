@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace Daybook.Core.Consumers;
+namespace Daybook.Core.Log;
 
 /// <summary>Finds damage in the record of a subscription that still is valid JSON.</summary>
 internal static class SubscriptionCheck

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Coordination;
 
-namespace Daybook.Core.Consumers;
+namespace Daybook.Core.Log;
 
 /// <summary>What the coordinator keeps of a named subscription. Each change is a function of what was read,
 /// and is written by compare-and-set.</summary>

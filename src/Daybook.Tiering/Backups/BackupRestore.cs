@@ -1,0 +1,58 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Ledgers;
+using Daybook.Memory;
+using Daybook.Scheduling;
+
+namespace Daybook.Tiering.Backups;
+
+/// <summary>Restores or clones a book from the objects of a backup.</summary>
+/// <param name="ledgers">Where its ledgers go.</param>
+/// <param name="coordinator">Where its records go.</param>
+/// <param name="under">Where the backup is.</param>
+/// <param name="scheduler">Generates ids.</param>
+internal sealed class BackupRestore(ILedgerStore ledgers, ICoordinator coordinator, IUnderStore under, Scheduler scheduler)
+{
+    /// <returns>The position at which the new book ends.</returns>
+    public async ValueTask<BookPosition> RunAsync(BookImage backup, RestoreOptions options, CancellationToken cancellationToken)
+    {
+        var copies = backup.Copies().ToDictionary();
+        var source = await OpenAsync(backup, cancellationToken).ConfigureAwait(false);
+        await using var closing = source.ConfigureAwait(false);
+        var restore = new BookRestore(backup, source, new StoredBook(ledgers, coordinator), scheduler.NewId())
+        {
+            Position = options.Position,
+            Time = options.Time,
+            Share = options.SharesLedgers
+                ? (ledger, metadata) => (copies[ledger] with { Metadata = metadata, IsShared = true }).ToBytes()
+                : null,
+        };
+        return await restore.RunAsync(
+            needed => ExpectObjectsAsync(backup.Book, needed.SelectMany(ledger => copies[ledger].Names), cancellationToken),
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The ledgers of a backup, as a store that can be read.</summary>
+    private async ValueTask<TieredLedgerStore> OpenAsync(BookImage backup, CancellationToken cancellationToken)
+    {
+        var records = new MemoryCoordinator { Scheduler = scheduler };
+        foreach (var (_, record) in backup.LedgerRecords())
+            await records.CreateAsync(record.Key, record.Value, cancellationToken).ConfigureAwait(false);
+        return new TieredLedgerStore(new MemoryLedgerStore { Scheduler = scheduler }, records,
+            new TieringOptions { UnderStore = under, Scheduler = scheduler });
+    }
+
+    /// <summary>A backup shares objects with earlier ones. A clone would notice a missing one only later, so check before starting.
+    /// </summary>
+    private async ValueTask ExpectObjectsAsync(Guid book, IEnumerable<string> needed, CancellationToken cancellationToken)
+    {
+        var there = await under.ListAsync(BackupObjects.LedgersOf(book), cancellationToken)
+            .ToHashSetAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
+        var missing = needed.Where(name => !there.Contains(name)).ToList();
+        if (missing.Count > 0)
+            throw new DaybookException(ErrorCode.NoSuchObject,
+                $"The backup needs object '{missing[0]}', which does not exist in {under.Place}" +
+                $"{(missing.Count == 1 ? "" : $", like {missing.Count - 1} others")}. Nothing was restored. Restore the object from a copy, or " +
+                "choose a backup that does not need it: 'daybook verify' names those that do.");
+    }
+}
