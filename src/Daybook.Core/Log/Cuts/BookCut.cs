@@ -59,7 +59,7 @@ internal sealed record BookCut(
     {
         var readers = new JournalReader?[Ends.Count];
         foreach (var (partition, manifest) in Journals)
-            readers[partition.Value] = new JournalReader(ledgers, JournalIdentity.KeyOf(partition), manifest);
+            readers[partition.Value] = new JournalReader(ledgers, BookKeys.Manifest(partition), manifest);
         var ends = await find(new EarlierCut(readers, Ends)).ConfigureAwait(false);
         if (ends.All(end => end.Value == 0))
             throw new DaybookException(ErrorCode.InvalidArgument, "The backup has no event up to there. Choose a later position or time.");

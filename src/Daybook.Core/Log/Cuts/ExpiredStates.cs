@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Looks for the snapshots that stand for expired events. They may have been written long after the events.</summary>
+/// <summary>Looks for the snapshots that replace expired events. They may have been written long after the events.</summary>
 internal static class ExpiredStates
 {
     /// <summary>Whether a journal that ends at an offset still has all of them.</summary>

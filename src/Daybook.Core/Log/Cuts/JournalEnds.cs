@@ -4,7 +4,7 @@ using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
-/// <summary>A journal, and how far it was durable when somebody looked.</summary>
+/// <summary>A journal, and how far it was durable when it was measured.</summary>
 /// <param name="Manifest">Its manifest; without ledgers for a partition that never had an owner.</param>
 /// <param name="Next">The offset after its last durable record.</param>
 internal sealed record JournalEnd(JournalManifest Manifest, JournalOffset Next);
@@ -23,13 +23,13 @@ internal sealed class JournalEnds(
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(10);
 
     /// <summary>By then what was decided at a moment is durable, or its owner is stuck.</summary>
-    private static readonly TimeSpan s_flight = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_inFlight = TimeSpan.FromMilliseconds(100);
 
     /// <summary>By then a writer on another machine has reported what is durable.</summary>
     private static readonly TimeSpan s_report = TimeSpan.FromSeconds(1);
 
     private readonly ManifestRecord[] _manifests =
-        [.. Enumerable.Range(0, partitions).Select(i => new ManifestRecord(coordinator, JournalIdentity.KeyOf(new PartitionId(i))))];
+        [.. Enumerable.Range(0, partitions).Select(i => new ManifestRecord(coordinator, BookKeys.Manifest(new PartitionId(i))))];
 
     /// <summary>The end of each journal, one after the other.</summary>
     public async ValueTask<JournalEnd[]> MeasureAsync(CancellationToken cancellationToken)
@@ -40,21 +40,21 @@ internal sealed class JournalEnds(
         return ends;
     }
 
-    /// <summary>Finds places that make one state of the book, with all that is durable now; the moment of that state;
-    /// and the journals that have them.</summary>
+    /// <summary>Finds offsets that form a consistent state with all that is durable at the call. Also returns the moment of that state,
+    /// and readers of the journals.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: events were deleted meanwhile,
-    /// and their snapshots may lie behind the cut.</exception>
+    /// and their snapshots may come after the cut.</exception>
     public async ValueTask<(DateTimeOffset Moment, JournalReader[] Journals, JournalOffset[] Cut)> CutAsync(
         CancellationToken cancellationToken)
     {
-        // what comes next may need a record that the next look misses
+        // A later record may need one that the second measurement misses.
         var first = await MeasureAsync(cancellationToken).ConfigureAwait(false);
-        await HearAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+        await WaitForReportsAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         var least = await MeasureAsync(cancellationToken).ConfigureAwait(false);
         var moment = time.GetUtcNow();
-        await HearAsync(s_flight, cancellationToken).ConfigureAwait(false);
+        await WaitForReportsAsync(s_inFlight, cancellationToken).ConfigureAwait(false);
         var most = await MeasureAsync(cancellationToken).ConfigureAwait(false);
-        await HearAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+        await WaitForReportsAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         var last = await MeasureAsync(cancellationToken).ConfigureAwait(false);
         var journals = new JournalReader[partitions];
         var (near, cut) = (new IReadOnlyList<CutRecord>[partitions], new JournalOffset[partitions]);
@@ -63,7 +63,7 @@ internal sealed class JournalEnds(
             if (!last[i].Manifest.HasAllOf(first[i].Manifest))
                 throw new DaybookException(ErrorCode.Truncated,
                     $"Events of partition {i} were deleted again and again while it was backed up. Try again later.");
-            journals[i] = new JournalReader(ledgers, JournalIdentity.KeyOf(new PartitionId(i)), last[i].Manifest);
+            journals[i] = new JournalReader(ledgers, BookKeys.Manifest(new PartitionId(i)), last[i].Manifest);
             near[i] = await CutRecord.ReadAsync(journals[i], first[i].Next, last[i].Next, cancellationToken)
                 .ToListAsync(cancellationToken).ConfigureAwait(false);
             cut[i] = CausalCut.OffsetAt(near[i], least[i].Next, most[i].Next, moment);
@@ -72,7 +72,7 @@ internal sealed class JournalEnds(
         return (moment, journals, cut);
     }
 
-    /// <summary>Where a ledger ends to which nothing is added any more.</summary>
+    /// <summary>The end of a ledger that is no longer written.</summary>
     /// <param name="ledger">The ledger.</param>
     /// <param name="end">The offset after its last record, for a link of a journal:
     /// the process that wrote it may have died before it closed it.</param>
@@ -91,7 +91,7 @@ internal sealed class JournalEnds(
         return new LedgerEnd(reader.LastAddConfirmed.Value + 1, default);
     }
 
-    private async ValueTask HearAsync(TimeSpan atLeast, CancellationToken cancellationToken)
+    private async ValueTask WaitForReportsAsync(TimeSpan atLeast, CancellationToken cancellationToken)
     {
         var isLate = !ledgers.ListsLocally && Enumerable.Range(0, partitions).Any(partition => owned(new PartitionId(partition)) is null);
         await scheduler.DelayAsync(isLate ? s_report : atLeast, time, cancellationToken).ConfigureAwait(false);
@@ -99,7 +99,7 @@ internal sealed class JournalEnds(
 
     private async ValueTask<JournalEnd> MeasureAsync(PartitionId partition, CancellationToken cancellationToken)
     {
-        var least = owned(partition) ?? default; // a store may hear a little later than its writer of what is durable
+        var least = owned(partition) ?? default; // a store may learn what is durable later than its writer
         while (true)
         {
             if (await TryMeasureAsync(_manifests[partition.Value], cancellationToken).ConfigureAwait(false) is { } end

@@ -19,25 +19,21 @@ internal readonly struct SealedForms(IValueTransform transform)
     {
         for (var record = new RecordCursor(entry); record.MoveNext();)
         {
-            if (AreInRecord(record))
+            if (AreIn(record.Read()))
                 return true;
         }
         return false;
     }
 
-    private bool AreInRecord(RecordCursor record) => record.Kind switch
+    private bool AreIn(in JournalRecord record)
     {
-        RecordKind.Events => AreInEvents(EventsRecord.Read(record.Body)),
-        RecordKind.Decision => AreInEvents(DecisionRecord.Read(record.Body).Own),
-        RecordKind.Prepared => AreInGroups(PreparedRecord.Read(record.Body).Groups),
-        RecordKind.Rejected => RejectedRecord.Read(record.Body).Outcome().Detail is { } text
-            && transform.IsSealed(Encoding.UTF8.GetBytes(text)),
-        RecordKind.Snapshot => IsHashedClaim(SnapshotRecord.Read(record.Body).Stream),
-        _ => false,
-    };
-
-    private bool AreInEvents(EventsRecord events) =>
-        (events.Command.Result() is { } result && transform.IsSealed(result.Data.Span)) || AreInGroups(events.Groups);
+        if (record.IsSnapshot)
+            return IsHashedClaim(record.Snapshot.Stream);
+        if (record.HasOutcome && !record.IsAccepted)
+            return record.Outcome(default) is Outcome.Rejected { Detail: { } text } && transform.IsSealed(Encoding.UTF8.GetBytes(text));
+        return (record.IsAccepted && record.Command.Result() is { } result && transform.IsSealed(result.Data.Span))
+            || AreInGroups(record.Groups);
+    }
 
     private bool AreInGroups(EventGroups groups)
     {

@@ -114,8 +114,8 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     public ValueTask DisposeAsync() => _cursor?.DisposeAsync() ?? default;
 
     /// <summary>
-    /// Reads what is confirmed before an offset. A reader of an open ledger may hear later than others of what is. A ledger whose events
-    /// have expired gives way to another with the same entries; the manifest shows which.
+    /// Reads what is confirmed before an offset. A reader of an open ledger may lag behind other readers. A ledger whose events
+    /// have expired is replaced by another with the same entries; the manifest shows which.
     /// </summary>
     private async ValueTask<JournalEntry?> ReadAsync(JournalOffset end, CancellationToken cancellationToken)
     {

@@ -30,10 +30,9 @@ internal sealed class StoredPartition
     public static async ValueTask<StoredPartition?> ReplayAsync(
         ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, CancellationToken cancellationToken)
     {
-        var key = JournalIdentity.KeyOf(id);
-        if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is not { } record)
+        if (await new StoredBook(ledgers, coordinator).ReadJournalAsync(id, cancellationToken).ConfigureAwait(false)
+            is not { Reader: var journal })
             return null;
-        var journal = new JournalReader(ledgers, key, JournalManifest.Parse(key, record.Value.Span), new ChainPages(coordinator, key));
         var recovery = new PartitionRecovery(MostCommands, warning => throw warning);
         return new StoredPartition(id, journal,
             await recovery.RunAsync(journal, new JournalOffset(long.MaxValue), cancellationToken).ConfigureAwait(false));
