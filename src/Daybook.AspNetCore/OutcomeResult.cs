@@ -88,11 +88,6 @@ public sealed class OutcomeResult(Outcome outcome, string? created = null) : IRe
     }
 
     private ProblemHttpResult Problem(int status, string name, string title, string detail,
-        params ReadOnlySpan<(string Name, object Value)> more)
-    {
-        var extensions = new Dictionary<string, object?> { ["outcome"] = name, ["commandId"] = outcome.CommandId.Value };
-        foreach (var (key, value) in more)
-            extensions[key] = value;
-        return TypedResults.Problem(detail, statusCode: status, title: title, extensions: extensions);
-    }
+        params ReadOnlySpan<(string Name, object? Value)> more) =>
+        ProblemResult.Problem(status, title, detail, [("outcome", name), ("commandId", outcome.CommandId.Value), .. more]);
 }

@@ -59,8 +59,9 @@ public static class ProblemResult
         _ => "The request failed. The log of the server has the reason.",
     };
 
-    private static ProblemHttpResult Problem(int status, string title, string detail,
-        params ReadOnlySpan<(string Name, string? Value)> more)
+    /// <summary>A problem with further members. Those that are null are left out.</summary>
+    internal static ProblemHttpResult Problem(int status, string title, string detail,
+        params ReadOnlySpan<(string Name, object? Value)> more)
     {
         var extensions = new Dictionary<string, object?>();
         foreach (var (name, value) in more)

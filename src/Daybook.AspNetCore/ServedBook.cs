@@ -9,7 +9,7 @@ internal static class ServedBook
 {
     public static IDaybook Of(HttpContext context) => context.RequestServices.GetRequiredKeyedService<IDaybook>(OptionsOf(context)?.Book);
 
-    /// <summary>False in a client of silos whose application has replaced the injected book.</summary>
+    /// <summary>False if the application has registered its own book, without a host of Daybook.</summary>
     public static bool IsConnected(HttpContext context) => HostOf(context) is not null;
 
     /// <summary>Its gateway; null unless <see cref="IsConnected"/>.</summary>

@@ -1,24 +1,13 @@
 namespace Daybook.Testing.Scenarios;
 
-/// <summary>The command of a scenario, its type kept for the book.</summary>
-internal abstract class CommandStep
+/// <summary>The command of a scenario.</summary>
+/// <param name="Command">The command.</param>
+/// <param name="SendAsync">Sends it as its declared type.</param>
+/// <param name="Streams">Finds the streams of the aggregates that it names.</param>
+internal sealed record CommandStep(
+    object Command, Func<Book, CommandId, ValueTask<Outcome>> SendAsync, Func<BookCatalog, IEnumerable<StreamId>> Streams)
 {
-    public abstract object Command { get; }
-
-    public abstract ValueTask<Outcome> SendAsync(Book book, CommandId id, CancellationToken cancellationToken);
-
-    /// <summary>The streams of the aggregates that the command names.</summary>
-    public abstract IEnumerable<StreamId> Streams(BookCatalog catalog);
-}
-
-/// <inheritdoc/>
-internal sealed class CommandStep<TCommand>(TCommand command, CommandOptions? options) : CommandStep
-    where TCommand : notnull
-{
-    public override object Command => command;
-
-    public override ValueTask<Outcome> SendAsync(Book book, CommandId id, CancellationToken cancellationToken) =>
-        book.SendAsync(command, id, options, cancellationToken);
-
-    public override IEnumerable<StreamId> Streams(BookCatalog catalog) => catalog.TargetsOf(command).Select(target => target.Stream);
+    public static CommandStep Of<TCommand>(TCommand command, CommandOptions? options)
+        where TCommand : notnull => new(
+            command, (book, id) => book.SendAsync(command, id, options), catalog => catalog.TargetsOf(command).Select(each => each.Stream));
 }

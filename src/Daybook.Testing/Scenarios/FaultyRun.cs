@@ -32,7 +32,7 @@ internal sealed class FaultyRun(ScenarioScript script, SimulatedCluster cluster,
     private CommandId IdOf(ScenarioStep step) => new(new Guid(seed, (short)step.Number, 0, [0xDA, 0x7E, 0, 0, 0, 0, 0, 0]));
 
     private ValueTask<Outcome> SendAsync(ScenarioStep step) =>
-        cluster.SettleAsync(book => step.When.SendAsync(book, IdOf(step), CancellationToken.None));
+        cluster.SettleAsync(book => step.When.SendAsync(book, IdOf(step)));
 
     /// <summary>The result is the expected one, once, and a repeated query gets the same.</summary>
     private async Task CheckAsync(ScenarioBook run, List<Outcome> outcomes)

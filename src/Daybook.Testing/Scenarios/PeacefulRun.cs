@@ -40,7 +40,7 @@ internal static class PeacefulRun
         try
         {
             return await run.Step.When.SendAsync(run.Book,
-                new CommandId(new Guid(0, 0, (short)run.Step.Number, [0, 0, 0, 0, 0, 0, 0xDA, 0x7E])), CancellationToken.None);
+                new CommandId(new Guid(0, 0, (short)run.Step.Number, [0, 0, 0, 0, 0, 0, 0xDA, 0x7E])));
         }
         catch (DaybookException e)
         {

@@ -41,7 +41,7 @@ internal sealed class ProcessRun
         Begin($"when {command.Command}");
         var id = new CommandId(new Guid(++_commands, 0, 0, [0, 0, 0, 0, 0, 0, 0xDA, 0x7E]));
         _sent.Own.Add(id);
-        var outcome = await command.SendAsync(_book, id, CancellationToken.None);
+        var outcome = await command.SendAsync(_book, id);
         if (outcome is not Outcome.Accepted and not Outcome.Rejected || (outcome as Outcome.Rejected)?.Reason != rejection)
             throw Wrong($"The command should have been {(rejection is null ? "accepted" : $"rejected as '{rejection}'")}, but the " +
                 $"outcome was {outcome}.");

@@ -34,13 +34,13 @@ public sealed class ProcessScenario
     /// <param name="command">The command.</param>
     /// <param name="options">Its options; may be null.</param>
     public ProcessScenario When<TCommand>(TCommand command, CommandOptions? options = null)
-        where TCommand : notnull => Add(run => run.SendAsync(new CommandStep<TCommand>(command, options), rejection: null));
+        where TCommand : notnull => Add(run => run.SendAsync(CommandStep.Of(command, options), rejection: null));
 
     /// <summary>Sends a command that is rejected.</summary>
     /// <param name="command">The command.</param>
     /// <param name="reason">Why, for example <c>expired</c>.</param>
     public ProcessScenario WhenRejected<TCommand>(TCommand command, string reason)
-        where TCommand : notnull => Add(run => run.SendAsync(new CommandStep<TCommand>(command, null), reason));
+        where TCommand : notnull => Add(run => run.SendAsync(CommandStep.Of(command, null), reason));
 
     /// <summary>Moves the clock on, from one timer to the next. It begins on 1 January 2026, 00:00 UTC.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The span is negative.</exception>

@@ -82,7 +82,7 @@ public sealed partial class Scenario
     public ScenarioWhen When<TCommand>(TCommand command, CommandOptions? options = null, object? prepared = null)
         where TCommand : notnull => new(new ScenarioScript(
             _configure, [.. _before,
-                new ScenarioStep(_before.Count + 1, _now, [.. _givens], new CommandStep<TCommand>(command, Prepared(options, prepared)))]));
+                new ScenarioStep(_before.Count + 1, _now, [.. _givens], CommandStep.Of(command, Prepared(options, prepared)))]));
 
     private static CommandOptions? Prepared(CommandOptions? options, object? prepared) => prepared is null ? options
         : (options ?? CommandOptions.None).With(

@@ -207,13 +207,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     private ValueTask<Outcome> SendThroughPipelineAsync<TCommand>(TCommand command, CommandId id, CommandOptions given,
         CancellationToken cancellationToken)
         where TCommand : notnull =>
-        Pipeline.SendAsync(model => Found(model, command), command.GetType().Name, id, given, cancellationToken);
-
-    /// <summary>A command that was sent as an <see cref="object"/> or a base type is looked for by its own type.</summary>
-    public static SentCommand Found<TCommand>(BookModel model, TCommand command)
-        where TCommand : notnull => model.TryCommand<TCommand>() is { } binding
-        ? new SentCommand<TCommand>(binding, command)
-        : model.Command(command.GetType()).Accept(new CommandObject(command));
+        Pipeline.SendAsync(model => SentCommand.Of(model, command), command.GetType().Name, id, given, cancellationToken);
 
     private ValueTask<Outcome> Send(WriteRequest request)
     {

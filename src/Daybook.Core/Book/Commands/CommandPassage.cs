@@ -75,9 +75,7 @@ internal sealed partial class CommandPassage(
         isAllowed &= !AccessDenial.IsSuggestedBy(model.Behaviors[step].Type.Name);
         if (_reached > step)
         {
-            var accepted = isAllowed && _wasAccepted
-                ? await pipeline.Recorded.OfSameSenderAsync(command, _id, _final!, cancellationToken).ConfigureAwait(false)
-                : null;
+            var accepted = isAllowed && _wasAccepted ? await OfSameSenderAsync(_final!).ConfigureAwait(false) : null;
             _wasAccepted = accepted is not null;
             return accepted;
         }
@@ -94,7 +92,7 @@ internal sealed partial class CommandPassage(
     /// stands.</summary>
     private async ValueTask<Outcome> AnswerFromRecordAsync(CommandOptions options)
     {
-        if (await pipeline.Recorded.OfSameSenderAsync(command, _id, options, cancellationToken).ConfigureAwait(false) is { } recorded)
+        if (await OfSameSenderAsync(options).ConfigureAwait(false) is { } recorded)
             return Recorded(recorded);
         if (_skipped is Exception failure)
             ExceptionDispatchInfo.Throw(failure);
@@ -124,6 +122,9 @@ internal sealed partial class CommandPassage(
             throw;
         }
     });
+
+    private ValueTask<Outcome?> OfSameSenderAsync(CommandOptions options) =>
+        pipeline.Recorded.OfAsync(command, _id, options, checksSender: true, cancellationToken, requiresHeaders: true);
 
     /// <summary>Whether an error may come from a check that runs before the partition looks up the id.</summary>
     private static bool IsInvalid(Exception e) =>

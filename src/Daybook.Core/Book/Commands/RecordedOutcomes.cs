@@ -28,23 +28,14 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
     /// <param name="options">Its options.</param>
     /// <param name="checksSender">True if authorization may have stopped it. Its tenant and headers must then fit the record.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    public async ValueTask<Outcome?> OfAsync(
-        SentCommand command, CommandId id, CommandOptions options, bool checksSender, CancellationToken cancellationToken)
+    /// <param name="requiresHeaders">Whether the options must also have all headers of the record.</param>
+    public async ValueTask<Outcome?> OfAsync(SentCommand command, CommandId id, CommandOptions options, bool checksSender,
+        CancellationToken cancellationToken, bool requiresHeaders = false)
     {
         if (await RequestOfAsync(command, id).ConfigureAwait(false) is not { } request)
             return null;
         var probe = new RetryProbe(request.First.Stream, id, checksSender ? options : TenantOf(options), request.Fingerprint, "",
-            checksSender);
-        return await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } outcome ? command.Open(outcome) : null;
-    }
-
-    /// <summary>The same, but only if the options have the tenant and all headers of the record.</summary>
-    public async ValueTask<Outcome?> OfSameSenderAsync(
-        SentCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken)
-    {
-        if (await RequestOfAsync(command, id).ConfigureAwait(false) is not { } request)
-            return null;
-        var probe = new RetryProbe(request.First.Stream, id, options, request.Fingerprint, "", requiresTenant: true, requiresHeaders: true);
+            checksSender, requiresHeaders);
         return await AskAsync(probe, cancellationToken).ConfigureAwait(false) is { } outcome ? command.Open(outcome) : null;
     }
 

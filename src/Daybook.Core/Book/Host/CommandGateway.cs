@@ -1,4 +1,3 @@
-using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Reactions;
 
@@ -49,16 +48,11 @@ internal sealed class CommandGateway(BookClient client)
     /// <param name="options">Its options.</param>
     /// <param name="cancellationToken">Has an effect until it is sent to its partition.</param>
     public ValueTask<Outcome> SendAsync(string name, Func<BookCatalog, (Type Type, object Command)> read, CommandId id,
-        CommandOptions options, CancellationToken cancellationToken)
+        CommandOptions options, CancellationToken cancellationToken) => client.SendAsync(model =>
     {
-        return client.SendAsync(Bind, id, options, name, cancellationToken);
-
-        SentCommand Bind(BookModel model)
-        {
-            var (type, command) = read(BookCatalog.Of(model));
-            return model.Command(type).Accept(new CommandObject(command));
-        }
-    }
+        var (type, command) = read(BookCatalog.Of(model));
+        return SentCommand.Of(model, type, command);
+    }, id, options, name, cancellationToken);
 
     /// <summary>Whether a command must be sent with its former id, because its tenant has used that id.</summary>
     public ValueTask<bool> HasUsedAsync<TCommand>(
@@ -90,7 +84,7 @@ internal sealed class CommandGateway(BookClient client)
         where TCommand : notnull
     {
         // Looked up first: afterwards, a first attempt whose behavior failed late would look like a retry.
-        var wasAccepted = await client.Recorded.OfAsync(BookClient.Found(client.Models.Now, command), id, CommandOptions.None,
+        var wasAccepted = await client.Recorded.OfAsync(SentCommand.Of(client.Models.Now, command), id, CommandOptions.None,
             checksSender: false, cancellationToken).ConfigureAwait(false) is Outcome.Accepted;
         try
         {
@@ -111,9 +105,9 @@ internal sealed class CommandGateway(BookClient client)
     {
         try
         {
-            return BookClient.Found(client.Models.Now, command);
+            return SentCommand.Of(client.Models.Now, command);
         }
-        catch (Exception e) when (e is not OutOfMemoryException)
+        catch (DaybookException)
         {
             return null;
         }

@@ -7,6 +7,15 @@ internal abstract class SentCommand
 {
     public abstract object Command { get; }
 
+    /// <summary>Binds a command to its handler. One sent as an <see cref="object"/> or a base type is found by its own type.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>.</exception>
+    public static SentCommand Of<TCommand>(BookModel model, TCommand command)
+        where TCommand : notnull =>
+        model.TryCommand<TCommand>() is { } binding ? new SentCommand<TCommand>(binding, command) : Of(model, command.GetType(), command);
+
+    /// <summary>The same for a command that is handled as the given type.</summary>
+    public static SentCommand Of(BookModel model, Type type, object command) => model.Command(type).Accept(new Binder(command));
+
     /// <summary>Has it prepared, if its handler needs that.</summary>
     /// <returns>Its options, with what was prepared.</returns>
     public abstract ValueTask<CommandOptions> PrepareAsync(InjectedObjects objects, CommandId id, CommandOptions options,
@@ -25,6 +34,12 @@ internal abstract class SentCommand
 
     /// <summary>Its outcome, with the result as the handler returned it.</summary>
     public abstract Outcome Open(Outcome outcome);
+
+    private sealed class Binder(object command) : ICommandVisitor<SentCommand>
+    {
+        public SentCommand Visit<TCommand>(CommandBinding<TCommand> binding)
+            where TCommand : notnull => new SentCommand<TCommand>(binding, (TCommand)command);
+    }
 }
 
 /// <inheritdoc/>
