@@ -102,6 +102,9 @@ internal sealed partial class PartitionKeeper(
         {
             var partition = new PartitionId(i);
             var (isMine, grain) = (places[i].Equals(book.Self), partitions.Active.GetValueOrDefault(partition));
+            // Before the grain arrives, to wait for the lease; afterwards, in case the last round stopped it just as the grain came.
+            if (isMine)
+                partitions.Node.Start(partition);
             if (isMine && grain is null)
                 missing.Add(partition);
             else if (grain is null)
@@ -109,7 +112,6 @@ internal sealed partial class PartitionKeeper(
             else if (!isMine && grain.Stay.MayEnd)
                 moving.Add(MoveAsync(partition, grain, places[i]));
         }
-        missing.ForEach(partitions.Node.Start); // waits for its lease while the grain is still on its way
         await Task.WhenAll(moving).ConfigureAwait(false);
         foreach (var some in missing.Chunk(MostTogether))
             await Task.WhenAll(some.Select(partition => GrainOf(partition).DescribeAsync())).WaitAsync(stopping).ConfigureAwait(false);
@@ -126,8 +128,9 @@ internal sealed partial class PartitionKeeper(
         var others = book.Active();
         others.Remove(book.Self);
         var places = others.Count > 0 ? PartitionPlaces.Of(partitions.Count, others, partitions.Node.Moved) : null;
-        await Task.WhenAll(partitions.Active.Select(active => MoveAsync(active.Key, active.Value, places?[active.Key.Value])))
-            .ConfigureAwait(false);
+        var stopping = partitions.StopFollowingAsync();
+        var moving = partitions.Active.Select(active => MoveAsync(active.Key, active.Value, places?[active.Key.Value]));
+        await Task.WhenAll([stopping, .. moving]).ConfigureAwait(false);
     }
 
     /// <summary>Orleans activates the grain where <see cref="PartitionPlaces"/> has it,
@@ -137,7 +140,10 @@ internal sealed partial class PartitionKeeper(
         if (next is null || !await remote.PrepareAsync(next, partition).ConfigureAwait(false))
             await partitions.Node.PrepareToStopAsync(partition).ConfigureAwait(false);
         var releasing = partitions.ReleaseAsync(partition, grain);
-        grain.MigrateOnIdle();
+        if (grain.Stay.MayEnd)
+            grain.MigrateOnIdle();
+        else
+            grain.DeactivateOnIdle(); // a silo that leaves cannot wait for the stay to end
         await releasing.ConfigureAwait(false);
     }
 

@@ -60,7 +60,7 @@ internal sealed class PartitionService(GrainId id, global::Orleans.Runtime.Silo 
     public async Task<bool> FollowAsync(int partition)
     {
         await rehearsal.Done;
-        return await partitions.Node.FollowAsync(new PartitionId(partition), s_longest);
+        return await partitions.FollowAsync(new PartitionId(partition), s_longest);
     }
 
     public Task ReceiveAsync(PartitionMessage[] messages)

@@ -7,6 +7,8 @@ namespace Daybook.Orleans.Partitions;
 internal sealed class SiloPartitions(IBookHost host, int count, Scheduler scheduler, TimeProvider time)
 {
     private readonly ConcurrentDictionary<PartitionId, PartitionGrain> _active = new();
+    private readonly Lock _lock = new();
+    private bool _isLeaving;
 
     /// <summary>The number of partitions of the book.</summary>
     public int Count => count;
@@ -41,6 +43,25 @@ internal sealed class SiloPartitions(IBookHost host, int count, Scheduler schedu
     {
         Node.Start(partition);
         _active[partition] = grain;
+    }
+
+    /// <inheritdoc cref="BookNode.FollowAsync"/>
+    public ValueTask<bool> FollowAsync(PartitionId partition, TimeSpan limit)
+    {
+        lock (_lock)
+            return _isLeaving ? new(false) : Node.FollowAsync(partition, limit);
+    }
+
+    /// <summary>
+    /// Gives up the partitions whose grains have not arrived, and follows no more. The grains will not come to a silo that is leaving, and
+    /// it would keep their leases from the next owners until its book is closed.
+    /// </summary>
+    public Task StopFollowingAsync()
+    {
+        lock (_lock)
+            _isLeaving = true;
+        return Task.WhenAll(Enumerable.Range(0, count).Select(number => new PartitionId(number))
+            .Where(partition => !_active.ContainsKey(partition)).Select(partition => Node.StopAsync(partition).AsTask()));
     }
 
     /// <summary>Ends the ownership and releases the lease, so that the next silo need not wait for either.</summary>

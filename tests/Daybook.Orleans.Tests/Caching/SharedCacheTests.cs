@@ -8,11 +8,12 @@ using Daybook.Testing.Faults;
 using Daybook.Tiering;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Caching;
 
 /// <summary>Silos whose ledgers moved to an under-store read each object of it once for all, and serve each other.</summary>
-public sealed class SharedCacheTests : IAsyncLifetime, IDisposable
+public sealed class SharedCacheTests(ITestOutputHelper output) : ClusterTest(output), IAsyncLifetime, IDisposable
 {
     private const int Events = 12_000;
     private readonly TemporaryFolder _folder = new();

@@ -3,6 +3,7 @@ using Daybook.BookKeeper;
 using Daybook.Orleans.Tests.Partitions;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Grains;
 
@@ -12,7 +13,7 @@ public interface IThrowingGrain : IGrainWithIntegerKey
     Task ThrowAsync(int type);
 }
 
-public sealed class ErrorsOfGrainsTests
+public sealed class ErrorsOfGrainsTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task Every_exception_of_every_package_reaches_the_caller_of_a_grain()

@@ -4,11 +4,12 @@ using Daybook.Orleans.Tests.Partitions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Storage;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Grains;
 
 /// <summary>Grains whose state is an aggregate.</summary>
-public sealed class LedgerGrainTests
+public sealed class LedgerGrainTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task Raised_events_are_in_the_book_and_outlive_the_activation()

@@ -1,6 +1,7 @@
 using Daybook.Orleans.Silo;
 using Daybook.Orleans.Tests.Partitions;
 using Microsoft.Extensions.DependencyInjection;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Grains;
 
@@ -11,7 +12,7 @@ public interface IWaitingPurseGrain : IGrainWithStringKey
     Task<int> ChangeAsync(int by);
 }
 
-public sealed class StoppingSiloTests
+public sealed class StoppingSiloTests(ITestOutputHelper output) : ClusterTest(output)
 {
     internal static TaskCompletionSource Entered { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

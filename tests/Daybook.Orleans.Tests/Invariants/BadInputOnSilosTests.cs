@@ -1,10 +1,11 @@
 using Daybook.Orleans.Silo;
 using Daybook.Orleans.Tests.Silos;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Invariants;
 
 /// <summary>What a client sends to silos in error, and handlers that fail there.</summary>
-public sealed class BadInputOnSilosTests : TwoSilos
+public sealed class BadInputOnSilosTests(ITestOutputHelper output) : TwoSilos(output)
 {
     private static readonly ManualResetEventSlim s_end = new();
 

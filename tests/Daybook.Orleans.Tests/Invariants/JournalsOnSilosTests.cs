@@ -6,11 +6,12 @@ using Daybook.Orleans.Tests.Partitions;
 using Daybook.Orleans.Tests.Silos;
 using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Invariants;
 
 /// <summary>The journals of partitions that silos own.</summary>
-public sealed class JournalsOnSilosTests : TwoSilos
+public sealed class JournalsOnSilosTests(ITestOutputHelper output) : TwoSilos(output)
 {
     private const int LedgerBytes = 1024 * 1024;
     private int _filled;

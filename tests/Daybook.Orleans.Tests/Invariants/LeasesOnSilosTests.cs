@@ -3,11 +3,12 @@ using Daybook.Orleans.Silo;
 using Daybook.Orleans.Tests.Partitions;
 using Daybook.Orleans.Tests.Silos;
 using Microsoft.Extensions.DependencyInjection;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Invariants;
 
 /// <summary>Silos that believe in a lease that another process has.</summary>
-public sealed class LeasesOnSilosTests : TwoSilos
+public sealed class LeasesOnSilosTests(ITestOutputHelper output) : TwoSilos(output)
 {
     [Fact]
     public async Task F1_J3_J5_J9_silo_that_has_not_noticed_the_loss_of_its_leases_acknowledges_nothing()

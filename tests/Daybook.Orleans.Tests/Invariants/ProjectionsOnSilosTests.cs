@@ -4,11 +4,12 @@ using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Invariants;
 
 /// <summary>Projections run where their partitions are owned, and go with them.</summary>
-public sealed class ProjectionsOnSilosTests
+public sealed class ProjectionsOnSilosTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private const int Unlucky = 13;
 

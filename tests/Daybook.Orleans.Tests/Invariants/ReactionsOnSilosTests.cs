@@ -5,11 +5,12 @@ using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Reactions;
 using Microsoft.Extensions.DependencyInjection;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Invariants;
 
 /// <summary>Reactions run where their partitions are owned.</summary>
-public sealed class ReactionsOnSilosTests
+public sealed class ReactionsOnSilosTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task F2_silo_that_was_overtaken_during_a_reaction_records_nothing_and_reacts_to_nothing_more()

@@ -1,11 +1,12 @@
 using Daybook.Memory;
 using Daybook.Orleans.Silo;
 using Daybook.Orleans.Tests.Partitions;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Invariants;
 
 /// <summary>Clusters that begin with what an earlier one has left.</summary>
-public sealed class RestartsOfSilosTests
+public sealed class RestartsOfSilosTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task F3_epochs_grow_over_restarts_and_a_silo_on_records_of_a_backup_does_not_start()

@@ -7,13 +7,14 @@ using Daybook.Servers.Network;
 using Daybook.Servers.ZooKeeper;
 using Daybook.ZooKeeper;
 using Microsoft.Extensions.Hosting;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Invariants;
 
 /// <summary>Two silos whose leases are in ZooKeeper, and the second of them loses it. Orleans does not notice.</summary>
 [Collection(MembershipCollection.Name)]
 [Integration]
-public sealed class SilosWithoutZooKeeperTests(MembershipServer server) : IAsyncLifetime
+public sealed class SilosWithoutZooKeeperTests(MembershipServer server, ITestOutputHelper output) : ClusterTest(output), IAsyncLifetime
 {
     private readonly MemoryCluster _cluster = new(book => book.Configure(options => options.RequestTimeout = TimeSpan.FromSeconds(1)));
     private readonly string _root = $"/{Guid.NewGuid():N}";

@@ -4,11 +4,12 @@ using Daybook.Core.Rpc;
 using Daybook.Orleans.Silo;
 using Daybook.Orleans.Tests.Partitions;
 using Daybook.Orleans.Tests.Silos;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Invariants;
 
 /// <summary>Payments between purses of two silos.</summary>
-public sealed class TransactionsOnSilosTests : TwoSilos
+public sealed class TransactionsOnSilosTests(ITestOutputHelper output) : TwoSilos(output)
 {
     [Fact]
     public async Task J4_T2_T3_payment_between_silos_is_answered_once_its_vote_and_its_decision_are_durable()

@@ -5,11 +5,12 @@ using Daybook.Projections.Memory;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
 
 /// <summary>A web front end that owns nothing shows the book of all silos, and sets going what is parked on one of them.</summary>
-public sealed class ClientDashboardTests
+public sealed class ClientDashboardTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private static volatile bool s_isMended;
 

@@ -1,10 +1,11 @@
 using Daybook.AspNetCore;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
 
-public sealed class ClientGatewayTests
+public sealed class ClientGatewayTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task Web_front_end_that_is_a_client_serves_the_book_of_the_cluster()

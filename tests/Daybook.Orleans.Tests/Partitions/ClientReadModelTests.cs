@@ -1,15 +1,16 @@
 using Daybook.Orleans.Silo;
-using Daybook.Projections.Memory;
 using Daybook.Projections;
+using Daybook.Projections.Memory;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Postgres;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
 
 /// <summary>Clients read what the projections on silos write.</summary>
-public sealed class ClientReadModelTests
+public sealed class ClientReadModelTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Client_waits_for_a_projection_and_reads_its_documents()

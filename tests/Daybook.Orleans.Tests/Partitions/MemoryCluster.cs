@@ -7,7 +7,6 @@ using Daybook.Servers.Processes;
 using Daybook.Testing.Faults;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 
 namespace Daybook.Orleans.Tests.Partitions;
@@ -20,6 +19,7 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
     private readonly List<IHost> _silos = [];
     private readonly List<IHost> _clients = [];
     private readonly List<int> _gateways = [];
+    private readonly ClusterLog _log = new();
     private int _primary;
 
     /// <summary>What the silos share.</summary>
@@ -59,7 +59,7 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
         _primary = _primary == 0 ? silo : _primary;
         _gateways.Add(gateway);
         var builder = Host.CreateApplicationBuilder();
-        builder.Logging.ClearProviders();
+        _log.Capture(builder.Logging, $"silo {_gateways.Count - 1} (port {silo})");
         builder.UseOrleans(options => options
             .UseLocalhostClustering(silo, gateway, new IPEndPoint(IPAddress.Loopback, _primary))
             .Configure<SiloMessagingOptions>(messaging => messaging.ResponseTimeout = TimeSpan.FromSeconds(5)));
@@ -87,7 +87,7 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
     /// <summary>Makes an application a client of the cluster.</summary>
     public void AddClient(IHostApplicationBuilder builder)
     {
-        builder.Logging.ClearProviders();
+        _log.Capture(builder.Logging, "client");
         builder.UseOrleansClient(
             client => client.UseStaticClustering([.. _gateways.Select(port => new IPEndPoint(IPAddress.Loopback, port))]));
         builder.AddDaybookClient(book => Configure(book));
@@ -128,6 +128,7 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
 
     public async ValueTask DisposeAsync()
     {
+        ClusterTest.Output?.WriteLine(_log.Tail);
         foreach (var silo in _clients.Concat(_silos.AsEnumerable().Reverse()))
         {
             await silo.StopAsync();

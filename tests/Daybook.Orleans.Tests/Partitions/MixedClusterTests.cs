@@ -3,11 +3,12 @@ using Daybook.Orleans.Tests.Grains;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
 
 /// <summary>A book is added to some silos of an existing cluster.</summary>
-public sealed class MixedClusterTests
+public sealed class MixedClusterTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task Silo_without_the_book_gets_no_partition_and_passes_on_the_requests_of_clients()

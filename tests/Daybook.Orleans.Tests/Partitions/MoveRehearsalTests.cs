@@ -1,10 +1,11 @@
 using Daybook.Orleans.Partitions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
 
-public sealed class MoveRehearsalTests
+public sealed class MoveRehearsalTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>One grain that went there and back could block all migrations between the two silos for 30 s.</summary>
     [Fact]

@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using Daybook.Orleans.Silo;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
 
 /// <summary>The events of all streams are read from silos and clients as from a book in one process.</summary>
-public sealed class ReadingOnSilosTests
+public sealed class ReadingOnSilosTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private const int Purses = 20;
 

@@ -1,10 +1,11 @@
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Silo;
 using Microsoft.Extensions.DependencyInjection;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
 
-public sealed class RemoteSilosTests
+public sealed class RemoteSilosTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task O1_call_to_get_ready_that_is_doubled_or_wrong_moves_no_partition()

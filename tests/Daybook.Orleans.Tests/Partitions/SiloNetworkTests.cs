@@ -4,10 +4,11 @@ using Daybook.Core.Partition;
 using Daybook.Orleans.Partitions;
 using Daybook.Orleans.Silo;
 using Microsoft.Extensions.DependencyInjection;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Partitions;
 
-public sealed class SiloNetworkTests
+public sealed class SiloNetworkTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task Message_to_a_silo_that_does_not_have_the_partition_is_passed_on()

@@ -1,8 +1,10 @@
 using Daybook.Orleans.Silo;
+using Xunit.Abstractions;
+
 namespace Daybook.Orleans.Tests.Partitions;
 
 /// <summary>A book whose partitions are spread over silos is used as one that is not.</summary>
-public sealed class SpreadBookTests
+public sealed class SpreadBookTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task Partitions_are_spread_evenly_and_every_silo_takes_every_command()

@@ -1,7 +1,9 @@
+using Xunit.Abstractions;
+
 namespace Daybook.Orleans.Tests.Partitions;
 
 /// <summary>Events that belong to aggregates on several silos.</summary>
-public sealed class TagsOnSilosTests
+public sealed class TagsOnSilosTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task T13_limit_of_what_several_silos_share_holds_and_each_event_is_read_once()

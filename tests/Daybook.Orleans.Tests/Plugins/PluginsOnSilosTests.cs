@@ -4,11 +4,12 @@ using Daybook.Plugins;
 using Daybook.Plugins.Tests;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Plugins;
 
 /// <summary>Silos agree on the versions of plugins that they serve, and each gets the files from the book.</summary>
-public sealed class PluginsOnSilosTests
+public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(output)
 {
     [Fact]
     public async Task Version_that_one_silo_loads_serves_on_all_and_no_command_fails_meanwhile()
