@@ -2,15 +2,12 @@ using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
 using Daybook.Reactions;
-using Daybook.Tiering.Repartitioning;
 
 namespace Daybook.Tiering;
 
 /// <summary>Changes the number of partitions of books.</summary>
 public static class RepartitionExtensions
 {
-    private const int Attempts = 3;
-
     /// <summary>
     /// Makes a new book of this one, with another number of partitions. The book works on while its events are placed anew, and is closed
     /// for the last of them. Then open the new one by <paramref name="target"/> and with as many partitions. It has the same streams,
@@ -57,40 +54,10 @@ public static class RepartitionExtensions
         IProgress<RepartitionProgress>? progress, CancellationToken cancellationToken)
     {
         target.Configure(options => options.Partitions = partitions);
-        target.Options.Validate();
-        var before = await StoredBook.ReadPartitionsAsync(records, cancellationToken).ConfigureAwait(false)
-            ?? throw new DaybookException(ErrorCode.InvalidArgument,
-                "There is no book here: no process has opened one yet. Check the place.");
-        if (before == partitions)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The book has {partitions} partitions already. Nothing was changed. Choose another number.");
-        var stores = await ChosenStores.OpenAsync(target, cancellationToken).ConfigureAwait(false);
-        await using var closing = stores.ConfigureAwait(false);
-        if (await BookSuccession.TryFinishAsync(records, stores.Coordinator, cancellationToken).ConfigureAwait(false))
-            return;
-        var id = await BookIdentity.EstablishAsync(records, target.Scheduler.NewRandom(), cancellationToken).ConfigureAwait(false);
-        var (book, isStopped) = (new StoredBook(ledgers, records) { Id = id }, false);
-        for (var attempt = 1; !await TryAsync(attempt).ConfigureAwait(false); attempt++)
-            cancellationToken.ThrowIfCancellationRequested();
-
-        async Task<bool> TryAsync(int attempt)
-        {
-            try
-            {
-                var repartition = new BookRepartition(book, before, stores, target.Options, target.Scheduler) { Progress = progress };
-                await repartition.RunAsync(LeaveAsync, cancellationToken).ConfigureAwait(false);
-                return true;
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.Truncated && !isStopped && attempt < Attempts)
-            {
-                return false; // what was placed lacks records that are gone: begin again, from where the journals start now
-            }
-        }
-
-        Task<IReadOnlyList<ReactionProgress>> LeaveAsync()
-        {
-            isStopped = true;
-            return stop();
-        }
+        target.Setup.Options.Validate();
+        var repartition = new BookRepartition(target.Setup.Options, target.Scheduler, stop,
+            (copied, total) => progress?.Report(new RepartitionProgress(copied, total)));
+        await repartition.RunAsync(new StoredBook(ledgers, records), token => ChosenStores.OpenAsync(target, token), cancellationToken)
+            .ConfigureAwait(false);
     }
 }

@@ -43,7 +43,7 @@ internal static class JournalCut
     }
 
     /// <summary>Whether a recovery point shows nothing but what a journal keeps; otherwise it would bring back what was cut off.</summary>
-    public static async ValueTask<bool> HoldsAsync(JournalManifest kept, LedgerEnd last, JournalReader journal, LedgerId point,
+    private static async ValueTask<bool> HoldsAsync(JournalManifest kept, LedgerEnd last, JournalReader journal, LedgerId point,
         CancellationToken cancellationToken)
     {
         var order = kept.Ledgers.Select((link, at) => (link.Id, at)).ToDictionary();

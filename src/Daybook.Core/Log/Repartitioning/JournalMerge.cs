@@ -14,6 +14,7 @@ internal sealed class JournalMerge : IAsyncDisposable
     private readonly TargetJournal[] _to;
     private readonly RecordPlacement _placement;
     private List<long[]> _marks = [];
+    private long _records;
     private long _marked;
     private long _reported;
 
@@ -23,38 +24,35 @@ internal sealed class JournalMerge : IAsyncDisposable
     public JournalMerge(SourceJournal[] from, TargetJournal[] to, Epoch epoch) =>
         (_from, _to, _placement) = (from, to, new RecordPlacement(to, new PartitionMap(from.Length), epoch));
 
-    /// <summary>How many records were placed.</summary>
-    public long Records { get; private set; }
-
     /// <summary>Where the positions of the book lie in the other.</summary>
     public IReadOnlyList<long[]> Marks => _marks;
 
     /// <summary>Places all records before some offsets.</summary>
     /// <param name="ends">The offset after the last record of each journal.</param>
-    /// <param name="placed">Is called from time to time.</param>
+    /// <param name="placed">Receives the total number of placed records from time to time.</param>
     /// <param name="cancellationToken">Stops between two entries.</param>
     /// <returns>How many there were.</returns>
-    public async ValueTask<long> CatchUpAsync(JournalOffset[] ends, Action placed, CancellationToken cancellationToken)
+    public async ValueTask<long> CatchUpAsync(JournalOffset[] ends, Action<long> placed, CancellationToken cancellationToken)
     {
-        var (before, next) = (Records, new PriorityQueue<int, DateTimeOffset>());
+        var (before, next) = (_records, new PriorityQueue<int, DateTimeOffset>());
         Mark();
         for (var i = 0; i < _from.Length; i++)
             await MoveAsync(i).ConfigureAwait(false);
         while (next.TryDequeue(out var first, out _))
         {
             _placement.Place(_from[first]);
-            Records += _from[first].Entry.Frame.Count;
+            _records += _from[first].Entry.Frame.Count;
             foreach (var journal in _to)
                 await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
-            if (Records - _marked >= RecordsToMark)
+            if (_records - _marked >= RecordsToMark)
                 Mark();
-            if (Records - _reported >= RecordsToReport)
+            if (_records - _reported >= RecordsToReport)
                 Report(placed);
             await MoveAsync(first).ConfigureAwait(false);
         }
         Mark();
         Report(placed);
-        return Records - before;
+        return _records - before;
 
         async ValueTask MoveAsync(int journal)
         {
@@ -88,15 +86,15 @@ internal sealed class JournalMerge : IAsyncDisposable
             await journal.DisposeAsync().ConfigureAwait(false);
     }
 
-    private void Report(Action placed)
+    private void Report(Action<long> placed)
     {
-        _reported = Records;
-        placed();
+        _reported = _records;
+        placed(_records);
     }
 
     private void Mark()
     {
-        _marked = Records;
+        _marked = _records;
         if (_marks.Count * (_from.Length + _to.Length) > MostOffsets)
             _marks = [.. FormerPositions.Thin(_marks)];
         _marks.Add([.. _from.Select(journal => journal.Next.Value), .. _to.Select(journal => journal.Next.Value)]);

@@ -1,0 +1,49 @@
+using Daybook.Reactions;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// Copies a book into a new one with another number of partitions. The book keeps serving while its records are copied; only the last
+/// of them wait until its partitions have stopped. If anything fails before the very end, the book opens in its old stores again.
+/// </summary>
+/// <param name="options">The options of the new book, validated.</param>
+/// <param name="scheduler">Creates its id, and runs the pauses.</param>
+/// <param name="stop">Stops the partitions that this process owns, and returns the progress of the reactions.</param>
+/// <param name="progress">Receives how many records were copied, and how many there are.</param>
+internal sealed class BookRepartition(
+    DaybookOptions options, Scheduler scheduler, Func<Task<IReadOnlyList<ReactionProgress>>> stop, Action<long, long> progress)
+{
+    private const int Attempts = 3;
+
+    /// <summary>Copies the book, or completes a re-partitioning that was interrupted at its last step.</summary>
+    /// <param name="from">The book.</param>
+    /// <param name="openTarget">Opens the stores of the new book; they are closed again at the end.</param>
+    /// <param name="cancellationToken">Stops it; the book stays where it is.</param>
+    public async ValueTask RunAsync(
+        StoredBook from, Func<CancellationToken, ValueTask<StoredBook>> openTarget, CancellationToken cancellationToken)
+    {
+        var partitions = await from.CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
+        if (partitions == options.Partitions)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The book has {partitions} partitions already. Nothing was changed. Choose another number.");
+        var to = await openTarget(cancellationToken).ConfigureAwait(false);
+        await using var closing = to.ConfigureAwait(false);
+        if (await from.ResumeMoveAsync(to, scheduler, cancellationToken).ConfigureAwait(false) is not { } book)
+            return;
+        for (var number = 1; ; number++)
+        {
+            var attempt = new RepartitionAttempt(book, partitions, to, options, scheduler, progress);
+            try
+            {
+                await attempt.RunAsync(stop, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.Truncated && !attempt.HasStoppedBook && number < Attempts)
+            {
+                // The copy lacks records that are gone. Start again from where the journals begin.
+                cancellationToken.ThrowIfCancellationRequested();
+            }
+        }
+    }
+}

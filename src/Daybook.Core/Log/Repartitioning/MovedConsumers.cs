@@ -1,0 +1,35 @@
+using Daybook.Reactions;
+
+namespace Daybook.Core.Log;
+
+/// <summary>Finds where subscriptions and reactions continue in a re-partitioned book. They may get some events again.</summary>
+internal sealed class MovedConsumers(FormerPositions former, Guid book, PartitionMap map)
+{
+    public SubscriptionState Move(SubscriptionState state)
+    {
+        var position = BookPosition.Parse(state.Position);
+        return state with
+        {
+            Position = former.Find(position, book).ToString(),
+            Parked = [.. state.Parked.Select(parked => Move(parked, position))],
+        };
+    }
+
+    /// <summary>A reaction's offset in each new partition. It has nothing to repeat from a partition where it has not run.</summary>
+    public long[] StartOf(IEnumerable<ReactionProgress> reaction)
+    {
+        var places = new ReadPlace[former.Partitions];
+        Array.Fill(places, new ReadPlace(new JournalOffset(long.MaxValue)));
+        foreach (var (partition, next) in reaction.Select(progress => progress.Next))
+            places[partition.Value] = new ReadPlace(next);
+        return Array.ConvertAll(former.Find(new BookPosition(former.Book, places), book).Places.ToArray(), place => place.Next.Value);
+    }
+
+    /// <summary>A parked event is searched for from its offset on.</summary>
+    private ParkedRecord Move(ParkedRecord parked, BookPosition position)
+    {
+        var partition = map.Of(new StreamId(parked.Stream));
+        var before = former.Find(position.With(new PartitionId(parked.Partition), new ReadPlace(new JournalOffset(parked.Offset))), book);
+        return parked with { Partition = partition.Value, Offset = before.Places[partition.Value].Next.Value };
+    }
+}

@@ -1,0 +1,121 @@
+using Daybook.Core.Model;
+using Daybook.Reactions;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Log;
+
+/// <summary>One attempt of a <see cref="BookRepartition"/>: follows the running book, stops it, copies the rest, and replaces it.</summary>
+internal sealed class RepartitionAttempt(
+    StoredBook from, int partitions, StoredBook to, DaybookOptions options, Scheduler scheduler, Action<long, long> progress)
+{
+    /// <summary>This many records are copied within a fraction of a second.</summary>
+    private const int Few = 10_000;
+
+    private const int Rounds = 20;
+
+    private readonly Guid _id = scheduler.NewId();
+    private readonly JournalEnds _ends = new(from.Ledgers, from.Coordinator, partitions, _ => null, scheduler, TimeProvider.System);
+    private readonly SourceJournal[] _sources =
+        [.. Enumerable.Range(0, partitions).Select(i => new SourceJournal(from.Ledgers, from.Coordinator, new PartitionId(i)))];
+
+    /// <summary>Whether the book's partitions were told to stop, after which no other attempt may follow.</summary>
+    public bool HasStoppedBook { get; private set; }
+
+    private NewBook Book => field ??= new NewBook(to, _id, CopyKind.Repartition);
+
+    public async ValueTask RunAsync(Func<Task<IReadOnlyList<ReactionProgress>>> stop, CancellationToken cancellationToken)
+    {
+        var earlier = await Book.FindEarlierAsync(cancellationToken).ConfigureAwait(false);
+        await Book.ClaimAsync(earlier, cancellationToken).ConfigureAwait(false);
+        var epoch = await PrepareAsync(cancellationToken).ConfigureAwait(false);
+        var naming = await from.ReadNamingAsync(cancellationToken).ConfigureAwait(false);
+        var targets = Enumerable.Range(0, options.Partitions)
+            .Select(i => new JournalIdentity(_id, options.Partitions, new PartitionId(i)) { PreviewNames = naming.HasPreviewNames })
+            .Select(identity => new TargetJournal(to.Ledgers, identity, epoch, options))
+            .ToArray();
+        var merge = new JournalMerge(_sources, targets, epoch);
+        await using var closing = merge.ConfigureAwait(false);
+        await CopyWhileRunningAsync(merge, targets, cancellationToken).ConfigureAwait(false);
+
+        var succession = await BookSuccession.PrepareAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
+        await using var ending = succession.ConfigureAwait(false);
+        HasStoppedBook = true;
+        var reactions = await stop().ConfigureAwait(false);
+        await EachAsync(_sources, source => source.SealAsync(succession, cancellationToken)).ConfigureAwait(false);
+        await CopyRestAsync(merge, targets, cancellationToken).ConfigureAwait(false);
+
+        var former = new FormerPositions { Book = from.Id, Partitions = partitions, Marks = merge.Marks };
+        await WriteRecordsAsync(naming, former, reactions, cancellationToken).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested(); // the last chance: the next step ends the old book
+        await Book.ReplaceAsync(succession).ConfigureAwait(false);
+    }
+
+    /// <summary>Concurrently, so that the store can batch their writes.</summary>
+    private static Task EachAsync<T>(T[] journals, Func<T, ValueTask> act) =>
+        Task.WhenAll(journals.Select(journal => act(journal).AsTask()));
+
+    /// <returns>An epoch above any that the sources can have by the time they stop.</returns>
+    private async ValueTask<Epoch> PrepareAsync(CancellationToken cancellationToken)
+    {
+        foreach (var source in _sources)
+        {
+            await source.RefreshAsync(cancellationToken).ConfigureAwait(false);
+            await source.RememberAsync(options.CommandWindow, cancellationToken).ConfigureAwait(false);
+        }
+        return new Epoch(_sources.Max(source => source.Epoch.Value) + NewBook.EpochGap);
+    }
+
+    /// <summary>Does all that takes long, so that the book is down only briefly.</summary>
+    private async ValueTask CopyWhileRunningAsync(JournalMerge merge, TargetJournal[] targets, CancellationToken cancellationToken)
+    {
+        await EachAsync(targets, target => target.BeginLedgerAsync(cancellationToken)).ConfigureAwait(false);
+        await FollowAsync(merge, cancellationToken).ConfigureAwait(false);
+        await merge.CompleteAsync(cancellationToken).ConfigureAwait(false);
+        await EachAsync(targets, target => target.TakeRecoveryPointAsync(cancellationToken)).ConfigureAwait(false);
+        await WriteManifestsAsync(targets, cancellationToken).ConfigureAwait(false);
+        await FollowAsync(merge, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask CopyRestAsync(JournalMerge merge, TargetJournal[] targets, CancellationToken cancellationToken)
+    {
+        await CatchUpAsync(merge, cancellationToken).ConfigureAwait(false);
+        merge.End();
+        await EachAsync(targets, target => target.EndAsync(cancellationToken)).ConfigureAwait(false);
+        await WriteManifestsAsync(targets, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Copies records until few are left, unless they arrive faster than they can be copied.</summary>
+    private async ValueTask FollowAsync(JournalMerge merge, CancellationToken cancellationToken)
+    {
+        for (var round = 0; round < Rounds && await CatchUpAsync(merge, cancellationToken).ConfigureAwait(false) > Few;)
+            round++;
+    }
+
+    /// <returns>How many records were copied.</returns>
+    private async ValueTask<long> CatchUpAsync(JournalMerge merge, CancellationToken cancellationToken)
+    {
+        var ends = await _ends.MeasureAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var source in _sources)
+            await source.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        var total = ends.Sum(end => end.Next.Value - end.Manifest.Start.Value);
+        return await merge.CatchUpAsync(Array.ConvertAll(ends, end => end.Next), copied => progress(copied, Math.Max(total, copied)),
+            cancellationToken).ConfigureAwait(false);
+    }
+
+    private Task WriteManifestsAsync(TargetJournal[] targets, CancellationToken cancellationToken) =>
+        EachAsync(targets, target => Book.WriteManifestAsync(target.Partition, target.Manifest, cancellationToken));
+
+    /// <summary>Writes the remaining coordination records, except the id.</summary>
+    private async ValueTask WriteRecordsAsync(
+        BookNaming naming, FormerPositions former, IReadOnlyList<ReactionProgress> reactions, CancellationToken cancellationToken)
+    {
+        var consumers = new MovedConsumers(former, _id, new PartitionMap(options.Partitions));
+        var starts = reactions.GroupBy(reaction => reaction.Name).ToDictionary(reaction => reaction.Key, consumers.StartOf);
+        await Book.WriteAsync(BookKeys.Naming, NamingRecord.ToBytes(naming), cancellationToken).ConfigureAwait(false);
+        await Book.WriteAsync(BookKeys.Partitions, new PartitionsRecord(options.Partitions).ToBytes(), cancellationToken)
+            .ConfigureAwait(false);
+        await (former with { Reactions = starts }).WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
+        var carried = await BookKeys.ReadCarriedAsync(from.Coordinator, CopyKind.Repartition, cancellationToken).ConfigureAwait(false);
+        await Book.CarryAsync(carried, consumers.Move, cancellationToken).ConfigureAwait(false);
+    }
+}
