@@ -1,7 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
-using Daybook.Core.Model;
-using Daybook.Core.Serialization;
 using Daybook.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -90,9 +86,4 @@ public static class DaybookEndpoints
         return group.MapGet(pattern, new EventEndpoint(filter).ReadAsync)
             .Produces<StreamedEvent>(StatusCodes.Status200OK, "text/event-stream").ProducesProblems(400, 410, 503);
     }
-
-    /// <summary>How the values of a model are stored. What it remembers of their types ends with the model.</summary>
-    internal static JsonSerializerOptions JsonOf(BookModel model) => model.Codec.Serializer is JsonEventSerializer serializer
-        ? serializer.Options
-        : new JsonSerializerOptions(JsonSerializerDefaults.Web) { TypeInfoResolver = new DefaultJsonTypeInfoResolver() };
 }

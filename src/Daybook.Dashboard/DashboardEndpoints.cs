@@ -1,21 +1,14 @@
 using Daybook.AspNetCore;
-using Daybook.Core.Model;
+using Daybook.Core.Operations;
 using Daybook.Dashboard.Actions;
-using Daybook.Dashboard.Books;
-using Daybook.Dashboard.Ledgers;
-using Daybook.Dashboard.Outcomes;
-using Daybook.Dashboard.Overview;
 using Daybook.Dashboard.Pages;
-using Daybook.Dashboard.Parts;
-using Daybook.Dashboard.Records;
-using Daybook.Dashboard.Streams;
 using Daybook.Hosting;
+using Daybook.Plugins;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.Dashboard;
 
@@ -42,25 +35,33 @@ public static class DashboardEndpoints
         var options = new DashboardOptions();
         configure?.Invoke(options);
         var services = endpoints.ServiceProvider;
-        if (services.GetKeyedService<BookModel>(options.Book) is null)
+        if (!HostedOperations.HasBook(services, options.Book))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{nameof(MapDaybookDashboard)} needs a book in the " +
                 $"host{(options.Book is null ? "" : $" with the key '{options.Book}'")}; " +
                 $"call builder.{nameof(DaybookHostingExtensions.AddDaybook)}(…) before the application is built.");
 
-        var book = new ShownBook(services, options.Book);
-        var watch = new BookWatch(book);
         var group = endpoints.MapGroup(prefix).WithTags("Daybook dashboard").ExcludeFromDescription();
         var guard = PageGuard.Of(options.Token, options.AllowLocalRequests, services);
         group.AddEndpointFilter(guard.InvokeAsync).AddEndpointFilter(ProblemFilter.InvokeAsync);
         PageAssets.Map(group);
-        OverviewEndpoints.Map(group, book, watch, services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped);
-        StreamEndpoints.Map(group, book);
-        RecordEndpoints.Map(group, book);
-        OutcomeEndpoints.Map(group, book, watch);
-        PartsEndpoints.Map(group, book, watch, services.GetRequiredService<ILoggerFactory>());
-        LedgerEndpoints.Map(group, book);
-        ActionEndpoints.Map(group, book, watch, options.ActionPolicy);
+        var operations = new HostedOperations(services, options.Book, () => PluginsOf(services.GetKeyedService<IPlugins>(options.Book)));
+        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(operations.Dispose);
+        foreach (var route in HostedOperations.Routes)
+            group.MapGet(route, (HttpRequest request, CancellationToken token) => QueryAsync(operations, route, request, token));
+        ActionEndpoints.Map(group, operations, options.ActionPolicy);
         return group;
     }
+
+    private static async Task<IResult> QueryAsync(
+        HostedOperations operations, string route, HttpRequest request, CancellationToken cancellationToken)
+    {
+        var report = await operations.QueryAsync(route, Argument, HttpProblemException.NotFound, cancellationToken).ConfigureAwait(false);
+        return TypedResults.Bytes(report, "application/json; charset=utf-8");
+
+        string? Argument(string name) => request.RouteValues[name] as string ?? request.Query[name];
+    }
+
+    private static IEnumerable<PluginRow> PluginsOf(IPlugins? plugins) =>
+        (plugins?.List ?? []).Select(plugin => new PluginRow(plugin.Name, plugin.Version, plugin.Commands, plugin.Quarantined));
 }

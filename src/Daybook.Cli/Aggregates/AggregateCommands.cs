@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Aggregates;
 
@@ -62,8 +63,8 @@ internal static class AggregateCommands
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var states = await book.StatesAsync(new StreamId(words.GetRequiredValue(key)), words.GetValue(application), token)
-                .ConfigureAwait(false);
+            var states = await book.StatesAsync(new StreamId(words.GetRequiredValue(key)), words.GetValue(application),
+                ApplicationContext.LoadApplication, token).ConfigureAwait(false);
             foreach (var warning in states.Warnings)
                 await words.InvocationConfiguration.Error.WriteLineAsync($"daybook: {warning}").ConfigureAwait(false);
             return await run(states, words).ConfigureAwait(false);

@@ -1,9 +1,7 @@
-using System.Runtime.CompilerServices;
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Ledgers;
-using Daybook.Scheduling;
 using Daybook.Tiering;
 using Daybook.Tiering.Copies;
 
@@ -84,36 +82,6 @@ internal sealed record LookedAtBook(ILedgerStore Ledgers, ILedgerStore Own, ICoo
         await StoredBook.ReadPartitionsAsync(Coordinator, cancellationToken).ConfigureAwait(false)
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
                 "There is no book here: no process has opened one yet. Check the folder or the address.");
-
-    /// <summary>Its partitions, one after another, each as its next owner would find it.</summary>
-    public async IAsyncEnumerable<LookedAtPartition> ReplayAsync([EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var partitions = await PartitionsAsync(cancellationToken).ConfigureAwait(false);
-        for (var i = 0; i < partitions; i++)
-        {
-            if (await LookedAtPartition.ReplayAsync(this, new PartitionId(i), cancellationToken).ConfigureAwait(false) is { } partition)
-                yield return partition;
-        }
-    }
-
-    /// <summary>The partition of a stream; null when it never had an owner.</summary>
-    public async Task<LookedAtPartition?> ReplayAsync(StreamId stream, CancellationToken cancellationToken)
-    {
-        var map = new PartitionMap(await PartitionsAsync(cancellationToken).ConfigureAwait(false));
-        return await LookedAtPartition.ReplayAsync(this, map.Of(stream), cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>The feeds of the partitions that ever had an owner.</summary>
-    public async IAsyncEnumerable<LedgerFeed> FeedsAsync([EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        var partitions = await PartitionsAsync(cancellationToken).ConfigureAwait(false);
-        for (var partition = new PartitionId(0); partition.Value < partitions; partition = new PartitionId(partition.Value + 1))
-        {
-            if (await Coordinator.ReadAsync(JournalIdentity.KeyOf(partition), cancellationToken).ConfigureAwait(false) is not null)
-                yield return await LedgerFeed.OpenAsync(partition, Ledgers, Coordinator, Scheduler.ThreadPool, TimeProvider.System,
-                    cancellationToken).ConfigureAwait(false);
-        }
-    }
 
     public ValueTask DisposeAsync() => Parts.DisposeAsync();
 }

@@ -23,7 +23,7 @@ internal static class EventCommands
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var events = new BookEvents(await book.FeedsAsync(token).ConfigureAwait(false)).ReadAsync(token);
+            var events = await book.OpenEventsAsync(token).ConfigureAwait(false);
             var found = events.Where(query.Of(words)).Take(words.GetValue(most));
             return await lines.WriteAsync(words, found).ConfigureAwait(false) > 0 ? 0 : 1;
         });
@@ -48,11 +48,8 @@ internal static class EventCommands
                     "A book in a folder is closed while it is looked at, so nothing is recorded. Leave --follow out, or name the node " +
                     "that has it open as http://HOST:PORT.");
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var (events, wanted) = (new BookEvents(await book.FeedsAsync(token).ConfigureAwait(false)), query.Of(words));
-            foreach (var recorded in await events.LastAsync(words.GetValue(last), wanted, token).ConfigureAwait(false))
-                await lines.WriteAsync(words, recorded).ConfigureAwait(false);
-            if (words.GetValue(follow))
-                await lines.WriteAsync(words, events.FollowAsync(token).Where(wanted)).ConfigureAwait(false);
+            var events = await book.TailAsync(words.GetValue(last), query.Of(words), words.GetValue(follow), token).ConfigureAwait(false);
+            await lines.WriteAsync(words, events).ConfigureAwait(false);
         });
         return command;
     }

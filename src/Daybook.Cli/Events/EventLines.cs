@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
-using Daybook.Core.Model;
+using Daybook.Core.Operations;
 using Daybook.Terminals;
 
 namespace Daybook.Cli.Events;
@@ -13,16 +13,14 @@ internal sealed class EventLines
 
     public void AddTo(Command command) => command.Options.Add(_json);
 
-    public Task WriteAsync(ParseResult words, RecordedEvent recorded) =>
-        words.InvocationConfiguration.Output.WriteLineAsync(words.GetValue(_json) ? EventJson.LineOf(recorded) : Text(recorded));
-
     /// <returns>How many there were.</returns>
     public async Task<long> WriteAsync(ParseResult words, IAsyncEnumerable<RecordedEvent> events)
     {
         var written = 0L;
         await foreach (var recorded in events.ConfigureAwait(false))
         {
-            await WriteAsync(words, recorded).ConfigureAwait(false);
+            var line = words.GetValue(_json) ? EventJson.LineOf(recorded) : Text(recorded);
+            await words.InvocationConfiguration.Output.WriteLineAsync(line).ConfigureAwait(false);
             written++;
         }
         return written;

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using Daybook.Cli.Views;
-using Daybook.Core.Model;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Events;
 
@@ -23,7 +23,7 @@ internal static class ExportCommand
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var events = new BookEvents(await book.FeedsAsync(token).ConfigureAwait(false)).ReadAsync(token).Where(query.Of(words));
+            var events = (await book.OpenEventsAsync(token).ConfigureAwait(false)).Where(query.Of(words));
             await RunAsync(events, words.GetValue(to), words.InvocationConfiguration.Output).ConfigureAwait(false);
         });
         return command;

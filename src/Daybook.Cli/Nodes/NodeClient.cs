@@ -1,12 +1,13 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
-using System.Text.Json;
+using System.Text.Json.Nodes;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Nodes;
 
 /// <summary>Asks a node of a book, by the addresses of its dashboard.</summary>
-internal sealed class NodeClient : IDisposable
+internal sealed class NodeClient : INodeConnection
 {
     private readonly HttpClient _http;
 
@@ -22,23 +23,16 @@ internal sealed class NodeClient : IDisposable
 
     private string Host => _http.BaseAddress!.GetLeftPart(UriPartial.Authority);
 
-    /// <summary>Reads something.</summary>
-    /// <exception cref="DaybookException">The node does not answer, or refuses; the message has the reason.</exception>
-    public async Task<T> GetAsync<T>(string address, CancellationToken cancellationToken)
+    public async Task<byte[]> GetAsync(string address, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, address);
         using var answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
-        return (await answer.Content.ReadFromJsonAsync<T>(JsonSerializerOptions.Web, cancellationToken).ConfigureAwait(false))!;
+        return await answer.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Takes an action, as the page does.</summary>
-    /// <exception cref="DaybookException">As for <see cref="GetAsync"/>.</exception>
-    public async Task ActAsync<T>(string name, T asked, CancellationToken cancellationToken)
+    public async Task ActAsync(string name, JsonObject body, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"api/actions/{name}")
-        {
-            Content = JsonContent.Create(asked, options: JsonSerializerOptions.Web),
-        };
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"api/actions/{name}") { Content = JsonContent.Create(body) };
         request.Headers.Add("Origin", Host);
         using var answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
     }

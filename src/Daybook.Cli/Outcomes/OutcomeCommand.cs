@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
-using Daybook.Core.Rpc;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Outcomes;
 
@@ -19,7 +19,7 @@ internal static class OutcomeCommand
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var outcome = await book.OutcomeAsync(new CommandId(words.GetValue(id)), token).ConfigureAwait(false);
+            var outcome = await book.QueryAsync<OutcomeReport>(token, ("id", words.GetValue(id).ToString())).ConfigureAwait(false);
             await report.WriteAsync(words, [outcome]).ConfigureAwait(false);
             return outcome.Outcome == "unknown" ? 1 : 0;
         });

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Nodes;
 using Daybook.Cli.Reports;
+using Daybook.Core.Operations;
 using Daybook.Files;
 using Daybook.Plugins;
 
@@ -16,7 +17,7 @@ internal static class PluginCommands
     private static Command List(Func<string, string?> variable)
     {
         var place = new NodePlace(variable);
-        var report = new Report<PluginReport>(
+        var report = new Report<PluginRow>(
             ("plugin", each => each.Name), ("version", each => each.Version), ("commands", each => string.Join(", ", each.Commands)),
             ("quarantined", each => each.Quarantined.Count == 0 ? null
                 : string.Join("; ", each.Quarantined.Select(failed => $"{failed.Key}: {failed.Value.ReplaceLineEndings(" ")}"))));
@@ -26,8 +27,8 @@ internal static class PluginCommands
         report.AddTo(list);
         list.SetAction(async (words, token) =>
         {
-            using var node = place.Connect(words);
-            var plugins = (await node.GetAsync<Parts>("api/parts", token).ConfigureAwait(false)).Plugins;
+            await using var book = BookOperations.Of(place.Connect(words));
+            var plugins = await book.PluginsAsync(token).ConfigureAwait(false);
             await report.WriteAsync(words, plugins).ConfigureAwait(false);
             return plugins.All(plugin => plugin.Quarantined.Count == 0) ? 0 : 1;
         });
@@ -48,14 +49,4 @@ internal static class PluginCommands
         });
         return sign;
     }
-
-    private sealed record Parts(IReadOnlyList<PluginReport> Plugins);
 }
-
-/// <summary>A plugin, as <c>daybook plugins list --json</c> shows it.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Version">Its version.</param>
-/// <param name="Commands">The commands that it handles.</param>
-/// <param name="Quarantined">Those that are refused, with the last failure of each.</param>
-internal sealed record PluginReport(string Name, string Version, IReadOnlyList<string> Commands,
-    IReadOnlyDictionary<string, string> Quarantined);

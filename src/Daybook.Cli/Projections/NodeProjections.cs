@@ -1,5 +1,5 @@
 using Daybook.Cli.Nodes;
-using Daybook.Core.Rpc;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Projections;
 
@@ -12,8 +12,8 @@ internal sealed class NodeProjections(NodeClient node, TextWriter output) : IDis
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: nothing has the name.</exception>
     public async Task<IReadOnlyList<ProjectionRun>> RunsAsync(string? name, CancellationToken cancellationToken)
     {
-        var all = await node.GetAsync<List<ProjectionRun>>("api/projections", cancellationToken).ConfigureAwait(false);
-        var found = all.FindAll(run => name is null || run.Name == name);
+        var all = await BookOperations.Of(node).QueryAsync<IReadOnlyList<ProjectionRun>>(cancellationToken).ConfigureAwait(false);
+        var found = all.Where(run => name is null || run.Name == name).ToList();
         return found.Count > 0 || name is null ? found
             : throw new DaybookException(ErrorCode.UnknownType,
                 $"There is no projection '{name}'; there are: {string.Join(", ", all.Select(run => $"'{run.Name}'").Distinct())}.");
@@ -33,7 +33,7 @@ internal sealed class NodeProjections(NodeClient node, TextWriter output) : IDis
     /// <summary>Orders a new build of a projection, which is shown once it has caught up.</summary>
     public async Task RebuildAsync(string projection, CancellationToken cancellationToken)
     {
-        await node.ActAsync("rebuild", new { projection }, cancellationToken).ConfigureAwait(false);
+        await node.ActAsync("rebuild", new() { ["projection"] = projection }, cancellationToken).ConfigureAwait(false);
         await output.WriteLineAsync($"A new build of {projection} is being filled. 'projections status' shows its progress.")
             .ConfigureAwait(false);
     }
@@ -42,7 +42,8 @@ internal sealed class NodeProjections(NodeClient node, TextWriter output) : IDis
 
     private async Task ResumeAsync(string projection, int? partition, long? skip, CancellationToken cancellationToken)
     {
-        await node.ActAsync("resume", new { projection, partition, skip }, cancellationToken).ConfigureAwait(false);
+        await node.ActAsync("resume", new() { ["projection"] = projection, ["partition"] = partition, ["skip"] = skip }, cancellationToken)
+            .ConfigureAwait(false);
         var where = partition is null ? "wherever it was parked" : $"in partition {partition}";
         await output.WriteLineAsync($"{projection} goes on {where}.").ConfigureAwait(false);
     }

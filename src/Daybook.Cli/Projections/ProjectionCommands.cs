@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using Daybook.Core.Partition;
 using Daybook.Postgres.Operations;
 
 namespace Daybook.Cli.Projections;
@@ -154,7 +153,7 @@ internal sealed class ProjectionCommands
     private static Position PositionOf(ArgumentResult words)
     {
         var text = words.Tokens[0].Value;
-        if (!PositionText.TryRead(text, out var position))
+        if (!Position.TryParse(text, out var position))
             words.AddError($"'{text}' is not a position; write partition and offset as in 2@57, as the status shows them.");
         return position;
     }

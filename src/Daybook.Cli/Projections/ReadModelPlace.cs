@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Nodes;
-using Daybook.Core.Rpc;
+using Daybook.Core.Operations;
 using Daybook.Postgres;
 using Daybook.Postgres.Operations;
 

@@ -1,5 +1,5 @@
 using Daybook.Cli.Reports;
-using Daybook.Core.Rpc;
+using Daybook.Core.Operations;
 using Daybook.Postgres.Operations;
 
 namespace Daybook.Cli.Projections;

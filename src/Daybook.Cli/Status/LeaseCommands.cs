@@ -12,7 +12,7 @@ internal static class LeaseCommands
     public static Command Create(Func<string, string?> variable)
     {
         var place = new ViewedPlace(variable);
-        var report = new Report<LeaseReport>(
+        var report = new Report<LeaseRow>(
             ("partition", each => each.Partition), ("epoch", each => each.Epoch), ("owner", each => each.Owner));
         var list = new Command("list", "Show who holds the lease of each partition, and its epoch; return 1 if nobody holds one of them.");
         place.AddTo(list);
@@ -20,10 +20,13 @@ internal static class LeaseCommands
         list.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
-            var leases = await book.LeasesAsync(token).ConfigureAwait(false);
+            var partitions = await book.PartitionsAsync(withJournals: false, token).ConfigureAwait(false);
+            var leases = partitions.Select(each => new LeaseRow(each.Partition, each.Owner, each.Epoch)).ToList();
             await report.WriteAsync(words, leases).ConfigureAwait(false);
             return leases.All(lease => lease.Owner is not null) ? 0 : 1;
         });
         return new Command("leases", "Look at the leases of the partitions.") { list };
     }
+
+    private sealed record LeaseRow(int Partition, string? Owner, long? Epoch);
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Status;
 
@@ -11,7 +12,7 @@ internal static class StatusCommand
     public static Command Create(Func<string, string?> variable)
     {
         var place = new ViewedPlace(variable);
-        var report = new Report<PartitionReport>(
+        var report = new Report<PartitionSummary>(
             ("partition", each => each.Partition), ("epoch", each => each.Epoch), ("first record", each => each.First),
             ("next record", each => each.Next),
             ("ledgers", each => each.Ledgers), ("to replay", each => each.Replayed), ("owner", each => each.Owner));
@@ -21,7 +22,8 @@ internal static class StatusCommand
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
-            await report.WriteAsync(words, await book.PartitionsAsync(token).ConfigureAwait(false)).ConfigureAwait(false);
+            var partitions = await book.PartitionsAsync(withJournals: true, token).ConfigureAwait(false);
+            await report.WriteAsync(words, partitions).ConfigureAwait(false);
         });
         return command;
     }

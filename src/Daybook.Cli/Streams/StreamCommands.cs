@@ -2,6 +2,7 @@ using System.CommandLine;
 using Daybook.Cli.Events;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Streams;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
-using Daybook.Core.Rpc;
+using Daybook.Core.Operations;
 using Daybook.Scheduling;
 
 namespace Daybook.Cli.Transactions;
@@ -10,7 +10,7 @@ namespace Daybook.Cli.Transactions;
 internal sealed class TransactionCommands
 {
     /// <summary>Owners need a few milliseconds for an answer.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
     private readonly ViewedPlace _place;
@@ -51,7 +51,7 @@ internal sealed class TransactionCommands
             (book, words, token) => ResolveAsync(book, words.GetValue(id), token));
     }
 
-    private Command Command(Command command, Func<IBookView, ParseResult, CancellationToken, Task<TransactionsReport>> run)
+    private Command Command(Command command, Func<BookOperations, ParseResult, CancellationToken, Task<TransactionsReport>> run)
     {
         _place.AddTo(command);
         _report.AddTo(command);
@@ -68,11 +68,11 @@ internal sealed class TransactionCommands
         return command;
     }
 
-    private static async Task<TransactionsReport> ResolveAsync(IBookView book, string? id, CancellationToken cancellationToken)
+    private static async Task<TransactionsReport> ResolveAsync(BookOperations book, string? id, CancellationToken cancellationToken)
     {
         var left = await FindAsync(book, id, cancellationToken).ConfigureAwait(false);
         await book.SettleAsync(left.Transactions.Select(each => each.Partition).Distinct(), cancellationToken).ConfigureAwait(false);
-        for (var waited = TimeSpan.Zero; left.Transactions.Count > 0 && waited < s_patience; waited += s_pause)
+        for (var waited = TimeSpan.Zero; left.Transactions.Count > 0 && waited < s_timeout; waited += s_pause)
         {
             await Scheduler.ThreadPool.DelayAsync(s_pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
             left = await FindAsync(book, id, cancellationToken).ConfigureAwait(false);
@@ -83,9 +83,9 @@ internal sealed class TransactionCommands
     /// <param name="book">The book.</param>
     /// <param name="id">One transaction; null for all.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    private static async Task<TransactionsReport> FindAsync(IBookView book, string? id, CancellationToken cancellationToken)
+    private static async Task<TransactionsReport> FindAsync(BookOperations book, string? id, CancellationToken cancellationToken)
     {
-        var all = await book.InDoubtAsync(cancellationToken).ConfigureAwait(false);
+        var all = await book.QueryAsync<TransactionsReport>(cancellationToken).ConfigureAwait(false);
         return all with { Transactions = [.. all.Transactions.Where(each => id is null || each.Transaction == id)] };
     }
 }

@@ -1,6 +1,9 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
+using Daybook.Core.Log;
+using Daybook.Core.Operations;
+using Daybook.Embedded;
 
 namespace Daybook.Cli.Views;
 
@@ -18,13 +21,16 @@ internal sealed class ViewedPlace(Func<string, string?> variable)
     }
 
     /// <inheritdoc cref="BookPlace.OpenAsync"/>
-    public async Task<IBookView> OpenAsync(ParseResult words, CancellationToken cancellationToken, bool readsAll = true)
+    public async Task<BookOperations> OpenAsync(ParseResult words, CancellationToken cancellationToken, bool readsAll = true)
     {
         if (BookAddress.Parse(_place.Name(words)!) is BookAddress.AtNode node)
-            return new NodeView(new NodeClient(node.Page, words.GetValue(_token)));
+            return BookOperations.Of(new NodeClient(node.Page, words.GetValue(_token)));
         try
         {
-            return new StoredView(await _place.OpenAsync(words, cancellationToken, readsAll).ConfigureAwait(false));
+            var book = await _place.OpenAsync(words, cancellationToken, readsAll).ConfigureAwait(false);
+            var keys = book.Folder is { } folder ? Path.Combine(folder, ReadOnlyFolder.KeysFile) : null;
+            return BookOperations.Of(new StoredBook(book.Ledgers, book.Coordinator) { Parts = book.Parts }, keys, ReadOnlyFolder.OpenKeys,
+                token => book.Under is null ? LookedAtBook.ExpectKeptAsync(book.Own, book.Coordinator, token) : default);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.AlreadyInUse)
         {

@@ -4,9 +4,29 @@ using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
 
-/// <summary>Lists every query and action of an operator.</summary>
+/// <summary>Lists every query of an operator. The dashboard serves each at its route, and the tool finds it by its report type.</summary>
 internal static class Catalog
 {
+    public static IReadOnlyList<Query> Queries => field ??=
+    [
+        Overview.Summary,
+        ProjectionRun.All,
+        PartitionQueries.List,
+        PartitionQueries.Details,
+        PartsReport.All,
+        ReplicaWatch.Missing,
+        ReplicaWatch.Fragments,
+        StreamFinder.Search,
+        StreamQueries.Categories,
+        StreamQueries.Events,
+        StreamQueries.State,
+        RecordPage.OfStream,
+        RecordPage.OfPartition,
+        OutcomeReport.OfCommand,
+        TrailSearch.Trail,
+        TransactionsReport.InDoubt,
+    ];
+
     /// <summary>The queries that run on the owner of a partition.</summary>
     [ModuleInitializer]
     [SuppressMessage("Usage", "CA2255", Justification = "A silo must decode these even if it never uses Operations itself.")]

@@ -2,9 +2,7 @@ using System.Security.Claims;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.AspNetCore;
-using Daybook.Core.Model;
-using Daybook.Dashboard.Books;
-using Daybook.Scheduling;
+using Daybook.Core.Operations;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -13,38 +11,46 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Dashboard.Actions;
 
-/// <summary>Changes the book for users who fulfil a policy. Each action is recorded in the book before it is done.</summary>
-internal sealed class ActionEndpoints(ShownBook book, string policy)
+/// <summary>Lets users who fulfil a policy run the actions of an operator.</summary>
+internal sealed class ActionEndpoints(HostedOperations book, string policy)
 {
     private static readonly JsonSerializerOptions s_strict =
         new(ActionJson.Default.Options) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
 
     /// <param name="group">The endpoints of the dashboard.</param>
     /// <param name="book">The book.</param>
-    /// <param name="watch">Knows who owns what.</param>
     /// <param name="policy">What a user must fulfil to act; null for nobody.</param>
-    public static void Map(RouteGroupBuilder group, ShownBook book, BookWatch watch, string? policy)
+    public static void Map(RouteGroupBuilder group, HostedOperations book, string? policy)
     {
         if (policy is null)
         {
             group.MapGet("api/actions", () => TypedResults.Json([], ActionJson.Default.StringArray));
             return;
         }
-        var (endpoints, actions) = (new ActionEndpoints(book, policy), new BookActions(book, watch));
+        var endpoints = new ActionEndpoints(book, policy);
         group.MapGet("api/actions", (Delegate)endpoints.PossibleAsync);
-        endpoints.Map<Resumption>(group, "resume", BookActions.Describe, actions.ResumeAsync);
-        endpoints.Map<Truncation>(group, "truncate", BookActions.Describe, BookActions.TruncateAsync);
-        endpoints.Map<Settlement>(group, "settle", BookActions.Describe, BookActions.SettleAsync);
-        endpoints.Map<Rebuild>(group, "rebuild", BookActions.Describe, actions.RebuildAsync);
-        endpoints.Map<Move>(group, "move", BookActions.Describe, actions.MoveAsync);
+        endpoints.Map<Resumption>(group, "resume",
+            (user, body, token) => book.ResumeAsync(user, body.Projection, body.Partition, body.Skip, token));
+        endpoints.Map<Settlement>(group, "settle", (user, body, token) => book.SettleAsync(user, body.Partition, token));
+        endpoints.Map<Rebuild>(group, "rebuild", (user, body, token) => book.RebuildAsync(user, body.Projection, token));
+        endpoints.Map<Move>(group, "move", (user, body, token) => book.MoveAsync(user, body.Partition, body.Process, token));
+        endpoints.MapWithResult<Truncation>(group, "truncate", endpoints.TruncateAsync);
+    }
+
+    private async Task<ActionResult> TruncateAsync(string user, Truncation body, CancellationToken cancellationToken)
+    {
+        var kept = await book.TruncateAsync(user, body.Partition, body.Before, cancellationToken).ConfigureAwait(false);
+        return new ActionResult(kept.Value >= body.Before ? null
+            : $"Records are kept from {kept.Value} on. The next owner, or the command window, still needs those after it; try again " +
+                "later.");
     }
 
     /// <summary>What the user may do and this process can, of what the page has buttons for.</summary>
     private async Task<IResult> PossibleAsync(HttpContext context)
     {
         var mayAct = await MayActAsync(context).ConfigureAwait(false);
-        string[] possible = ["resume", "truncate", .. book.Builds is null ? [] : new[] { "rebuild" },
-            .. book.Mover is null ? [] : new[] { "move" }];
+        string[] possible =
+            ["resume", "truncate", .. book.CanRebuild ? new[] { "rebuild" } : [], .. book.CanMove ? new[] { "move" } : []];
         return TypedResults.Json(mayAct ? possible : [], ActionJson.Default.StringArray);
     }
 
@@ -52,10 +58,16 @@ internal sealed class ActionEndpoints(ShownBook book, string policy)
         (await context.RequestServices.GetRequiredService<IAuthorizationService>().AuthorizeAsync(context.User, context, policy)
             .ConfigureAwait(false)).Succeeded;
 
-    private void Map<TAsked>(
-        RouteGroupBuilder group, string name, Func<TAsked, OperatorAction> describe,
-        Func<TAsked, BookClient, CancellationToken, ValueTask<ActionResult>> act)
-        where TAsked : notnull =>
+    private void Map<TBody>(RouteGroupBuilder group, string name, Func<string, TBody, CancellationToken, Task> act)
+        where TBody : notnull =>
+        MapWithResult<TBody>(group, name, async (user, body, token) =>
+        {
+            await act(user, body, token).ConfigureAwait(false);
+            return new ActionResult();
+        });
+
+    private void MapWithResult<TBody>(RouteGroupBuilder group, string name, Func<string, TBody, CancellationToken, Task<ActionResult>> act)
+        where TBody : notnull =>
         group.MapPost($"api/actions/{name}", async (HttpContext context, CancellationToken cancellationToken) =>
         {
             // AllowAnonymous on the page makes ASP.NET skip the policy of this endpoint, too
@@ -64,21 +76,10 @@ internal sealed class ActionEndpoints(ShownBook book, string policy)
                 throw new HttpProblemException(StatusCodes.Status403Forbidden, "Not allowed",
                     "Actions need a user who fulfills the dashboard's ActionPolicy.");
             RequireOwnPage(context.Request);
-            var asked = await JsonBody.ReadAsync<TAsked>(context.Request, s_strict).ConfigureAwait(false);
-            var client = await book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-            await RecordAsync(client, describe(asked) with { User = NameOf(context.User) }, cancellationToken).ConfigureAwait(false);
-            return TypedResults.Json(await act(asked, client, cancellationToken).ConfigureAwait(false), ActionJson.Default.ActionResult);
+            var body = await JsonBody.ReadAsync<TBody>(context.Request, s_strict).ConfigureAwait(false);
+            var result = await act(NameOf(context.User), body, cancellationToken).ConfigureAwait(false);
+            return TypedResults.Json(result, ActionJson.Default.ActionResult);
         }).RequireAuthorization(policy);
-
-    private static async Task RecordAsync(BookClient client, OperatorAction action, CancellationToken cancellationToken)
-    {
-        var recorded = new EventData(OperatorAction.Type, JsonSerializer.SerializeToUtf8Bytes(action, ActionJson.Default.OperatorAction));
-        var outcome = await client.Streams.AppendAsync(
-            OperatorAction.Stream, ExpectedVersion.Any, new[] { recorded }, new CommandId(Scheduler.ThreadPool.NewId()), null,
-            cancellationToken).ConfigureAwait(false);
-        if (outcome is not Outcome.Accepted)
-            throw new DaybookException(ErrorCode.Unavailable, $"The action could not be recorded, so it was not done: {outcome}.");
-    }
 
     /// <summary>A page of another site can have a browser send a request with the cookies of this one. Browsers name the origin of each,
     /// and no page can change that. Programs have no such cookies, and name this origin.</summary>

@@ -1,0 +1,81 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
+using Daybook.Subjects;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>
+/// The queries and actions of operators on a book outside this process, for the <c>daybook</c> tool. It reads the stores of the book
+/// without writing to them, or asks one of its nodes. Reads of unbounded size have their own members; every other query of the
+/// <see cref="Catalog"/> goes through <see cref="QueryAsync"/>.
+/// </summary>
+internal abstract class BookOperations : IAsyncDisposable
+{
+    /// <summary>Asks a node. Takes ownership of the connection.</summary>
+    public static BookOperations Of(INodeConnection node) => new NodeOperations(node);
+
+    /// <summary>Reads the stores. Takes ownership of the book.</summary>
+    /// <param name="book">The book.</param>
+    /// <param name="keysFile">The file with the keys of its data subjects; null if it has none.</param>
+    /// <param name="openKeys">Opens that file read-only.</param>
+    /// <param name="explainMissingLedger">May throw a better error when a journal's last ledger is not found.</param>
+    public static BookOperations Of(
+        StoredBook book, string? keysFile, Func<string, ISubjectKeyStore> openKeys,
+        Func<CancellationToken, ValueTask> explainMissingLedger) =>
+        new StoredOperations(book, new KeysFile(keysFile, openKeys), explainMissingLedger);
+
+    /// <summary>Runs the query that produces a type of report.</summary>
+    public Task<TReport> QueryAsync<TReport>(CancellationToken cancellationToken, params (string Name, string? Value)[] arguments) =>
+        RunAsync(Catalog.Queries.OfType<Query<TReport>>().Single(), arguments, cancellationToken);
+
+    /// <summary>All partitions, in order. Without their journals it reads no ledger, and so works while the ledger store is down.</summary>
+    public abstract Task<IReadOnlyList<PartitionSummary>> PartitionsAsync(bool withJournals, CancellationToken cancellationToken);
+
+    /// <summary>The streams whose names begin with a prefix, in any order.</summary>
+    public abstract IAsyncEnumerable<StreamReport> StreamsAsync(string prefix, CancellationToken cancellationToken);
+
+    /// <summary>The events of a stream from a version on, oldest first; only the <paramref name="last"/> ones if that is given.</summary>
+    public abstract IAsyncEnumerable<RecordedEvent> EventsAsync(StreamId stream, long from, int? last, CancellationToken cancellationToken);
+
+    /// <summary>Opens all events that the book has at this moment, partition by partition.</summary>
+    public async Task<IAsyncEnumerable<RecordedEvent>> OpenEventsAsync(CancellationToken cancellationToken) =>
+        new BookEvents(await FeedsAsync(cancellationToken).ConfigureAwait(false)).ReadAsync(cancellationToken);
+
+    /// <summary>The last matching events in the order of their times, and if it <paramref name="follows"/>, all later ones.</summary>
+    public async Task<IAsyncEnumerable<RecordedEvent>> TailAsync(
+        int count, Func<RecordedEvent, bool> matches, bool follows, CancellationToken cancellationToken)
+    {
+        var events = new BookEvents(await FeedsAsync(cancellationToken).ConfigureAwait(false));
+        var last = (await events.LastAsync(count, matches, cancellationToken).ConfigureAwait(false)).ToAsyncEnumerable();
+        return follows ? last.Concat(events.FollowAsync(cancellationToken).Where(matches)) : last;
+    }
+
+    /// <summary>The states of an aggregate at all of its versions.</summary>
+    /// <param name="stream">Its stream.</param>
+    /// <param name="application">The path of the assembly that folds it; a node does not need one.</param>
+    /// <param name="load">Loads that assembly.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <exception cref="DaybookException">There is no such aggregate, or the assembly is missing or wrong.</exception>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    public abstract Task<StateHistory> StatesAsync(
+        StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken);
+
+    /// <summary>The plugins that serve in the node.</summary>
+    public async Task<IReadOnlyList<PluginRow>> PluginsAsync(CancellationToken cancellationToken) =>
+        (await QueryAsync<PartsReport>(cancellationToken).ConfigureAwait(false)).Plugins;
+
+    /// <inheritdoc cref="HostedOperations.SettleAsync"/>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book is a stored one.</exception>
+    public abstract Task SettleAsync(IEnumerable<int> partitions, CancellationToken cancellationToken);
+
+    public abstract ValueTask DisposeAsync();
+
+    protected abstract Task<TReport> RunAsync<TReport>(
+        Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken);
+
+    /// <summary>The partitions with the ranges that they have at this moment. They can be read beyond that.</summary>
+    protected abstract Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(CancellationToken cancellationToken);
+}

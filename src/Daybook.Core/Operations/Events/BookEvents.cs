@@ -1,0 +1,69 @@
+using System.Runtime.CompilerServices;
+using Daybook.Core.Consumers;
+using Daybook.Core.Rpc;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>The events of all partitions of a book.</summary>
+/// <param name="feeds">The partitions, measured when the command began.</param>
+internal sealed class BookEvents(IReadOnlyList<MeasuredFeed> feeds)
+{
+    private const int FewestRecords = 256;
+    private const int BatchRecords = 1024;
+
+    /// <summary>All that there were, partition by partition. What was truncated or has expired is left out.</summary>
+    public IAsyncEnumerable<RecordedEvent> ReadAsync(CancellationToken cancellationToken) =>
+        feeds.ToAsyncEnumerable().SelectMany(feed => ReadAsync(feed, feed.Start, cancellationToken));
+
+    /// <summary>The last events that are wanted, in the order of their times.</summary>
+    public async Task<IReadOnlyList<RecordedEvent>> LastAsync(int count, Func<RecordedEvent, bool> wanted,
+        CancellationToken cancellationToken)
+    {
+        var last = new List<RecordedEvent>();
+        foreach (var feed in feeds)
+            last.AddRange(await LastAsync(feed, count, wanted, cancellationToken).ConfigureAwait(false));
+        return [.. last.OrderBy(recorded => recorded.Metadata.Time).TakeLast(count)];
+    }
+
+    /// <summary>What is recorded after that, without an end.</summary>
+    public async IAsyncEnumerable<RecordedEvent> FollowAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var scheduler = Scheduler.ThreadPool;
+        var merged = new MergedFeeds(BatchRecords, new Retries(TimeSpan.FromSeconds(30), scheduler, TimeProvider.System), new BookClosing(),
+            scheduler);
+        await using var disposing = merged.ConfigureAwait(false);
+        foreach (var feed in feeds)
+            merged.Add(feed, feed.End, new JournalOffset(long.MaxValue));
+        while (await merged.NextAsync(cancellationToken).ConfigureAwait(false) is { } next)
+        {
+            foreach (var recorded in next.Batch.Events)
+                yield return recorded;
+        }
+    }
+
+    /// <summary>Reads a stretch before the end, and a longer one while it holds too few.</summary>
+    private static async Task<IReadOnlyList<RecordedEvent>> LastAsync(
+        MeasuredFeed feed, int count, Func<RecordedEvent, bool> wanted, CancellationToken cancellationToken)
+    {
+        for (var records = Math.Max(FewestRecords, 2L * count); ; records *= 8)
+        {
+            var from = new JournalOffset(Math.Max(feed.Start.Value, feed.End.Value - records));
+            var found = await ReadAsync(feed, from, cancellationToken).Where(wanted).ToListAsync(cancellationToken).ConfigureAwait(false);
+            if (found.Count >= count || from == feed.Start)
+                return found;
+        }
+    }
+
+    private static async IAsyncEnumerable<RecordedEvent> ReadAsync(MeasuredFeed feed, JournalOffset from,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (var next = from; next < feed.End;)
+        {
+            var batch = await feed.ReadAsync(next, BatchRecords, cancellationToken).ConfigureAwait(false);
+            foreach (var recorded in batch.Events.Where(recorded => recorded.Position.Offset < feed.End))
+                yield return recorded;
+            next = batch.Next;
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+using Daybook.Projections;
+using Daybook.Scheduling;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>
+/// The queries and actions of operators on the book of this host, for the dashboard to serve. Each action is recorded in the book with the
+/// name of its user before it runs.
+/// </summary>
+/// <param name="services">The container of the host.</param>
+/// <param name="key">The service key of the book; null for none.</param>
+/// <param name="plugins">Lists the plugins that serve in this process.</param>
+internal sealed class HostedOperations(IServiceProvider services, string? key, Func<IEnumerable<PluginRow>> plugins) : IDisposable
+{
+    private readonly RunningBook _book = new(services, key, plugins);
+
+    /// <summary>The route templates of all queries.</summary>
+    public static IEnumerable<string> Routes => Catalog.Queries.Select(query => query.Route);
+
+    public bool CanRebuild => _book.Builds is not null;
+
+    public bool CanMove => _book.Network is not null;
+
+    /// <summary>Whether a host has such a book.</summary>
+    public static bool HasBook(IServiceProvider services, string? key) =>
+        services.GetRequiredService<IServiceProviderIsKeyedService>().IsKeyedService(typeof(IBookHost), key);
+
+    /// <summary>Runs a query and returns its report as UTF-8 JSON.</summary>
+    /// <param name="route">One of the <see cref="Routes"/>.</param>
+    /// <param name="argument">Looks up an argument; null if it was not given.</param>
+    /// <param name="notFound">Creates the error for an argument that names something the book does not have.</param>
+    /// <param name="cancellationToken">Stops the query.</param>
+    public Task<byte[]> QueryAsync(
+        string route, Func<string, string?> argument, Func<string, Exception> notFound, CancellationToken cancellationToken) =>
+        Catalog.Queries.First(query => query.Route == route).RespondAsync(_book, new QueryArguments(argument, notFound), cancellationToken);
+
+    /// <summary>Retries or skips the event at which a projection is parked. Without a partition, retries wherever it is parked.</summary>
+    public async Task ResumeAsync(string user, string projection, int? partition, long? skip, CancellationToken cancellationToken)
+    {
+        var action = new OperatorAction(user, skip is null ? "retry" : "skip") { Projection = projection, Partition = partition };
+        await RecordAsync(action with { Position = PositionOf(partition, skip) }, cancellationToken).ConfigureAwait(false);
+        var skipped = skip is { } offset ? new JournalOffset(offset) : default(JournalOffset?);
+        if (partition is { } number)
+            await _book.QueryAsync(new ResumeQuery(projection, new PartitionId(number), skipped), cancellationToken).ConfigureAwait(false);
+        else if (skip is null)
+            await RetryEverywhereAsync(projection, cancellationToken).ConfigureAwait(false);
+        else
+            throw new DaybookException(ErrorCode.InvalidArgument, "Name the partition of the event that is to be skipped.");
+    }
+
+    /// <inheritdoc cref="IDaybook.TruncateAsync"/>
+    public async Task<JournalOffset> TruncateAsync(string user, int partition, long before, CancellationToken cancellationToken)
+    {
+        var action = new OperatorAction(user, "truncate") { Partition = partition, Position = PositionOf(partition, before) };
+        await RecordAsync(action, cancellationToken).ConfigureAwait(false);
+        return await _book.QueryAsync(new TruncationQuery(new PartitionId(partition), new JournalOffset(before)), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Makes a partition ask the coordinators of its transactions in doubt for their outcomes.</summary>
+    public async Task SettleAsync(string user, int partition, CancellationToken cancellationToken)
+    {
+        await RecordAsync(new OperatorAction(user, "settle") { Partition = partition }, cancellationToken).ConfigureAwait(false);
+        await _book.QueryAsync(new InDoubtQuery(new PartitionId(partition), asksAgain: true), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Starts a new build of a projection.</summary>
+    public async Task RebuildAsync(string user, string projection, CancellationToken cancellationToken)
+    {
+        await RecordAsync(new OperatorAction(user, "rebuild") { Projection = projection }, cancellationToken).ConfigureAwait(false);
+        var builds = _book.Builds ?? throw new DaybookException(ErrorCode.InvalidArgument,
+            "The read models of this book cannot be rebuilt while it runs: that takes PostgreSQL. Raise the version of the projection " +
+            "instead.");
+        await builds.RebuildAsync(projection, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Moves a partition to a process that already owns another.</summary>
+    public async Task MoveAsync(string user, int partition, string process, CancellationToken cancellationToken)
+    {
+        await RecordAsync(new(user, "move") { Partition = partition, Process = process }, cancellationToken).ConfigureAwait(false);
+        var network = _book.Network ?? throw new DaybookException(ErrorCode.InvalidArgument,
+            "One process owns all partitions of this book. They move only on silos.");
+        var partitions = (await _book.Watch.LookNowAsync(cancellationToken).ConfigureAwait(false)).Report.Partitions;
+        RequestCheck.Partition(new PartitionId(partition), partitions.Count);
+        var neighbor = partitions.FirstOrDefault(status => status.OwnedBy == process) ?? throw new DaybookException(
+            ErrorCode.InvalidArgument, $"'{process}' owns no partition at the moment, so no partition can be moved to it.");
+        await network.MoveAsync(new PartitionId(partition), neighbor.Partition, cancellationToken).ConfigureAwait(false);
+    }
+
+    public void Dispose() => _book.Dispose();
+
+    private async Task RecordAsync(OperatorAction action, CancellationToken cancellationToken)
+    {
+        var client = await _book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+        var body = JsonSerializer.SerializeToUtf8Bytes(action, OperatorActionJson.Default.OperatorAction);
+        var outcome = await client.Streams.AppendAsync(
+            OperatorAction.Stream, ExpectedVersion.Any, new[] { new EventData(OperatorAction.Type, body) },
+            new CommandId(Scheduler.ThreadPool.NewId()), null, cancellationToken).ConfigureAwait(false);
+        if (outcome is not Outcome.Accepted)
+            throw new DaybookException(ErrorCode.Unavailable, $"The action could not be recorded, so it was not done: {outcome}.");
+    }
+
+    private async Task RetryEverywhereAsync(string projection, CancellationToken cancellationToken)
+    {
+        var look = await _book.Watch.LookNowAsync(cancellationToken).ConfigureAwait(false);
+        var runs = look.Report.Projections.Where(status => status.Projection.Name == projection).ToList();
+        if (runs.Count == 0)
+            throw new DaybookException(ErrorCode.UnknownType, $"No projection or reaction '{projection}' runs in this book.");
+        foreach (var parked in runs.Where(status => status.State == ProjectionState.Parked).Select(status => status.Partition).Distinct())
+        {
+            try
+            {
+                await _book.QueryAsync(new ResumeQuery(projection, parked, null), cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
+            {
+                // It has resumed in the meantime.
+            }
+        }
+    }
+
+    private static string? PositionOf(int? partition, long? offset) =>
+        (partition, offset) is ({ } number, { } at) ? new Position(new PartitionId(number), new JournalOffset(at)).ToString() : null;
+}
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(OperatorAction))]
+internal sealed partial class OperatorActionJson : JsonSerializerContext;

@@ -1,0 +1,94 @@
+using Daybook.Memory;
+using Daybook.Projections;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>Sums up a whole book. The dashboard polls this every second.</summary>
+internal static class Overview
+{
+    private const int MostTroubles = 50;
+    private const int MeasuredSeconds = 10;
+
+    public static Query<OverviewReport> Summary { get; } =
+        Query.OfRunningBook("api/overview", OverviewJson.Default.OverviewReport, SummarizeAsync);
+
+    private static async Task<OverviewReport> SummarizeAsync(RunningBook book, QueryArguments _, CancellationToken cancellationToken)
+    {
+        var (seconds, commands) = book.Meter.Read();
+        return Of(await book.Watch.LookAsync(cancellationToken).ConfigureAwait(false), seconds, commands);
+    }
+
+    private static OverviewReport Of(BookLook look, CommandRate[] seconds, IReadOnlyDictionary<string, CommandRate> commands) => new(
+        look.At, ProcessName.Here,
+        [.. look.Troubles.Take(MostTroubles).Select(trouble => new Trouble(trouble.Key, $"{trouble.Value}"))], look.Troubles.Count,
+        ProcessesOf(look), TotalsOf(look), ProjectionsOf(look),
+        [.. look.Report.Projections.Where(status => IsHalted(look, status)).Take(MostTroubles).Select(HaltOf)],
+        Array.ConvertAll(seconds, second => new[] { second.Accepted, second.Refused, second.Failed, second.Median, second.P99 }),
+        [.. commands.Select(command => RateOf(command.Key, command.Value)).Where(command => command.Rate > 0)
+            .OrderByDescending(command => command.Rate)]);
+
+    private static ProcessReport[] ProcessesOf(BookLook look) =>
+    [
+        .. look.Report.Partitions.Where(partition => partition.OwnedBy is not null).GroupBy(partition => partition.OwnedBy!)
+            .OrderBy(group => group.Key, StringComparer.Ordinal)
+            .Select(group => new ProcessReport(group.Key, group.Count(), look.Recorded(group))),
+    ];
+
+    private static PartitionTotals TotalsOf(BookLook look)
+    {
+        var partitions = look.Report.Partitions;
+        return new PartitionTotals(
+            partitions.Count, partitions.Count(partition => partition.OwnedBy is not null),
+            partitions.Sum(partition => partition.Head?.Value ?? 0), look.Recorded(partitions),
+            partitions.Max(partition => partition.InDoubtFor).TotalSeconds, partitions.Max(partition => partition.StalledFor).TotalSeconds,
+            partitions.Sum(partition => partition.LockWaits));
+    }
+
+    private static ProjectionReport[] ProjectionsOf(BookLook look)
+    {
+        var before = look.Before?.Report.Projections.ToLookup(BuildOf);
+        return [.. look.Report.Projections.GroupBy(BuildOf).Select(group => ProjectionOf(look, group.ToList(), before?[group.Key]))];
+    }
+
+    private static ProjectionReport ProjectionOf(BookLook look, List<ProjectionStatus> builds, IEnumerable<ProjectionStatus>? before)
+    {
+        var first = builds[0];
+        return new ProjectionReport(
+            NameOf(first.Projection), IsReaction(first.Projection) ? "reaction" : "projection", first.Projection.Version, first.Build,
+            first.IsCurrent,
+            builds.MaxBy(status => Urgency(status.State))!.State.ToString(), builds.Count, builds.Sum(status => status.Lag),
+            look.PerSecond(_ => Math.Max(0,
+                builds.Sum(status => status.Checkpoint.Value) - before!.Sum(status => status.Checkpoint.Value))),
+                builds.Sum(status => status.Skipped));
+    }
+
+    private static HaltReport HaltOf(ProjectionStatus status) => new(
+        status.Projection.Name, NameOf(status.Projection), status.Build, status.State.ToString(), status.Partition.Value,
+        status.ParkedAt?.Position.Offset.Value,
+        status.ParkedAt?.Stream.Value, status.ParkedAt?.Version.Value, status.ParkedAt?.Type, status.Error, status.FailedAttempts);
+
+    private static CommandReport RateOf(string name, CommandRate rate) => new(
+        name, (rate.Accepted + rate.Refused + rate.Failed) / (double)MeasuredSeconds, rate.Refused / (double)MeasuredSeconds,
+        rate.Failed / (double)MeasuredSeconds,
+        rate.Median, rate.P99);
+
+    private static (ProjectionId Projection, int Build) BuildOf(ProjectionStatus status) => (status.Projection, status.Build);
+
+    private static bool IsHalted(BookLook look, ProjectionStatus status) =>
+        (status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue)
+        && look.Troubles.ContainsKey($"{status.Projection.Name} on partition {status.Partition}");
+
+    private static bool IsReaction(ProjectionId id) => id.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
+
+    private static string NameOf(ProjectionId id) => IsReaction(id) ? id.Name[ProjectionId.ReactionPrefix.Length..] : id.Name;
+
+    private static int Urgency(ProjectionState state) => state switch
+    {
+        ProjectionState.Parked => 5,
+        ProjectionState.Stopped => 4,
+        ProjectionState.Retrying => 3,
+        ProjectionState.Starting => 2,
+        ProjectionState.CatchingUp => 1,
+        _ => 0,
+    };
+}

@@ -1,0 +1,17 @@
+using Daybook.Core.Partition;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>What queries can read from any book: <see cref="RunningBook"/> asks the owners of its partitions, and
+/// <see cref="StoredSource"/> replays their journals.</summary>
+internal interface IBookSource
+{
+    /// <returns>Null if no partition remembers the command.</returns>
+    Task<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken);
+
+    /// <summary>The partitions that may have transactions in doubt, and those about which nothing is known.</summary>
+    Task<(IReadOnlyList<PartitionId> Candidates, IReadOnlyList<PartitionId> Silent)> FindInDoubtAsync(CancellationToken cancellationToken);
+
+    /// <returns>Null if the partition does not respond.</returns>
+    Task<InDoubtReport?> TransactionsOfAsync(PartitionId partition, CancellationToken cancellationToken);
+}

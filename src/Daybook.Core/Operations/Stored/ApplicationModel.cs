@@ -1,0 +1,70 @@
+using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Text.Json;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Subjects;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>Folds the aggregates of a stored book with the code of an application.</summary>
+/// <param name="path">The assembly of the application.</param>
+/// <param name="code">What it registers.</param>
+internal sealed class ApplicationModel(string path, BookModel code)
+{
+    /// <exception cref="DaybookException">The assembly cannot be loaded.</exception>
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    public static ApplicationModel Load(string path, Func<string, Assembly> load, ISubjectKeyStore keys)
+    {
+        if (!File.Exists(path))
+            throw new DaybookException(ErrorCode.InvalidArgument, $"There is no assembly '{path}'.");
+        try
+        {
+            var assembly = load(path);
+            return new(path, new DaybookBuilder().UseSubjectKeys(keys).Register(model => model.AddAssembly(assembly)).BuildModel());
+        }
+        catch (Exception e) when (e is FileNotFoundException or FileLoadException or BadImageFormatException or ReflectionTypeLoadException)
+        {
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The assembly '{path}' cannot be loaded: {e.Message} Name the assembly that holds the handlers, in the folder that it " +
+                "was published to.", e);
+        }
+    }
+
+    /// <exception cref="DaybookException">The aggregate does not exist, the assembly has no state for the stream, or its events do not
+    /// match the stored ones.</exception>
+    public async Task<StateHistory> FoldAsync(
+        StoredBook book, StoredPartition? partition, StreamId stream, CancellationToken cancellationToken)
+    {
+        var model = code.AggregateOf(stream)
+            ?? throw new DaybookException(ErrorCode.InvalidArgument,
+                $"'{path}' has no aggregate for the stream '{stream}'. Name the assembly that holds its handlers.");
+        if (partition?.ViewOf(stream) is not { } view)
+            throw StateHistory.NoStream(stream);
+        var shapes = await CompareAsync(book, model, cancellationToken).ConfigureAwait(false);
+        if (shapes.Refusal is { } refusal)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{refusal} The tool does not run the builder, so give --app a release that has opened this book.");
+        return new StateHistory(stream, view.Version, async version =>
+        {
+            var kept = await partition.Reader.FoldAsync(stream.Value, view, model, version, cancellationToken).ConfigureAwait(false);
+            var json = new ArrayBufferWriter<byte>();
+            model.Form.Write(kept!, json);
+            return JsonElement.Parse(json.WrittenSpan);
+        })
+        {
+            Warnings = shapes.Rollbacks.ConvertAll(found => $"The state may be wrong. {found.Message}"),
+        };
+    }
+
+    /// <summary>Compares shapes as a start does, but only those of the events that the aggregate folds.</summary>
+    private async Task<ShapePlan> CompareAsync(StoredBook book, AggregateModel aggregate, CancellationToken cancellationToken)
+    {
+        var folded = code.Shapes.Types.Where(shape => shape.Kind == StoredKind.Event
+            && aggregate.Knows(code.Codec.TypeOf(new EventData(shape.Name, default))!));
+        var check = new ShapeCheck(book, code.Shapes with { Types = [.. folded] });
+        return (await check.CompareAsync(cancellationToken).ConfigureAwait(false)).Plan;
+    }
+}

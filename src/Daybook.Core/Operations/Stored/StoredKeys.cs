@@ -1,0 +1,93 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Daybook.Core.Log;
+using Daybook.Subjects;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>The file with the keys of a stored book's data subjects.</summary>
+/// <param name="Path">Where it is; null for a book on a cluster.</param>
+/// <param name="Open">Opens it read-only.</param>
+internal sealed record KeysFile(string? Path, Func<string, ISubjectKeyStore> Open);
+
+/// <summary>
+/// The keys in a book's folder, opened read-only. The file may be an older copy that no process has checked yet, so the erasures that the
+/// book has recorded take precedence over it.
+/// </summary>
+/// <param name="book">The book.</param>
+/// <param name="partition">The partition whose events are read; null if it never had an owner.</param>
+/// <param name="file">The file.</param>
+internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, KeysFile file) : ISubjectKeyStore
+{
+    /// <summary>A key that is itself encrypted is longer.</summary>
+    private const int PlainKeyBytes = 32;
+
+    private readonly ISubjectKeyStore _file = file.Path is { } path ? file.Open(path) : new MemorySubjectKeyStore();
+
+    private Dictionary<string, DateTimeOffset>? _erasures;
+
+    public bool IsShared => false;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a key is missing or encrypted.</exception>
+    public async ValueTask<IReadOnlyList<SubjectKey>> FindAsync(IReadOnlyCollection<string> subjects,
+        CancellationToken cancellationToken = default)
+    {
+        var erasures = _erasures ??= await ErasuresAsync(cancellationToken).ConfigureAwait(false);
+        var found = (await _file.FindAsync(subjects, cancellationToken).ConfigureAwait(false)).ToDictionary(key => key.Subject);
+        return [.. subjects.Select(subject => erasures.TryGetValue(subject, out var at)
+            ? new SubjectKey(subject, default, at)
+            : Usable(subject, found.GetValueOrDefault(subject)))];
+    }
+
+    public ValueTask<IReadOnlyList<SubjectKey>> AddAsync(IReadOnlyCollection<SubjectKey> keys,
+        CancellationToken cancellationToken = default) => _file.AddAsync(keys, cancellationToken);
+
+    public ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default) =>
+        _file.EraseAsync(subject, at, cancellationToken);
+
+    public ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default) =>
+        _file.ListAsync(after, cancellationToken);
+
+    public ValueTask<IReadOnlyList<SubjectKey>> ForgottenAsync(int after, CancellationToken cancellationToken = default) =>
+        _file.ForgottenAsync(after, cancellationToken);
+
+    private SubjectKey Usable(string subject, SubjectKey? key)
+    {
+        if (key is { ForgottenAt: not null } or { Key.Length: PlainKeyBytes })
+            return key;
+        var why = key is not null ? "it is encrypted with a key of the application. Ask"
+            : file.Path is null ? "the tool reads keys only from a book's folder. Ask"
+            : $"it is not in '{file.Path}'. Copy the keys there with 'daybook keys copy', or ask";
+        throw new DaybookException(ErrorCode.InvalidArgument,
+            $"The key of the data subject '{subject}' cannot be read: {why} a node that serves the dashboard, with --book " +
+            "http://HOST:PORT.");
+    }
+
+    /// <summary>Every partition records every erasure. The witnesses also cover one that was interrupted before that.</summary>
+    private async Task<Dictionary<string, DateTimeOffset>> ErasuresAsync(CancellationToken cancellationToken)
+    {
+        var erasures = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
+        var record = await book.Coordinator.ReadAsync(CheckRecords.Keys, cancellationToken).ConfigureAwait(false);
+        foreach (var erased in CheckRecords.Parse(record, CheckJson.Default.KeyWitnesses)?.Erased ?? [])
+            erasures[erased.Subject] = erased.At;
+        var own = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).OwnStreamOf(partition!.Id);
+        try
+        {
+            await foreach (var e in partition.ReadBackwardsAsync(own, cancellationToken).ConfigureAwait(false))
+            {
+                if (e.Type == DataSubjectForgotten.Type
+                    && JsonSerializer.Deserialize(e.Data.Span, ErasureJson.Default.DataSubjectForgotten) is { } forgotten)
+                    erasures[forgotten.Subject] = forgotten.At;
+            }
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            // The events about those subjects were truncated too.
+        }
+        return erasures;
+    }
+}
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(DataSubjectForgotten))]
+internal sealed partial class ErasureJson : JsonSerializerContext;

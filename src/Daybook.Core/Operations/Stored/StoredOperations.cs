@@ -1,0 +1,98 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>Runs queries on the ledgers and records of a book. It takes nothing over and writes nothing.</summary>
+internal sealed class StoredOperations(StoredBook book, KeysFile keys, Func<CancellationToken, ValueTask> explainMissingLedger)
+    : BookOperations
+{
+    private readonly StoredSource _source = new(book);
+
+    public override async Task<IReadOnlyList<PartitionSummary>> PartitionsAsync(bool withJournals, CancellationToken cancellationToken)
+    {
+        var rows = new PartitionSummary[await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)];
+        var ends = withJournals ? await MeasureAsync(rows.Length, cancellationToken).ConfigureAwait(false) : null;
+        for (var i = 0; i < rows.Length; i++)
+        {
+            var partition = new PartitionId(i);
+            var owner = await book.Coordinator.HolderOfAsync(BookKeys.PartitionLease(partition), cancellationToken).ConfigureAwait(false);
+            rows[i] = ends?[i] is var (journal, next)
+                ? PartitionSummary.Of(
+                    i, owner, journal.Epoch.Value, next.Value, JournalReport.Of(journal.Start, journal.RecoveryPoint, journal.Ledgers))
+                : PartitionSummary.Of(
+                    i, owner, (await book.ReadJournalAsync(partition, cancellationToken).ConfigureAwait(false))?.Epoch.Value, null, null);
+        }
+        return rows;
+    }
+
+    public override IAsyncEnumerable<StreamReport> StreamsAsync(string prefix, CancellationToken cancellationToken) =>
+        _source.ReplayAllAsync(cancellationToken).SelectMany(partition =>
+            partition.Streams(prefix).Select(stream => new StreamReport(stream.Name, stream.Version, partition.Id.Value)));
+
+    public override async IAsyncEnumerable<RecordedEvent> EventsAsync(
+        StreamId stream, long from, int? last, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (await _source.ReplayAsync(stream, cancellationToken).ConfigureAwait(false) is not { } partition)
+            yield break;
+        var first = Math.Max(from, partition.VersionOf(stream) - last + 1 ?? 1);
+        await foreach (var recorded in partition.ReadAsync(stream, first, cancellationToken).ConfigureAwait(false))
+            yield return recorded;
+    }
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    public override async Task<StateHistory> StatesAsync(
+        StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken)
+    {
+        var path = Path.GetFullPath(application ?? throw new DaybookException(ErrorCode.InvalidArgument,
+            "Name the assembly that holds the state and events of the aggregate, by --app DLL. Only a node has them itself."));
+        var partition = await _source.ReplayAsync(stream, cancellationToken).ConfigureAwait(false);
+        var code = ApplicationModel.Load(path, load, new StoredKeys(book, partition, keys));
+        return await code.FoldAsync(book, partition, stream, cancellationToken).ConfigureAwait(false);
+    }
+
+    public override Task SettleAsync(IEnumerable<int> partitions, CancellationToken cancellationToken) => throw new DaybookException(
+        ErrorCode.InvalidArgument,
+        "Only the owners of the partitions can resolve a transaction. Name a node of the book as http://HOST:PORT. A book in a folder " +
+        "resolves its transactions when it is opened.");
+
+    public override ValueTask DisposeAsync() => book.DisposeAsync();
+
+    protected override Task<TReport> RunAsync<TReport>(
+        Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken) =>
+        query.RunAsync(_source, QueryArguments.Of(arguments), cancellationToken);
+
+    protected override async Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(CancellationToken cancellationToken)
+    {
+        var feeds = new List<MeasuredFeed>();
+        await foreach (var journal in book.ReadJournalsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            var feed = await LedgerFeed.OpenAsync(
+                journal.Partition, book.Ledgers, book.Coordinator, Scheduler.ThreadPool, TimeProvider.System, cancellationToken)
+                .ConfigureAwait(false);
+            var range = await feed.RangeAsync(cancellationToken).ConfigureAwait(false);
+            feeds.Add(new MeasuredFeed(feed.Partition, range.Start, range.End, feed.ReadAsync));
+        }
+        return feeds;
+    }
+
+    /// <summary>Needs only the last ledger of each journal, which is not offloaded unless the book is a clone.</summary>
+    private async Task<JournalEnd[]> MeasureAsync(int partitions, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await new JournalEnds(book.Ledgers, book.Coordinator, partitions, _ => null, Scheduler.ThreadPool, TimeProvider.System)
+                .MeasureAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
+        {
+            await explainMissingLedger(cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>Replays the partitions of a stored book, which shows them as their next owners would find them.</summary>
+internal sealed class StoredSource(StoredBook book) : IBookSource
+{
+    /// <summary>A partition may be both a participant and a coordinator; it is replayed once.</summary>
+    private readonly ConcurrentDictionary<PartitionId, InDoubtReport> _transactions = new();
+
+    /// <summary>The partitions that ever had an owner, one at a time.</summary>
+    public async IAsyncEnumerable<StoredPartition> ReplayAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        foreach (var id in await ListPartitionsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (await ReplayAsync(id, cancellationToken).ConfigureAwait(false) is { } partition)
+                yield return partition;
+        }
+    }
+
+    /// <summary>The partition of a stream; null if it never had an owner.</summary>
+    public async Task<StoredPartition?> ReplayAsync(StreamId stream, CancellationToken cancellationToken)
+    {
+        var map = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false));
+        return await ReplayAsync(map.Of(stream), cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken)
+    {
+        await foreach (var partition in ReplayAllAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (await partition.OutcomeOfAsync(command, cancellationToken).ConfigureAwait(false) is { } outcome)
+                return outcome;
+        }
+        return null;
+    }
+
+    public async Task<(IReadOnlyList<PartitionId> Candidates, IReadOnlyList<PartitionId> Silent)> FindInDoubtAsync(
+        CancellationToken cancellationToken) =>
+        (await ListPartitionsAsync(cancellationToken).ConfigureAwait(false), []);
+
+    public async Task<InDoubtReport?> TransactionsOfAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        if (_transactions.TryGetValue(partition, out var known))
+            return known;
+        var replayed = await ReplayAsync(partition, cancellationToken).ConfigureAwait(false);
+        var prepared = replayed?.Prepared.Select(
+            each => new InDoubtTransaction(each.Id, [.. each.Writes.Select(write => write.Stream.Value)]));
+        return _transactions[partition] = new InDoubtReport([.. prepared ?? []], [.. replayed?.Decided ?? []]);
+    }
+
+    private async Task<PartitionId[]> ListPartitionsAsync(CancellationToken cancellationToken) =>
+        [.. Enumerable.Range(0, await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).Select(i => new PartitionId(i))];
+
+    private ValueTask<StoredPartition?> ReplayAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        StoredPartition.ReplayAsync(book.Ledgers, book.Coordinator, partition, cancellationToken);
+}

@@ -1,0 +1,69 @@
+using System.Globalization;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>Finds streams by the beginning of their names, and by whole keys. It lists partition by partition,
+/// and stops when it has enough or has searched for a while.</summary>
+internal sealed class StreamFinder(BookClient book, TimeProvider time)
+{
+    private const int Enough = 100;
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(0.5);
+
+    public static Query<FoundStreams> Search { get; } = Query.OfRunningBook("api/streams", StreamJson.Default.FoundStreams,
+        async (book, arguments, token) => await new StreamFinder(await book.ConnectedAsync(token).ConfigureAwait(false), book.Time)
+            .FindAsync(arguments.Text("search")?.Trim() ?? "", arguments.Text("from"), token).ConfigureAwait(false));
+
+    /// <param name="text">What names begin with, or a whole key.</param>
+    /// <param name="from">Where an earlier search has stopped; null to begin.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    private async Task<FoundStreams> FindAsync(string text, string? from, CancellationToken cancellationToken)
+    {
+        var found = from is null ? await ByKeyAsync(text, cancellationToken).ConfigureAwait(false) : [];
+        var ((partition, place), began) = (PlaceOf(from), time.GetTimestamp());
+        while (partition < book.Partitions.Map.Count)
+        {
+            if (found.Count >= Enough || (time.GetElapsedTime(began) > s_timeout && place + partition > 0))
+                return new FoundStreams(found, string.Create(CultureInfo.InvariantCulture, $"{partition}.{place}"));
+            var page = await book.Partitions.ListStreamsAsync(new PartitionId(partition), text, place,
+                cancellationToken).ConfigureAwait(false);
+            found.AddRange(page.Streams.Select(stream => new StreamRow(stream.Stream.Value, stream.Version.Value, stream.LastEventAt))
+                .Where(stream => !found.Exists(other => other.Stream == stream.Stream)).OrderBy(stream => stream.Stream,
+                    StringComparer.Ordinal));
+            (partition, place) = page.Next == 0 ? (partition + 1, 0) : (partition, page.Next);
+        }
+        return new FoundStreams(found, null);
+    }
+
+    /// <summary>The aggregates of all categories that have a key.</summary>
+    private async Task<List<StreamRow>> ByKeyAsync(string key, CancellationToken cancellationToken)
+    {
+        var found = new List<StreamRow>();
+        if (key.Length == 0 || key.Length > 150)
+            return found;
+        foreach (var aggregate in book.Models.Now.Aggregates)
+        {
+            if (await LastAsync(new StreamId($"{aggregate.Category}/{key}"), cancellationToken).ConfigureAwait(false) is { } last)
+                found.Add(new StreamRow(last.Stream.Value, last.Version.Value, last.Metadata.Time));
+        }
+        return found;
+    }
+
+    /// <summary>The last event of a stream; null when it has none, or none that is kept.</summary>
+    private async Task<RecordedEvent?> LastAsync(StreamId stream, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await book.Partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken)
+                .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            return null;
+        }
+    }
+
+    private static (int Partition, int Place) PlaceOf(string? from) =>
+        from?.Split('.') is [var partition, var place]
+            && int.TryParse(partition, NumberStyles.None, CultureInfo.InvariantCulture, out var p)
+            && int.TryParse(place, NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? (p, n) : (0, 0);
+}

@@ -1,0 +1,42 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Daybook.Dashboard.Actions;
+
+/// <summary>Where a parked projection is to go on.</summary>
+/// <param name="Projection">Its name.</param>
+/// <param name="Partition">The partition; null for wherever it is parked.</param>
+/// <param name="Skip">The offset of the event to leave out, which needs a partition; null to try it again.</param>
+internal sealed record Resumption(string Projection, int? Partition = null, long? Skip = null);
+
+/// <summary>Which records are to be deleted.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Before">The offset of the first record that is kept.</param>
+internal sealed record Truncation(int Partition, long Before);
+
+/// <summary>Which projection is to be built anew.</summary>
+/// <param name="Projection">Its name.</param>
+internal sealed record Rebuild(string Projection);
+
+/// <summary>Where a partition is to move.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Process">The process that is to own it, by its name.</param>
+internal sealed record Move(int Partition, string Process);
+
+/// <summary>Which partition is to ask how its transactions in doubt have ended.</summary>
+/// <param name="Partition">The partition that has prepared them.</param>
+internal sealed record Settlement(int Partition);
+
+/// <summary>What an action has done.</summary>
+/// <param name="Note">What an operator should know of it; null for nothing.</param>
+internal sealed record ActionResult(string? Note = null);
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(string[]))]
+[JsonSerializable(typeof(Resumption))]
+[JsonSerializable(typeof(Truncation))]
+[JsonSerializable(typeof(Rebuild))]
+[JsonSerializable(typeof(Move))]
+[JsonSerializable(typeof(Settlement))]
+[JsonSerializable(typeof(ActionResult))]
+internal sealed partial class ActionJson : JsonSerializerContext;
