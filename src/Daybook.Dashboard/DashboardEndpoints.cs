@@ -2,6 +2,7 @@ using Daybook.AspNetCore;
 using Daybook.Core.Operations;
 using Daybook.Dashboard.Actions;
 using Daybook.Dashboard.Pages;
+using Daybook.Dashboard.Queries;
 using Daybook.Hosting;
 using Daybook.Plugins;
 using Microsoft.AspNetCore.Builder;
@@ -47,19 +48,10 @@ public static class DashboardEndpoints
         PageAssets.Map(group);
         var operations = new HostedOperations(services, options.Book, () => PluginsOf(services.GetKeyedService<IPlugins>(options.Book)));
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(operations.Dispose);
-        foreach (var route in HostedOperations.Routes)
-            group.MapGet(route, (HttpRequest request, CancellationToken token) => QueryAsync(operations, route, request, token));
+        foreach (var (route, parameters) in HostedOperations.Routes)
+            new QueryEndpoint(route, parameters).Map(group, operations);
         ActionEndpoints.Map(group, operations, options.ActionPolicy);
         return group;
-    }
-
-    private static async Task<IResult> QueryAsync(
-        HostedOperations operations, string route, HttpRequest request, CancellationToken cancellationToken)
-    {
-        var report = await operations.QueryAsync(route, Argument, HttpProblemException.NotFound, cancellationToken).ConfigureAwait(false);
-        return TypedResults.Bytes(report, "application/json; charset=utf-8");
-
-        string? Argument(string name) => request.RouteValues[name] as string ?? request.Query[name];
     }
 
     private static IEnumerable<PluginRow> PluginsOf(IPlugins? plugins) =>

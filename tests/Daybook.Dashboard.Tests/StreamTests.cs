@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 
 namespace Daybook.Dashboard.Tests;
@@ -27,6 +28,18 @@ public sealed class StreamTests
         await Task.WhenAll(names.Select(name => shop.SendAsync(new Order(name[6..], 5))));
 
         Assert.Equal(names, await FoundAsync(shop, "stock/"));
+    }
+
+    [Fact]
+    public async Task Missing_or_malformed_argument_is_a_bad_request()
+    {
+        await using var shop = await RunningShop.StartAsync();
+
+        foreach (var address in new[] { "api/events", "api/state?stream=stock/ink", "api/events?stream=stock/ink&before=x" })
+        {
+            using var response = await shop.Client.GetAsync(address);
+            Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
+        }
     }
 
     [Fact]

@@ -20,8 +20,9 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
 {
     private readonly RunningBook _book = new(services, key, plugins);
 
-    /// <summary>The route templates of all queries.</summary>
-    public static IEnumerable<string> Routes => Catalog.Queries.Select(query => query.Route);
+    /// <summary>The route templates of all queries, each with the parameters of its query string.</summary>
+    public static IReadOnlyDictionary<string, IReadOnlyList<(string Name, bool IsRequired)>> Routes =>
+        Catalog.Queries.ToDictionary(query => query.Route, query => query.Parameters);
 
     public bool CanRebuild => _book.Builds is not null;
 

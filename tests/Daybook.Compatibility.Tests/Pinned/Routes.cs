@@ -3,13 +3,13 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Daybook.Compatibility.Tests.Pinned;
 
-/// <summary>Lists an application's HTTP routes: method and pattern, and the query parameters that its handler binds.</summary>
+/// <summary>Lists an application's HTTP routes: method and pattern, and the query parameters that it binds or declares.</summary>
 internal static class Routes
 {
     public static IEnumerable<string> Of(IEndpointRouteBuilder application) =>
         from endpoint in application.DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()
         from method in endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["*"]
-        from query in QueryOf(endpoint).Prepend("")
+        from query in QueryOf(endpoint).Concat(DeclaredQueryOf(endpoint)).Prepend("")
         select $"{method} {endpoint.RoutePattern.RawText}{query}";
 
     private static IEnumerable<string> QueryOf(RouteEndpoint endpoint) =>
@@ -19,4 +19,8 @@ internal static class Routes
             && endpoint.RoutePattern.GetParameter(parameter.Name) is null && !marks.OfType<IFromHeaderMetadata>().Any()
         let name = marks.OfType<IFromQueryMetadata>().FirstOrDefault()?.Name ?? parameter.Name
         select $" ?{name}{(parameter.IsOptional ? "" : ReleasedLists.Required)}";
+
+    private static IEnumerable<string> DeclaredQueryOf(RouteEndpoint endpoint) =>
+        from parameter in endpoint.Metadata.GetMetadata<IReadOnlyList<(string Name, bool IsRequired)>>() ?? []
+        select $" ?{parameter.Name}{(parameter.IsRequired ? ReleasedLists.Required : "")}";
 }

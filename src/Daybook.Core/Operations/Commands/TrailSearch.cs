@@ -20,7 +20,8 @@ internal sealed class TrailSearch(BookClient book, TimeProvider time)
     private static readonly TimeSpan s_skew = TimeSpan.FromSeconds(1);
 
     /// <summary>The trail of the command <c>id</c>. One that the book has forgotten needs the position <c>at</c> of an event.</summary>
-    public static Query<CommandTrail> Trail { get; } = Query.OfRunningBook("api/commands/{id:guid}", StreamJson.Default.CommandTrail,
+    public static Query<CommandTrail> Trail { get; } = Query.OfRunningBook(
+        "api/commands/{id:guid}?[at]", StreamJson.Default.CommandTrail,
         async (book, arguments, token) => await new TrailSearch(await book.ConnectedAsync(token).ConfigureAwait(false), book.Time)
             .FindAsync(new CommandId(arguments.Required<Guid>("id")), arguments.Text("at"), token).ConfigureAwait(false));
 

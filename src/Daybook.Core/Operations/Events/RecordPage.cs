@@ -23,11 +23,12 @@ internal sealed record RecordPage(IReadOnlyList<RecordedEvent> Events, long? Nex
     private static readonly RecordPageJson s_json = new(new JsonSerializerOptions { Encoder = EventJson.Options.Encoder, MaxDepth = 1000 });
 
     /// <summary>The events of a <c>stream</c>, optionally <c>from</c> a version.</summary>
-    public static Query<RecordPage> OfStream { get; } = Query.OfRunningBook("api/records", s_json.RecordPage, ReadStreamAsync);
+    public static Query<RecordPage> OfStream { get; } =
+        Query.OfRunningBook("api/records?stream&[from]", s_json.RecordPage, ReadStreamAsync);
 
     /// <summary>The events of about <c>count</c> records <c>from</c> an offset, as a long poll. Without an offset, the range.</summary>
     public static Query<RecordPage> OfPartition { get; } =
-        Query.OfRunningBook("api/records/{partition:int}", s_json.RecordPage, ReadPartitionAsync);
+        Query.OfRunningBook("api/records/{partition:int}?[from]&[count]", s_json.RecordPage, ReadPartitionAsync);
 
     private static async Task<RecordPage> ReadStreamAsync(RunningBook book, QueryArguments arguments, CancellationToken cancellationToken)
     {

@@ -6,7 +6,7 @@ internal static class PartitionQueries
     private const int MaxRows = 200;
 
     public static Query<PartitionPage> List { get; } =
-        Query.OfRunningBook("api/partitions", PartitionJson.Default.PartitionPage, ListAsync);
+        Query.OfRunningBook("api/partitions?[from]&[count]", PartitionJson.Default.PartitionPage, ListAsync);
 
     public static Query<PartitionReport> Details { get; } =
         Query.OfRunningBook("api/partitions/{partition:int}", PartitionJson.Default.PartitionReport, DetailsAsync);

@@ -4,20 +4,25 @@ using System.Text.Json.Serialization.Metadata;
 namespace Daybook.Core.Operations;
 
 /// <summary>A question of an operator, and the route at which a node serves its report.</summary>
-/// <param name="route">An ASP.NET Core route template, relative to the dashboard.</param>
-internal abstract class Query(string route)
+/// <param name="address">An ASP.NET Core route template, relative to the dashboard, and the parameters of its query string, with the
+/// optional ones in brackets: <c>api/events?stream&amp;[before]</c>.</param>
+internal abstract class Query(string address)
 {
-    public string Route => route;
+    public string Route { get; } = address.Split('?')[0];
+
+    /// <summary>The parameters of the query string.</summary>
+    public IReadOnlyList<(string Name, bool IsRequired)> Parameters { get; } =
+        [.. address.Split('?', '&').Skip(1).Select(parameter => (parameter.Trim('[', ']'), parameter[0] != '['))];
 
     /// <summary>Defines a query that a stored book can answer as well as a running one.</summary>
     public static Query<TReport> OfAnyBook<TReport>(
-        string route, JsonTypeInfo<TReport> json, Func<IBookSource, QueryArguments, CancellationToken, Task<TReport>> run) =>
-        new(route, json, run);
+        string address, JsonTypeInfo<TReport> json, Func<IBookSource, QueryArguments, CancellationToken, Task<TReport>> run) =>
+        new(address, json, run);
 
     /// <summary>Defines a query that needs the processes of the book.</summary>
     public static Query<TReport> OfRunningBook<TReport>(
-        string route, JsonTypeInfo<TReport> json, Func<RunningBook, QueryArguments, CancellationToken, Task<TReport>> run) =>
-        new(route, json, (source, arguments, cancellationToken) => source is RunningBook book
+        string address, JsonTypeInfo<TReport> json, Func<RunningBook, QueryArguments, CancellationToken, Task<TReport>> run) =>
+        new(address, json, (source, arguments, cancellationToken) => source is RunningBook book
             ? run(book, arguments, cancellationToken)
             : throw new DaybookException(ErrorCode.InvalidArgument,
                 "The ledgers of a book do not show this. Name a node that runs it as http://HOST:PORT."));
@@ -28,7 +33,7 @@ internal abstract class Query(string route)
 
 /// <summary>A query with the type of its report. The node that writes the report and the tool that reads it share this type.</summary>
 internal sealed class Query<TReport>(
-    string route, JsonTypeInfo<TReport> json, Func<IBookSource, QueryArguments, CancellationToken, Task<TReport>> run) : Query(route)
+    string address, JsonTypeInfo<TReport> json, Func<IBookSource, QueryArguments, CancellationToken, Task<TReport>> run) : Query(address)
 {
     public Task<TReport> RunAsync(IBookSource book, QueryArguments arguments, CancellationToken cancellationToken) =>
         run(book, arguments, cancellationToken);

@@ -9,7 +9,8 @@ internal sealed class StreamFinder(BookClient book, TimeProvider time)
     private const int Enough = 100;
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(0.5);
 
-    public static Query<FoundStreams> Search { get; } = Query.OfRunningBook("api/streams", StreamJson.Default.FoundStreams,
+    public static Query<FoundStreams> Search { get; } = Query.OfRunningBook(
+        "api/streams?[search]&[from]", StreamJson.Default.FoundStreams,
         async (book, arguments, token) => await new StreamFinder(await book.ConnectedAsync(token).ConfigureAwait(false), book.Time)
             .FindAsync(arguments.Text("search")?.Trim() ?? "", arguments.Text("from"), token).ConfigureAwait(false));
 

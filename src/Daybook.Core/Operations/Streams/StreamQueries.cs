@@ -13,10 +13,12 @@ internal static class StreamQueries
         Query.OfRunningBook("api/categories", StreamJson.Default.StringArray, CategoriesAsync);
 
     /// <summary>The newest events of a <c>stream</c>, optionally those <c>before</c> a version.</summary>
-    public static Query<EventPage> Events { get; } = Query.OfRunningBook("api/events", StreamJson.Default.EventPage, EventsAsync);
+    public static Query<EventPage> Events { get; } =
+        Query.OfRunningBook("api/events?stream&[before]", StreamJson.Default.EventPage, EventsAsync);
 
     /// <summary>The state of a <c>stream</c> at a <c>version</c>, and at one <c>before</c> it: by default the previous one.</summary>
-    public static Query<StateAt> State { get; } = Query.OfRunningBook("api/state", StreamJson.Default.StateAt, StateAsync);
+    public static Query<StateAt> State { get; } =
+        Query.OfRunningBook("api/state?stream&version&[before]", StreamJson.Default.StateAt, StateAsync);
 
     private static async Task<string[]> CategoriesAsync(RunningBook book, QueryArguments _, CancellationToken cancellationToken)
     {

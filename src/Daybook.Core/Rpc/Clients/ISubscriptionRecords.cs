@@ -23,9 +23,6 @@ internal sealed record RecordChange(ReadOnlyMemory<byte> Value, long? Version);
 internal sealed class SubscriptionRecords(Opening<StoredBook> storage, BookClosing closing, SubscriptionSizeWarning warning)
     : ISubscriptionRecords
 {
-    /// <summary>Under which the coordinator keeps them.</summary>
-    public const string Prefix = "subscriptions";
-
     public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
         closing.EndsAsync(
         async (asked, token) =>
@@ -33,7 +30,7 @@ internal sealed class SubscriptionRecords(Opening<StoredBook> storage, BookClosi
             var opened = await storage.OpenedAsync(token).ConfigureAwait(false);
             if (change is not null)
                 warning.Observe(asked, change.Value.Length);
-            return await ExchangeAsync(opened.Coordinator, $"{Prefix}/{asked}", change, token).ConfigureAwait(false);
+            return await ExchangeAsync(opened.Coordinator, $"{BookKeys.Subscriptions}/{asked}", change, token).ConfigureAwait(false);
         },
         name, cancellationToken);
 

@@ -1,0 +1,41 @@
+using Daybook.Core.Operations;
+using Daybook.Core.Rpc;
+using Daybook.Core.Tests.Engine;
+
+namespace Daybook.Core.Tests.Remote;
+
+public sealed class OwnerQueryTests
+{
+    private static readonly PartitionId s_second = new(1);
+
+    [Fact]
+    public void Queries_keep_their_numbers_and_bytes()
+    {
+        Assert.Equal("080105", BytesOf(new TruncationQuery(s_second, new JournalOffset(5))));
+        Assert.Equal("090101", BytesOf(new AgreementQuery(s_second, considers: true)));
+        Assert.Equal("0E01", BytesOf(new StatusQuery(s_second)));
+        Assert.Equal("0F01700106", BytesOf(new ResumeQuery("p", s_second, new JournalOffset(5))));
+        Assert.Equal("1001", BytesOf(new LockWaitsQuery(s_second)));
+        Assert.Equal("110100", BytesOf(new InDoubtQuery(s_second, asksAgain: false)));
+    }
+
+    [Fact]
+    public async Task Query_runs_in_the_process_that_owns_its_partition()
+    {
+        await using var books = await TwoProcesses.StartAsync(typeof(WalletHandlers), typeof(WalletHandlers));
+        var partitions = books[0].Client.Partitions;
+
+        var here = await partitions.QueryAsync(new StatusQuery(default), default);
+        var there = await partitions.QueryAsync(new StatusQuery(s_second), default);
+
+        Assert.Equal(default, Assert.Single(here.Partitions, status => status.IsOwned).Partition);
+        Assert.Equal(s_second, Assert.Single(there.Partitions, status => status.IsOwned).Partition);
+        Assert.Empty(await partitions.QueryAsync(new LockWaitsQuery(s_second), default));
+    }
+
+    private static string BytesOf(RpcRequest request)
+    {
+        const int FormatAndBook = 17;
+        return Convert.ToHexString(RpcFrame.Of(request, Guid.Empty).AsSpan(FormatAndBook));
+    }
+}
