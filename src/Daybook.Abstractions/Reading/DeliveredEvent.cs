@@ -13,7 +13,8 @@ public sealed class DeliveredEvent
     /// <inheritdoc cref="BookEvent.Recorded"/>
     public RecordedEvent Recorded => _event.Recorded;
 
-    /// <summary>1 at first, and one more after each refusal and each loop that ended with the event in hand, as by an exception.</summary>
+    /// <summary>1 at first, and one more after each refusal and each loop that ended with the event in hand, as by an exception. Repeated
+    /// crashes count from the third on.</summary>
     public int Attempt { get; }
 
     internal ReadPlace After => _event.After;

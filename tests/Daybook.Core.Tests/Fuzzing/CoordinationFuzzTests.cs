@@ -122,7 +122,8 @@ public sealed class CoordinationFuzzTests
         {
             Filter = "all",
             Position = new BookPosition(new Guid(Book), [default, default]).ToString(),
-            Members = [new SubscriptionMember("a", 1, [0, 1])],
+            Members = [new SubscriptionMember("a", 1, [0, 1]) { Attempt = new AttemptRecord(0, "ba9876543210", 1, default) }],
+            Crashes = "12",
             Parked = [new ParkedRecord(1, 2, "wallet/a", 3, "why", DateTimeOffset.UnixEpoch)],
             Attempts = [new AttemptRecord(1, "0123456789ab", 2, DateTimeOffset.UnixEpoch)],
         };
@@ -131,6 +132,7 @@ public sealed class CoordinationFuzzTests
             var read = SubscriptionState.Parse(new CoordinationRecord("subscriptions/a", bytes, 0));
             _ = read.Holds("a", default);
             _ = read.Attempted(default, []);
+            _ = read.Members.Aggregate(read, (left, member) => left.Crashed(member)).IsSuspect(default);
             _ = read.Passed(read.Parked.Select(parked => KeyValuePair.Create(new PartitionId(parked.Partition), default(ReadPlace))));
         });
     }

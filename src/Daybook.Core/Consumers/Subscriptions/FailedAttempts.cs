@@ -46,7 +46,7 @@ internal sealed class FailedAttempts(PartitionId partition, IEnumerable<AttemptR
         lock (_lock)
         {
             var others = Array.FindAll(_all, record => record.Event != key);
-            _all = count == 0 ? others : [.. others, new AttemptRecord(partition.Value, key, count, time.GetUtcNow())];
+            _all = count == 0 ? others : [.. others, AttemptRecord.Of(recorded, count, time.GetUtcNow())];
         }
     }
 }

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Consumers;
@@ -18,6 +19,12 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
     private long _renewed;
     private Exception? _failure;
 
+    /// <summary>Whether the event in hand is suspect (<see cref="Run.IsSuspect"/>).</summary>
+    public bool IsSuspect { get; private set; }
+
+    /// <summary>The attempt at the event in hand, if that is suspect. The subscriber keeps it in the subscription's record.</summary>
+    public AttemptRecord? Attempt { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>How long the loop has been busy with one event.</summary>
     public TimeSpan Busy
     {
@@ -37,6 +44,8 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
                 return _inHand;
         }
     }
+
+    private bool IsInSession => time.GetElapsedTime(_renewed) < Session;
 
     /// <summary>Offers events to the loop. It takes them in turn with those of other partitions, and completes the run.</summary>
     /// <exception cref="OperationCanceledException">The partition is no longer held.</exception>
@@ -102,7 +111,21 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
         {
             if (_inHand!.Settle())
                 _ready.Add(_inHand);
-            _inHand = null;
+            (_inHand, Attempt) = (null, null);
+        }
+    }
+
+    /// <summary>Checks again, after a wait, that the event in hand may be delivered. If not, it is the next to be offered.</summary>
+    public bool KeepOrReturn(bool isWanted)
+    {
+        lock (_lock)
+        {
+            if (isWanted && IsInSession && !_inHand!.IsSettled)
+                return true;
+            if (!_inHand!.IsSettled)
+                _ready.Insert(0, _inHand);
+            (_inHand, Attempt) = (null, null);
+            return false;
         }
     }
 
@@ -118,12 +141,12 @@ internal sealed class Handover(Scheduler scheduler, TimeProvider time)
         {
             if (_failure is not null)
                 throw _failure;
-            var next = time.GetElapsedTime(_renewed) < Session ? _ready.FindIndex(run => !run.Held.IsPaused) : -1;
+            var next = IsInSession ? _ready.FindIndex(run => !run.Held.IsPaused) : -1;
             if (next < 0)
                 return false;
             (_inHand, _since) = (_ready[next], time.GetTimestamp());
             _ready.RemoveAt(next);
-            _delivery = _inHand.Deliver();
+            (_delivery, IsSuspect) = (_inHand.Deliver(), _inHand.IsSuspect());
             return true;
         }
     }

@@ -7,13 +7,14 @@ namespace Daybook.Core.Consumers;
 internal sealed class HeldPartition : IAsyncDisposable
 {
     private const string Abandoned = "The loop ended while it had the event, by an exception or a break.";
+    private const string Crashed = "The process ended or the loop hung while it had the event.";
     private static readonly TimeSpan s_measuring = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_retry = TimeSpan.FromSeconds(1);
 
     private readonly SubscriptionContext _context;
-    private readonly PartitionId _partition;
     private readonly BookPosition _start;
     private readonly EventFilter _filter;
+    private readonly bool _isSuspect;
     private readonly CancellationTokenSource _lost = new();
     private readonly Dictionary<ParkedRecord, Task> _replays = [];
     private readonly Lock _lock = new();
@@ -22,14 +23,17 @@ internal sealed class HeldPartition : IAsyncDisposable
     private ReadPlace _place;
 
     /// <summary>Goes on after what is done.</summary>
-    public HeldPartition(SubscriptionContext context, PartitionId partition, BookPosition start, IEnumerable<AttemptRecord> attempts)
+    public HeldPartition(SubscriptionContext context, PartitionId partition, BookPosition start, SubscriptionState state)
     {
-        Attempts = new FailedAttempts(partition, attempts, context.Time);
-        (_context, _partition, _start, _place) = (context, partition, start, start.Places[partition.Value]);
+        Attempts = new FailedAttempts(partition, state.Attempts ?? [], context.Time);
+        _isSuspect = state.IsSuspect(partition);
+        (_context, Partition, _start, _place) = (context, partition, start, start.Places[partition.Value]);
         _filter = context.Filter with { Partition = partition };
         Lost = _lost.Token;
         (_following, _measuring) = (InsistAsync(FollowAsync), InsistAsync(MeasureAsync));
     }
+
+    public PartitionId Partition { get; }
 
     /// <summary>The name of the subscription.</summary>
     public string Subscription => _context.Record.Name;
@@ -39,6 +43,9 @@ internal sealed class HeldPartition : IAsyncDisposable
 
     /// <summary>The events that are neither done nor parked, although they were attempted.</summary>
     public FailedAttempts Attempts { get; }
+
+    /// <summary>Null unless earlier holders have died without making progress.</summary>
+    public SuspectEvents? Suspects { get; private set; }
 
     /// <summary>True while its events are held back. Belongs to <see cref="Handover"/>.</summary>
     public bool IsPaused { get; set; }
@@ -79,7 +86,7 @@ internal sealed class HeldPartition : IAsyncDisposable
         await _context.Scheduler.CancelAsync(_lost).ConfigureAwait(false);
         _context.Handover.Withdraw(this);
         await Task.WhenAll([_following, _measuring, .. _replays.Values]).ConfigureAwait(false);
-        SubscriptionTelemetry.Lag(Subscription, _partition, 0); // its next holder measures it
+        SubscriptionTelemetry.Lag(Subscription, Partition, 0); // its next holder measures it
         _lost.Dispose();
     }
 
@@ -109,7 +116,9 @@ internal sealed class HeldPartition : IAsyncDisposable
 
     private async Task FollowAsync()
     {
-        await foreach (var batch in _context.Reader.ReadBatchesAsync(_start.With(_partition, Place), _filter, isEndless: true,
+        if (_isSuspect)
+            Suspects ??= new SuspectEvents(await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false), _context.Time);
+        await foreach (var batch in _context.Reader.ReadBatchesAsync(_start.With(Partition, Place), _filter, isEndless: true,
             Lost).ConfigureAwait(false))
         {
             await HandleAsync([.. batch.Events], isReplay: false).ConfigureAwait(false);
@@ -123,15 +132,15 @@ internal sealed class HeldPartition : IAsyncDisposable
         {
             if (SubscriptionTelemetry.IsLagWanted)
             {
-                var end = await _context.Reader.EndOfAsync(_partition, Lost).ConfigureAwait(false);
-                SubscriptionTelemetry.Lag(Subscription, _partition, Math.Max(0, end.Value - Place.Next.Value));
+                var end = await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false);
+                SubscriptionTelemetry.Lag(Subscription, Partition, Math.Max(0, end.Value - Place.Next.Value));
             }
         }
     }
 
     private async Task ReplayAsync(ParkedRecord parked)
     {
-        var from = _start.With(_partition, new ReadPlace(new JournalOffset(parked.Offset)));
+        var from = _start.With(Partition, new ReadPlace(new JournalOffset(parked.Offset)));
         Func<SubscriptionState, SubscriptionState> settle = state => state.Without(parked); // one that was parked again is another record
         try
         {
@@ -155,9 +164,13 @@ internal sealed class HeldPartition : IAsyncDisposable
     private async Task HandleAsync(IReadOnlyList<BookEvent> events, bool isReplay)
     {
         var (failed, pause) = events.Count > 0 ? Attempts.Of(events[0].Recorded) : default;
-        if (pause > TimeSpan.Zero)
+        var first = 0;
+        if (failed >= FailedAttempts.Most && (_isSuspect || isReplay)
+            && await ParkAsync(new DeliveredEvent(events[0], failed), Crashed, isReplay).ConfigureAwait(false))
+            (first, failed) = (1, 0);
+        else if (pause > TimeSpan.Zero)
             await PauseAsync(pause).ConfigureAwait(false);
-        for (var (next, attempt) = (0, failed + 1); next < events.Count;)
+        for (var (next, attempt) = (first, failed + 1); next < events.Count;)
         {
             var run = new Run(this, events, next, attempt, isReplay, _context.Scheduler);
             _context.Handover.Offer(run);
@@ -180,19 +193,18 @@ internal sealed class HeldPartition : IAsyncDisposable
     {
         Attempts.Note(delivery);
         return (delivery.IsToBeParked || delivery.Attempt >= FailedAttempts.Most)
-            && await ParkAsync(delivery, isReplay).ConfigureAwait(false);
+            && await ParkAsync(delivery, delivery.Refusal ?? Abandoned, isReplay).ConfigureAwait(false);
     }
 
     /// <summary>Parks an event and passes it, both in one step.</summary>
     /// <returns>False when the subscription has no room for it, cannot be changed now,
     /// or has given the partition to another subscriber.</returns>
-    private async ValueTask<bool> ParkAsync(DeliveredEvent delivery, bool isReplay)
+    private async ValueTask<bool> ParkAsync(DeliveredEvent delivery, string reason, bool isReplay)
     {
-        var reason = _context.Reader.Redact(delivery.Recorded, delivery.Refusal ?? Abandoned);
-        var parked = ParkedRecord.Of(delivery.Recorded, reason, _context.Time.GetUtcNow());
-        var passed = KeyValuePair.Create(_partition, isReplay ? default : delivery.After);
+        var parked = ParkedRecord.Of(delivery.Recorded, _context.Reader.Redact(delivery.Recorded, reason), _context.Time.GetUtcNow());
+        var passed = KeyValuePair.Create(Partition, isReplay ? default : delivery.After);
         var state = await _context.TryChangeAsync(found =>
-            found.Holds(_context.Member, _partition) && found.With(parked).Passed([passed]) is var after && after.HasRoom() ? after : found)
+            found.Holds(_context.Member, Partition) && found.With(parked).Passed([passed]) is var after && after.HasRoom() ? after : found)
             .ConfigureAwait(false);
         if (state?.Parked.Contains(parked) != true)
             return false;

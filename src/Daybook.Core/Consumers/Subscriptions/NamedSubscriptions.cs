@@ -25,9 +25,13 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
         var first = new SubscriptionState { Filter = selection.ToString(), Position = position };
         var subscriber = await Subscriber.JoinAsync(context, selection, first, cancellationToken).ConfigureAwait(false);
         await using var disposing = subscriber.ConfigureAwait(false);
+        var recorder = new AttemptRecorder(context);
         while (true)
         {
-            yield return await handover.NextAsync(feeds.Closing, cancellationToken).ConfigureAwait(false);
+            var delivery = await handover.NextAsync(feeds.Closing, cancellationToken).ConfigureAwait(false);
+            if (recorder.IsNeeded && !await recorder.TryRecordAsync(delivery, cancellationToken).ConfigureAwait(false))
+                continue;
+            yield return delivery;
             handover.Settle(); // the loop has asked for the next one
         }
     }

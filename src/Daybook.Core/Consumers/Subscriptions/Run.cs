@@ -23,6 +23,9 @@ internal sealed class Run(HeldPartition held, IReadOnlyList<BookEvent> events, i
     /// <summary>The event that is not done.</summary>
     public int Next { get; private set; } = first;
 
+    /// <summary>Whether the next event may have killed an earlier holder. A parked event may have, whatever its partition does.</summary>
+    public bool IsSuspect() => isReplay || held.Suspects?.Includes(events[Next].Recorded) == true;
+
     /// <summary>Gives the next event to the loop.</summary>
     public DeliveredEvent Deliver() => _given = new DeliveredEvent(events[Next], _attempt);
 

@@ -106,7 +106,7 @@ internal sealed class Subscriber : IAsyncDisposable
         }
         var position = BookPosition.Parse(state.Position);
         foreach (var taken in mine.Except(_held.Keys).ToArray())
-            _held.Add(taken, new HeldPartition(_context, taken, position, state.Attempts ?? []));
+            _held.Add(taken, new HeldPartition(_context, taken, position, state));
         foreach (var (partition, held) in _held)
             held.Replay([.. state.Parked.Where(parked => parked.IsReplaying && parked.Partition == partition.Value)]);
         if (state.Find(_context.Member) is { } me)
@@ -116,13 +116,13 @@ internal sealed class Subscriber : IAsyncDisposable
     /// <summary>What the record should hold next; the same when nothing has changed.</summary>
     private SubscriptionState Renew(SubscriptionState found)
     {
-        var living = found.Without(IsGone);
+        var living = found.Members.Where(IsGone).Aggregate(found, (state, gone) => state.Crashed(gone));
         var before = living.Find(_context.Member);
         var me = new SubscriptionMember(_context.Member, _context.Time.GetTimestamp(), before?.Partitions ?? []);
-        me = me with { Partitions = Share(living.With(me)) };
+        me = me with { Partitions = Share(living.With(me)), Attempt = _context.Handover.Attempt };
         var next = WithProgress(living.With(me), found);
         var isSame = before is not null && living == found && next.Position == found.Position && next.Attempts == found.Attempts
-            && me.Partitions.SequenceEqual(before.Partitions);
+            && me.Partitions.SequenceEqual(before.Partitions) && me.Attempt == before.Attempt;
         return isSame && _context.Time.GetElapsedTime(before!.Beat) < s_beat ? found : next;
     }
 

@@ -9,6 +9,9 @@ namespace Daybook.Core.Log;
 /// <param name="At">When the last one did.</param>
 internal sealed record AttemptRecord(int Partition, string Event, int Count, DateTimeOffset At)
 {
+    public static AttemptRecord Of(RecordedEvent recorded, int count, DateTimeOffset at) =>
+        new(recorded.Position.Partition.Value, KeyOf(recorded), count, at);
+
     public static string KeyOf(RecordedEvent recorded) =>
         NameBasedId.Of(recorded.Stream.Value, recorded.Version.Value.ToString(CultureInfo.InvariantCulture)).ToString("N")[..12];
 }

@@ -14,6 +14,10 @@ internal sealed record SubscriptionState
     /// <summary>The counts of so many events are kept; about 3 KB of the reserve.</summary>
     private const int MostAttempts = 32;
 
+    /// <summary>The digit in <see cref="Crashes"/> from which on a partition is suspect. A single crash says nothing about its
+    /// events.</summary>
+    private const char Suspect = '2';
+
     /// <summary>The filter in words, of the subscriber that joined last.</summary>
     public required string Filter { get; init; }
 
@@ -29,6 +33,14 @@ internal sealed record SubscriptionState
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<AttemptRecord>? Attempts { get; init; }
 
+    /// <summary>One digit for each partition: how many of its holders have died or hung since it last made progress, up to
+    /// <see cref="Suspect"/>. Null when all are zero.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Crashes { get; init; }
+
+    /// <summary>Whether one of the partition's next events may be what kills its holders.</summary>
+    public bool IsSuspect(PartitionId partition) => Crashes?.ElementAtOrDefault(partition.Value) == Suspect;
+
     public SubscriptionMember? Find(string member) => Members.FirstOrDefault(one => one.Id == member);
 
     public bool Holds(string member, PartitionId partition) => Find(member)?.Partitions.Contains(partition.Value) == true;
@@ -43,6 +55,17 @@ internal sealed record SubscriptionState
     public SubscriptionState Without(Func<SubscriptionMember, bool> isGone) => Members.Any(isGone)
         ? this with { Members = [.. Members.Where(one => !isGone(one))] } : this;
 
+    /// <summary>Removes a subscriber that has died or hangs. The attempt that it had recorded counts as failed.</summary>
+    public SubscriptionState Crashed(SubscriptionMember member)
+    {
+        var crashes = (Crashes ?? "").PadRight(BookPosition.Parse(Position).Places.Length, '0').ToCharArray();
+        foreach (var partition in member.Partitions.Where(partition => (uint)partition < crashes.Length))
+            crashes[partition] = crashes[partition] == '0' && partition != member.Attempt?.Partition ? '1' : Suspect;
+        var state = Without(one => one.Id == member.Id) with { Crashes = DigitsOrNull(crashes) };
+        return member.Attempt is not { } failed ? state : state.Attempted(new PartitionId(failed.Partition),
+            [.. (Attempts ?? []).Where(one => one.Partition == failed.Partition && one.Event != failed.Event), failed]);
+    }
+
     /// <summary>Replaces a subscriber, or adds it.</summary>
     public SubscriptionState With(SubscriptionMember member) =>
         this with { Members = [.. Members.Where(one => one.Id != member.Id), member] };
@@ -50,13 +73,16 @@ internal sealed record SubscriptionState
     /// <summary>Notes how far partitions are done.</summary>
     public SubscriptionState Passed(IEnumerable<KeyValuePair<PartitionId, ReadPlace>> places)
     {
-        var position = BookPosition.Parse(Position);
+        var (position, crashes) = (BookPosition.Parse(Position), (Crashes ?? "").ToCharArray());
         foreach (var (partition, place) in places)
         {
-            if (place.CompareTo(position.Places[partition.Value]) > 0)
-                position = position.With(partition, place);
+            if (place.CompareTo(position.Places[partition.Value]) <= 0)
+                continue;
+            position = position.With(partition, place);
+            if (partition.Value < crashes.Length)
+                crashes[partition.Value] = '0';
         }
-        return this with { Position = position.ToString() };
+        return this with { Position = position.ToString(), Crashes = DigitsOrNull(crashes) };
     }
 
     /// <summary>Replaces the failed attempts of a partition.</summary>
@@ -78,7 +104,12 @@ internal sealed record SubscriptionState
     /// <summary>Whether another event can be parked after this one.</summary>
     public bool HasRoom() => ToBytes().Length <= CoordinationKey.MaxValueBytes - Reserve;
 
-    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, SubscriptionJson.Default.SubscriptionState);
+    /// <summary>Leaves out <see cref="Crashes"/> if the record would be too large with them: saving progress matters more.</summary>
+    public byte[] ToBytes()
+    {
+        var bytes = JsonSerializer.SerializeToUtf8Bytes(this, SubscriptionJson.Default.SubscriptionState);
+        return bytes.Length > CoordinationKey.MaxValueBytes && Crashes is not null ? (this with { Crashes = null }).ToBytes() : bytes;
+    }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
     public static SubscriptionState Parse(CoordinationRecord record)
@@ -93,13 +124,20 @@ internal sealed record SubscriptionState
                 $"The coordination record '{record.Key}' is not that of a subscription: {e.Message}", e);
         }
     }
+
+    private static string? DigitsOrNull(char[] crashes) => crashes.AsSpan().ContainsAnyExcept('0') ? new string(crashes) : null;
 }
 
 /// <summary>One of the subscribers that share a name.</summary>
 /// <param name="Id">Made up by it.</param>
 /// <param name="Beat">When it last said that it lives: a timestamp of its own clock. To others only a change of it has a meaning.</param>
 /// <param name="Partitions">Those it holds.</param>
-internal sealed record SubscriptionMember(string Id, long Beat, IReadOnlyList<int> Partitions);
+internal sealed record SubscriptionMember(string Id, long Beat, IReadOnlyList<int> Partitions)
+{
+    /// <summary>Its attempt at a suspect event, recorded before the delivery; null while it has no such event in hand.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public AttemptRecord? Attempt { get; init; }
+}
 
 /// <summary>An event that was set aside.</summary>
 internal sealed record ParkedRecord(int Partition, long Offset, string Stream, long Version, string Reason, DateTimeOffset At,
