@@ -29,6 +29,15 @@ public abstract class Scheduler
     /// do.</summary>
     public virtual Random NewRandom() => new();
 
+    /// <summary>The same for options that have their own <see cref="Random"/>, which then provides the seed.</summary>
+    internal Random NewRandom(Random? seeds)
+    {
+        if (seeds is null)
+            return NewRandom();
+        lock (seeds)
+            return new Random(seeds.Next());
+    }
+
     /// <summary>Makes an id that nothing else has, out of random numbers.</summary>
     public Guid NewId()
     {

@@ -42,9 +42,6 @@ internal sealed partial class WriterMachine
     /// <summary>The bytes of all payloads up to <see cref="LastAddConfirmed"/>.</summary>
     public long Length { get; private set; }
 
-    /// <summary>The first entry that was not sent yet; from here on entries wait in the writer (invariant L23).</summary>
-    public EntryId FirstUnsent => _unsent;
-
     /// <summary>The metadata as last written or read.</summary>
     public VersionedMetadata Metadata => _metadata;
 

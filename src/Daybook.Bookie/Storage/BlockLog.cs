@@ -26,9 +26,6 @@ internal sealed class BlockLog(
     /// <summary>Every block up to this one is durable.</summary>
     public long DurableOrdinal { get; private set; }
 
-    /// <summary>The block that holds the last appended record.</summary>
-    public long LastOrdinal => _open.Ordinal;
-
     /// <summary>The cause after which nothing more can be written (S3); null while there is none.</summary>
     public Exception? Failure { get; private set; }
 

@@ -99,25 +99,9 @@ public sealed partial class LocalCoordinator : ICoordinator, IAsyncDisposable
         await _store.DisposeAsync();
     }
 
-    private static LocalCoordinator Open(string folder, IFileSystem files, Scheduler scheduler)
-    {
-        var opened = DataFolder.Open(files, folder, "coordination", CoordinationFile.Version);
-        try
-        {
-            return new LocalCoordinator(new CoordinationStore(opened, scheduler), scheduler);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            opened.Dispose();
-            throw new DaybookException(ErrorCode.StoreFailed, $"The coordinator in '{folder}' could not be opened: {failure.Message}",
-                failure);
-        }
-        catch
-        {
-            opened.Dispose();
-            throw;
-        }
-    }
+    private static LocalCoordinator Open(string folder, IFileSystem files, Scheduler scheduler) =>
+        DataFolder.Open(files, folder, "coordination", CoordinationFile.Version)
+            .Load("coordinator", opened => new LocalCoordinator(new CoordinationStore(opened, scheduler), scheduler));
 
     private async ValueTask<CoordinationRecord> WriteAsync(
         string key, ReadOnlyMemory<byte> value, long? expectedVersion, CancellationToken cancellationToken)

@@ -47,6 +47,26 @@ internal sealed class DataFolder : IDisposable
     /// <see cref="ErrorCode.Corrupted"/>, or <see cref="ErrorCode.InvalidArgument"/> for a folder that cannot be written.</exception>
     public static DataFolder Open(IFileSystem files, string path, string kind, int version) => new(files, path, kind, version);
 
+    /// <summary>Opens the store in this folder, which then owns the folder. Releases the folder if that fails.</summary>
+    /// <param name="what">The kind of store, for the error message.</param>
+    /// <param name="open">Reads the store.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.StoreFailed"/>: a file could not be read or written.</exception>
+    public T Load<T>(string what, Func<DataFolder, T> open)
+    {
+        try
+        {
+            return open(this);
+        }
+        catch (Exception failure)
+        {
+            Dispose();
+            if (failure is IOException or UnauthorizedAccessException)
+                throw new DaybookException(ErrorCode.StoreFailed, $"The {what} in '{Path}' could not be opened: {failure.Message}",
+                    failure);
+            throw;
+        }
+    }
+
     /// <summary>Declares the folder to be of use from now on.</summary>
     public void Establish(Guid id)
     {

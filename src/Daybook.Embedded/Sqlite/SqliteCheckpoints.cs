@@ -64,11 +64,10 @@ internal sealed class SqliteCheckpoints(ProjectionId projection, SqliteDatabase 
     }
 
     /// <summary>Lets every later claim find another book's checkpoint.</summary>
-    internal bool Disown(SqliteSession session, PartitionId partition, Epoch epoch, JournalOffset head)
+    internal void Disown(SqliteSession session, PartitionId partition, Epoch epoch, JournalOffset head)
     {
         var found = Claimed(session, partition, epoch);
         Write(session, partition, found with { Book = ProjectionErrors.LostFrom(found.Book, head) });
-        return true;
     }
 
     internal void MarkCaughtUp(SqliteSession session, PartitionId partition, Epoch epoch)

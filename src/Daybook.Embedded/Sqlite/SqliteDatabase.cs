@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Daybook.Files;
 using Microsoft.Data.Sqlite;
 
@@ -34,12 +35,7 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     /// <summary>Opens a write transaction; only the queue calls this, one at a time.</summary>
     internal SqliteTransactionScope Begin()
     {
-        lock (_lock)
-        {
-            if (_closed)
-                throw SqliteErrors.Closed(Path);
-            _writer ??= OpenWriter();
-        }
+        EnsureWriter();
         _writer["BEGIN IMMEDIATE"].Run();
         return new SqliteTransactionScope(_writer);
     }
@@ -104,8 +100,8 @@ internal sealed class SqliteDatabase : IAsyncDisposable
         await Writes.WhenIdleAsync(CloseWriter).ConfigureAwait(false);
     }
 
-    /// <summary>Only a commit that changes something syncs the log, and a row set to what it was changes nothing.</summary>
-    private void Flush()
+    [MemberNotNull(nameof(_writer))]
+    private void EnsureWriter()
     {
         lock (_lock)
         {
@@ -113,6 +109,12 @@ internal sealed class SqliteDatabase : IAsyncDisposable
                 throw SqliteErrors.Closed(Path);
             _writer ??= OpenWriter();
         }
+    }
+
+    /// <summary>Only a commit that changes something syncs the log, and a row set to what it was changes nothing.</summary>
+    private void Flush()
+    {
+        EnsureWriter();
         try
         {
             _writer.Execute("PRAGMA synchronous = FULL");

@@ -43,24 +43,22 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
     }
 
     /// <summary>Makes the table for readers that come before the first start, and checks that they can read it.</summary>
-    internal async ValueTask CreateTableAsync(CancellationToken cancellationToken) =>
-        await Database.Writes.RunAsync(
+    internal ValueTask CreateTableAsync(CancellationToken cancellationToken) =>
+        Database.Writes.RunAsync(
             scope =>
             {
                 SqliteSchema.CreateTable(scope.Session, Projection);
                 Documents.Shapes.Check(scope.Session);
-                return true;
             },
-            cancellationToken).ConfigureAwait(false);
+            cancellationToken);
 
-    private bool Apply(SqliteTransactionScope scope, ProjectionBatch batch)
+    private void Apply(SqliteTransactionScope scope, ProjectionBatch batch)
     {
         if (!Checkpoints.IsNew(scope.Session, batch, out var next))
-            return false;
+            return;
         scope.WriteLater(Documents);
         Documents.Fold(scope.Session, batch, next);
         Checkpoints.Advance(scope.Session, batch, next);
-        return true;
     }
 
     private int DropOutdated(SqliteSession session)

@@ -25,26 +25,14 @@ internal sealed class SqliteReactionCheckpoints(SqliteDatabase database, string 
         await database.FlushAsync().ConfigureAwait(false);
     }
 
-    public async ValueTask AdvanceAsync(PartitionId partition, Epoch epoch, JournalOffset from, JournalOffset next,
-        CancellationToken cancellationToken = default) =>
-        await database.Writes.RunAsync(
-            scope =>
-            {
-                _checkpoints.Advance(scope.Session, new ProjectionBatch(partition, epoch, from, next, []), from);
-                return true;
-            },
-            cancellationToken).ConfigureAwait(false);
+    public ValueTask AdvanceAsync(PartitionId partition, Epoch epoch, JournalOffset from, JournalOffset next,
+        CancellationToken cancellationToken = default) => database.Writes.RunAsync(
+            scope => _checkpoints.Advance(scope.Session, new ProjectionBatch(partition, epoch, from, next, []), from), cancellationToken);
 
     public async ValueTask SkipAsync(RecordedEvent skipped, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(skipped);
-        await database.Writes.RunAsync(
-            scope =>
-            {
-                _checkpoints.Skip(scope.Session, skipped);
-                return true;
-            },
-            cancellationToken).ConfigureAwait(false);
+        await database.Writes.RunAsync(scope => _checkpoints.Skip(scope.Session, skipped), cancellationToken).ConfigureAwait(false);
     }
 
     public ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default) =>

@@ -35,14 +35,8 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
     }
 
     /// <summary>Older versions stay: only their code knows their tables.</summary>
-    public override async ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
-        await Database.Writes.RunAsync(
-            scope =>
-            {
-                Checkpoints.MarkCaughtUp(scope.Session, partition, epoch);
-                return true;
-            },
-            cancellationToken).ConfigureAwait(false);
+    public override ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
+        Database.Writes.RunAsync(scope => Checkpoints.MarkCaughtUp(scope.Session, partition, epoch), cancellationToken);
 
     private async ValueTask CreateAsync(SqliteSession session, CancellationToken cancellationToken)
     {

@@ -30,6 +30,14 @@ internal sealed class SqliteWriteQueue(SqliteDatabase database, int maxGroup, Sc
         return await work.Completion.ConfigureAwait(false);
     }
 
+    internal async ValueTask RunAsync(Action<SqliteTransactionScope> execute, CancellationToken cancellationToken) => await RunAsync(
+        scope =>
+        {
+            execute(scope);
+            return true;
+        },
+        cancellationToken).ConfigureAwait(false);
+
     /// <summary>Does work that may wait inside of its transaction, and so shares it with no other.</summary>
     internal async ValueTask<TResult> RunAloneAsync<TResult>(Func<SqliteSession, ValueTask<TResult>> execute,
         CancellationToken cancellationToken)

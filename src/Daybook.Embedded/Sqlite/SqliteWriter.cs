@@ -17,10 +17,8 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
 
     public abstract ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default);
 
-    public async ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head,
-        CancellationToken cancellationToken = default) =>
-        await database.Writes.RunAsync(scope => Checkpoints.Disown(scope.Session, partition, epoch, head),
-            cancellationToken).ConfigureAwait(false);
+    public ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken = default) =>
+        database.Writes.RunAsync(scope => Checkpoints.Disown(scope.Session, partition, epoch, head), cancellationToken);
 
     public ValueTask<int> SkippedAsync(PartitionId partition, CancellationToken cancellationToken = default) =>
         database.Writes.RunAsync(scope => Checkpoints.Skipped(scope.Session, partition), cancellationToken);

@@ -93,24 +93,9 @@ public sealed partial class EmbeddedLedgerStore : ILedgerStore, IAsyncDisposable
     internal static EmbeddedLedgerStore Open(string folder, EmbeddedLedgerStoreOptions options, IFileSystem files, bool startThread = true)
     {
         options.Validate();
-        var opened = DataFolder.Open(files, folder, "ledgers", FormatVersion);
-        try
-        {
-            if (options.MustExist && opened.Id is null)
-                throw AwaitedFolder.Gone(folder);
-            return new EmbeddedLedgerStore(opened, options, startThread);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            opened.Dispose();
-            throw new DaybookException(ErrorCode.StoreFailed, $"The ledger store in '{folder}' could not be opened: {failure.Message}",
-                failure);
-        }
-        catch
-        {
-            opened.Dispose();
-            throw;
-        }
+        return DataFolder.Open(files, folder, "ledgers", FormatVersion).Load("ledger store", opened =>
+            options.MustExist && opened.Id is null ? throw AwaitedFolder.Gone(folder)
+                : new EmbeddedLedgerStore(opened, options, startThread));
     }
 
     /// <inheritdoc/>

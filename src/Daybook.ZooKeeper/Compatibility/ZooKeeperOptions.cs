@@ -11,11 +11,5 @@ public sealed partial record ZooKeeperOptions
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Random Random { get => _seeds ?? Scheduler.ThreadPool.NewRandom(); init => _seeds = value; }
 
-    internal Random NewRandom()
-    {
-        if (_seeds is null)
-            return Scheduler.NewRandom();
-        lock (_seeds)
-            return new Random(_seeds.Next());
-    }
+    internal Random NewRandom() => Scheduler.NewRandom(_seeds);
 }
