@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Daybook.Coordination;
 using Daybook.Core.Log;
 
 namespace Daybook.Plugins;
@@ -16,8 +15,6 @@ internal sealed record AgreedPlugin(string Name, string Version, long Ledger, Ag
 /// <param name="Proposed">One that is about to serve, if every owner can load it.</param>
 internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, AgreedPlugin? Proposed = null)
 {
-    public const string Key = BookKeys.Plugins;
-
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is none.</exception>
     public AgreedPlugin this[string name] =>
         Find(name) ?? throw new DaybookException(ErrorCode.InvalidArgument, $"No plugin '{name}' is loaded.");
@@ -30,30 +27,27 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
 
     /// <returns>The record and its version; null when there is none.</returns>
     public static async ValueTask<(AgreedPlugins Plugins, long Version)?> ReadAsync(
-        ICoordinator coordinator, CancellationToken cancellationToken) =>
-        await coordinator.ReadAsync(Key, cancellationToken).ConfigureAwait(false) is { } record
-            ? (Parse(record.Value.Span), record.Version)
+        StoredBook book, CancellationToken cancellationToken) =>
+        await book.ReadPluginsAsync(cancellationToken).ConfigureAwait(false) is { } record
+            ? (Parse(record.Value.Span, record.Key), record.Version)
             : null;
 
     /// <summary>Replaces the record.</summary>
-    /// <param name="coordinator">Keeps it.</param>
+    /// <param name="book">Keeps it.</param>
     /// <param name="version">The version that was read; null to create it.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The new version.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/>: another process was faster.</exception>
-    public async ValueTask<long> WriteAsync(ICoordinator coordinator, long? version, CancellationToken cancellationToken)
+    public async ValueTask<long> WriteAsync(StoredBook book, long? version, CancellationToken cancellationToken)
     {
         var bytes = ToBytes();
         try
         {
-            var written = version is { } known
-                ? await coordinator.UpdateAsync(Key, bytes, known, cancellationToken).ConfigureAwait(false)
-                : await coordinator.CreateAsync(Key, bytes, cancellationToken).ConfigureAwait(false);
-            return written.Version;
+            return (await book.WritePluginsAsync(bytes, version, cancellationToken).ConfigureAwait(false)).Version;
         }
         catch (DaybookException e) when (e is InDoubtException || e.Code == ErrorCode.VersionMismatch)
         {
-            if (await coordinator.ReadAsync(Key, cancellationToken).ConfigureAwait(false) is { } there
+            if (await book.ReadPluginsAsync(cancellationToken).ConfigureAwait(false) is { } there
                 && there.Value.Span.SequenceEqual(bytes))
                 return there.Version;
             throw new DaybookException(
@@ -65,7 +59,7 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
-    public static AgreedPlugins Parse(ReadOnlySpan<byte> bytes)
+    public static AgreedPlugins Parse(ReadOnlySpan<byte> bytes, string key)
     {
         try
         {
@@ -75,7 +69,7 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
         }
         catch (JsonException e)
         {
-            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{Key}' is not a list of plugins: {e.Message}", e);
+            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' is not a list of plugins: {e.Message}", e);
         }
     }
 

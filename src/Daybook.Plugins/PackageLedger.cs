@@ -12,8 +12,7 @@ internal static class PackageLedger
         StoredBook storage, IReadOnlyDictionary<string, byte[]> files, CancellationToken cancellationToken)
     {
         var archive = Archive(files);
-        var origin = new LedgerOrigin { Purpose = LedgerPurpose.Plugin, Book = storage.Id, Partition = -1 }; // no partition collects it
-        var writer = await storage.Ledgers.CreateAsync(origin.ToBytes(), cancellationToken).ConfigureAwait(false);
+        var writer = await storage.CreatePluginLedgerAsync(cancellationToken).ConfigureAwait(false);
         await using var disposing = writer.ConfigureAwait(false);
         var chunk = Math.Min(MostChunk, storage.Ledgers.MaxEntryBytes);
         for (var at = 0; at < archive.Length; at += chunk)

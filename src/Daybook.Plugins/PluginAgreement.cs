@@ -36,7 +36,7 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         if (_storage is null)
             _ = KeepAsync();
         _storage = storage;
-        var (agreed, version) = await AgreedPlugins.ReadAsync(storage.Coordinator, cancellationToken).ConfigureAwait(false)
+        var (agreed, version) = await AgreedPlugins.ReadAsync(storage, cancellationToken).ConfigureAwait(false)
             ?? await BeginAsync(cancellationToken).ConfigureAwait(false);
         _size.Observe(agreed, version);
         if (!considers)
@@ -90,7 +90,7 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         var (agreed, version) = await ReadAsync(cancellationToken).ConfigureAwait(false);
         var next = change(agreed);
         next = next with { Previous = next.Previous is { } previous ? previous with { Previous = null } : null };
-        version = await (agreed with { Proposed = next }).WriteAsync(Storage.Coordinator, version, cancellationToken).ConfigureAwait(false);
+        version = await (agreed with { Proposed = next }).WriteAsync(Storage, version, cancellationToken).ConfigureAwait(false);
         try
         {
             await AgreeAsync(Storage, considers: true, cancellationToken).ConfigureAwait(false);
@@ -98,7 +98,7 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         }
         catch
         {
-            Task withdrawn = (agreed with { Proposed = null }).WriteAsync(Storage.Coordinator, version, CancellationToken.None).AsTask();
+            Task withdrawn = (agreed with { Proposed = null }).WriteAsync(Storage, version, CancellationToken.None).AsTask();
             await withdrawn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a proposal that stays is in nobody's way
             throw;
         }
@@ -109,7 +109,7 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
     /// it owns another partition, or within seconds.</summary>
     private async ValueTask DecideAsync((AgreedPlugins Plugins, long Version) next, CancellationToken cancellationToken)
     {
-        await next.Plugins.WriteAsync(Storage.Coordinator, next.Version, cancellationToken).ConfigureAwait(false);
+        await next.Plugins.WriteAsync(Storage, next.Version, cancellationToken).ConfigureAwait(false);
         await AgreeAsync(Storage, considers: false, cancellationToken).ConfigureAwait(false);
         await host.AgreeEverywhereAsync(considers: false, cancellationToken).ConfigureAwait(false);
     }
@@ -132,7 +132,7 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         host.CheckAsync(now => NextAsync(now, next, cancellationToken), cancellationToken);
 
     private async ValueTask<(AgreedPlugins Plugins, long Version)> ReadAsync(CancellationToken cancellationToken) =>
-        await AgreedPlugins.ReadAsync(Storage.Coordinator, cancellationToken).ConfigureAwait(false)
+        await AgreedPlugins.ReadAsync(Storage, cancellationToken).ConfigureAwait(false)
         ?? throw new DaybookException(ErrorCode.Unavailable, "The silos have not agreed on plugins yet; try again.");
 
     /// <summary>The first silo of a book proposes what its folder has.</summary>
@@ -147,7 +147,7 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         }
         try
         {
-            return (first, await first.WriteAsync(Storage.Coordinator, null, cancellationToken).ConfigureAwait(false));
+            return (first, await first.WriteAsync(Storage, null, cancellationToken).ConfigureAwait(false));
         }
         catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch) // another silo was faster
         {

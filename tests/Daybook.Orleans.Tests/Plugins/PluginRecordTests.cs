@@ -24,7 +24,7 @@ public sealed class PluginRecordTests
     public Task Damaged_record_gets_a_named_error() => new Fuzzer(Tier.Size(300, 50_000)) { Mutate = Mutations.OfJson }.RunAsync(
         [(RecordOf(2) with { Proposed = Plugin(7) }).ToBytes()], bytes =>
         {
-            var read = AgreedPlugins.Parse(bytes);
+            var read = AgreedPlugins.Parse(bytes, "plugins");
             foreach (var plugin in (read.Proposed is { } proposed ? read.With(proposed) : read).Serving)
                 Assert.All([plugin.Name, plugin.Version, (plugin.Previous ?? plugin).Name], Assert.NotNull);
         });
