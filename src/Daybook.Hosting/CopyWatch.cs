@@ -1,7 +1,5 @@
-using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Diagnostics;
-using Daybook.Ledgers;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 
@@ -28,16 +26,13 @@ internal sealed partial class CopyWatch(TimeProvider time, ILogger logger, Cance
     /// <summary>Healthy, or degraded with a line for each bookie that lacks something.</summary>
     public async Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken)
     {
-        if (book.Storage.Value is not { Replicas: ICopyChecker store } storage)
-            return Well;
-        var owned = book.Partitions.Where(each => each.IsOwned).Select(each => JournalIdentity.KeyOf(each.Partition)).ToHashSet();
-        if (owned.Count == 0)
+        if (CopyAudit.OfOwned(book) is not { } audit)
             return Well;
         Task auditing;
         lock (_lock)
         {
             if (_auditing.IsCompleted && (_rest is not { } rest || time.GetElapsedTime(rest.At) >= rest.For))
-                _auditing = AuditAsync(() => CopyAudit.RunAsync(store, storage.Coordinator, owned.Contains, stopping));
+                _auditing = AuditAsync(audit);
             auditing = _auditing;
         }
         await auditing.WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -47,13 +42,13 @@ internal sealed partial class CopyWatch(TimeProvider time, ILogger logger, Cance
 
     private static HealthCheckResult Well => HealthCheckResult.Healthy("All is well.");
 
-    private async Task AuditAsync(Func<Task<CopyAudit>> audit)
+    private async Task AuditAsync(Func<CancellationToken, Task<CopyAudit>> audit)
     {
         var began = time.GetTimestamp();
         HealthCheckResult result;
         try
         {
-            result = Report(await audit().ConfigureAwait(false));
+            result = Report(await audit(stopping).ConfigureAwait(false));
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {

@@ -21,9 +21,9 @@ public static class TieringBuilderExtensions
         var tiers = new Tiers();
         choose(tiers);
         var options = tiers.ToOptions();
-        builder.Tiers = (ledgers, coordinator, peers, scheduler, time, logging) => new TieredLedgerStore(
+        builder.Setup.UseTiers((ledgers, coordinator, peers, scheduler, time, logging) => new TieredLedgerStore(
             ledgers, coordinator,
-            options with { Peers = peers, Scheduler = scheduler, Time = time, Logger = logging.CreateLogger<TieredLedgerStore>() });
+            options with { Peers = peers, Scheduler = scheduler, Time = time, Logger = logging.CreateLogger<TieredLedgerStore>() }));
         return builder;
     }
 }

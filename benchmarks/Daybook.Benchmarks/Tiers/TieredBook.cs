@@ -25,9 +25,9 @@ internal sealed record TieredBook(Book Book, TieredLedgerStore Tiers) : IAsyncDi
                 t.Offload(under ?? Under.Folder(Path.Combine(folder, "under")), after: moves ? TimeSpan.Zero : null);
                 choose?.Invoke(t);
             });
-        var open = builder.Tiers!;
-        builder.Tiers = (ledgers, coordinator, peers, scheduler, time, logging) =>
-            tiers = (TieredLedgerStore)open(ledgers, coordinator, peers, scheduler, time, logging);
+        var open = builder.Setup.Tiers!;
+        builder.Setup.UseTiers((ledgers, coordinator, peers, scheduler, time, logging) =>
+            tiers = (TieredLedgerStore)open(ledgers, coordinator, peers, scheduler, time, logging));
         return new TieredBook(await builder.OpenAsync(), tiers!);
     }
 

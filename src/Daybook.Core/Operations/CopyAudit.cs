@@ -27,6 +27,15 @@ internal sealed record CopyAudit(int Ledgers, IReadOnlyList<(LedgerId Ledger, Mi
                     : $"lacks {amount}. Run 'daybook ledgers replicate'.");
         });
 
+    /// <summary>The audit of the partitions that a process owns now; null if it owns none, or its store keeps no copies.</summary>
+    public static Func<CancellationToken, Task<CopyAudit>>? OfOwned(Book book)
+    {
+        if (book.Storage.Value is not { Replicas: ICopyChecker store } storage)
+            return null;
+        var owned = book.Partitions.Where(each => each.IsOwned).Select(each => BookKeys.Manifest(each.Partition)).ToHashSet();
+        return owned.Count == 0 ? null : token => RunAsync(store, storage.Coordinator, owned.Contains, token);
+    }
+
     /// <summary>Checks the journals and the recovery points of the given partitions.</summary>
     /// <exception cref="DaybookException">A manifest or the metadata of a ledger cannot be read.</exception>
     public static async Task<CopyAudit> RunAsync(

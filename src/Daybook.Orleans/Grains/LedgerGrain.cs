@@ -96,7 +96,7 @@ public abstract class LedgerGrain<TState> : Grain, IIncomingGrainCallFilter
             await context.Invoke();
             return;
         }
-        _stay ??= new Stay(_silo.Book.Time);
+        _stay ??= new Stay(_silo.Time);
         await RefreshAsync(context.Request.GetCancellationToken());
         await context.Invoke();
         if (!_silo.Has(_aggregate.Known.Stream) && _stay.Value.MayEnd)

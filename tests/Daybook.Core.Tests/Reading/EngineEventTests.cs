@@ -55,6 +55,7 @@ public sealed class EngineEventTests
     public void Every_event_type_of_the_engine_is_listed_but_the_erasure() => Assert.Equal(
         ["daybook.data-subject-forgotten.v1"],
         typeof(Book).Assembly.GetTypes().Concat(typeof(Decision).Assembly.GetTypes())
+            .Where(type => type.DeclaringType != typeof(WarmUp)) // its sample book is separate from the application's
             .Select(type => type.GetCustomAttribute<EventTypeAttribute>()?.Name).OfType<string>().Where(name => !EngineEvents.Has(name)));
 
     /// <summary>One timer fires, and a second is cancelled.</summary>

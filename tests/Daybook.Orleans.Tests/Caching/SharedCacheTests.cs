@@ -114,13 +114,13 @@ public sealed class SharedCacheTests(ITestOutputHelper output) : ClusterTest(out
         builder.Configure(options =>
             (options.Partitions, options.LedgerBytes, options.MaxRecordBytes, options.RecoveryPointEvery) = (2, 1 << 20, 1 << 17, 1000))
             .WithTiers(t => t.Disk(_folder[$"cache-{Guid.NewGuid():N}"], "64 MiB").Offload(_under, after: TimeSpan.Zero));
-        var open = builder.Tiers!;
-        builder.Tiers = (ledgers, coordinator, peers, scheduler, time, logging) =>
+        var open = builder.Setup.Tiers!;
+        builder.Setup.UseTiers((ledgers, coordinator, peers, scheduler, time, logging) =>
         {
             var tiers = (TieredLedgerStore)open(ledgers, coordinator, peers, scheduler, time, logging);
             _tiers.Add(tiers);
             return tiers;
-        };
+        });
     }
 
     private Exception? Count(string name)

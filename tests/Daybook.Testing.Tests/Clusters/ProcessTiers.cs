@@ -17,7 +17,7 @@ internal sealed class ProcessTiers(IUnderStore under)
     /// <param name="book">The book.</param>
     /// <param name="after">How long ledgers stay in their own store.</param>
     public void Register(DaybookBuilder book, TimeSpan after) =>
-        book.Tiers = (ledgers, coordinator, _, scheduler, time, _) =>
+        book.Setup.UseTiers((ledgers, coordinator, _, scheduler, time, _) =>
         {
             Reached.Add(new DistantUnderStore(under, scheduler, time));
             _opened.Add(new TieredLedgerStore(ledgers, coordinator, new TieringOptions
@@ -30,7 +30,7 @@ internal sealed class ProcessTiers(IUnderStore under)
                 Time = time,
             }));
             return _opened[^1];
-        };
+        });
 
     /// <summary>Forgets the processes of earlier runs.</summary>
     public void Clear()

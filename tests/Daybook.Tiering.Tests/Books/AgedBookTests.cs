@@ -91,8 +91,8 @@ public sealed class AgedBookTests
         var (aged, under, tiers) = (await new AgedBook().AgeAsync(Runs), new MemoryUnderStore(), (TieredLedgerStore?)null);
         var builder = aged.Builder().WithRetention(r => r.Category<Jar>(Retention.Last(Runs - 3)))
             .WithTiers(t => t.Offload(under, after: TimeSpan.Zero));
-        var open = builder.Tiers!;
-        builder.Tiers = (a, b, c, d, e, f) => tiers = (TieredLedgerStore)open(a, b, c, d, e, f);
+        var open = builder.Setup.Tiers!;
+        builder.Setup.UseTiers((a, b, c, d, e, f) => tiers = (TieredLedgerStore)open(a, b, c, d, e, f));
         await using var book = await builder.OpenAsync();
         await book.Expiry!.WorkAsync(rests: false, default);
         await tiers!.OffloadAsync();

@@ -29,7 +29,7 @@ public sealed class PowerLossTests
         Assert.InRange(_left.Count, Least, int.MaxValue);
     }
 
-    private void AddTiers(DaybookBuilder builder, IFileSystem files) => builder.Tiers = (ledgers, coordinator, _, _, time, _) =>
+    private void AddTiers(DaybookBuilder builder, IFileSystem files) => builder.Setup.UseTiers((ledgers, coordinator, _, _, time, _) =>
         _tiers = new TieredLedgerStore(ledgers, coordinator, new TieringOptions
         {
             UnderStore = new FolderUnderStore("under", files),
@@ -39,7 +39,7 @@ public sealed class PowerLossTests
             DiskBytes = 64 << 20,
             Files = files,
             Time = time,
-        });
+        }));
 
     private async Task OffloadAsync()
     {

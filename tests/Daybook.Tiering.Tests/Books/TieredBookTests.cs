@@ -76,9 +76,9 @@ public sealed class TieredBookTests : IDisposable
     {
         var builder = Plain("book").WithTiers(t => t
             .Memory("1 MiB").Disk(_folder["cache"], "64 MiB").Offload(Under.Folder(_folder["under"]), after: TimeSpan.Zero));
-        var open = builder.Tiers!;
-        builder.Tiers = (ledgers, coordinator, peers, scheduler, time, logging) =>
-            _tiers = (TieredLedgerStore)open(ledgers, coordinator, peers, scheduler, time, logging);
+        var open = builder.Setup.Tiers!;
+        builder.Setup.UseTiers((ledgers, coordinator, peers, scheduler, time, logging) =>
+            _tiers = (TieredLedgerStore)open(ledgers, coordinator, peers, scheduler, time, logging));
         return builder;
     }
 

@@ -61,17 +61,11 @@ public sealed partial class DaybookBuilder
     /// <summary>Opens the coordinator; null while none was chosen.</summary>
     internal Func<CancellationToken, ValueTask<ICoordinator>>? Coordinator { get; private set; }
 
-    /// <summary>Puts tiers under the ledgers; null for none.</summary>
-    internal TierFactory? Tiers { get; set; }
-
     /// <summary>Whether the book may open with a key store that has none of its keys.</summary>
     internal bool AllowsMissingKeys { get; set; }
 
     /// <summary>Which events expire; null for none.</summary>
     internal RetentionPolicies? Retention { get; set; }
-
-    /// <summary>The plugins of the book; null when it has none.</summary>
-    internal IBookExtension? Extension { get; set; }
 
     internal DaybookBuilder Register(Action<BookModelBuilder> registration)
     {
@@ -86,7 +80,8 @@ public sealed partial class DaybookBuilder
     /// <summary>Forgets projections, reactions and plugins, for a program that only reads what is stored.</summary>
     internal DaybookBuilder WithoutProjections()
     {
-        (_projections, _sink, Extension) = (new(), null, null);
+        (_projections, _sink) = (new(), null);
+        Setup.RemoveExtension();
         return this;
     }
 

@@ -298,15 +298,15 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         _logging = logging = TerminalText.Escaping(logging);
         var seams = Setup.SeamsFor(services);
         var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services, logging));
-        if (Extension is not null)
+        if (Setup.Extension is not null)
             (models.Now, models.MayChange) =
-                (Extension.Begin(services, logging ?? NullLoggerFactory.Instance, seams.Network is null), true);
+                (Setup.Extension.Begin(services, logging ?? NullLoggerFactory.Instance, seams.Network is null), true);
         models.Now.Codec.Personal.CheckKeys();
         var plan = new BookPlan
         {
             Ledgers = Chosen(Ledgers, "ledgers"),
             Coordinator = Chosen(Coordinator, "coordinator"),
-            Tiers = Tiers,
+            Tiers = Setup.Tiers,
             KeyNaming = _keyNaming,
             AllowsMissingKeys = AllowsMissingKeys,
             Retention = Retention?.For(models.First),
@@ -315,12 +315,12 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             Options = _options,
             Scheduler = Scheduler,
             Seams = seams,
-            Agree = Extension is null ? null : Extension.AgreeAsync,
+            Agree = Setup.Extension is null ? null : Setup.Extension.AgreeAsync,
             Made = book =>
             {
                 if (services is not null)
                     models.Objects.MakeAll(models.First.Injected);
-                Extension?.Attach(book);
+                Setup.Extension?.Attach(book);
             },
         };
         return BookFactory.Start(plan, time ?? TimeProvider.System, logging ?? NullLoggerFactory.Instance);

@@ -58,7 +58,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         CurrentModel models, Guid book, IPartitionNetwork network, BookClosing closing, DaybookOptions options, Scheduler scheduler,
         TimeProvider time, string? observedAs)
     {
-        var partitions = RemotePartitions.For(models, options, () => book, network, closing, scheduler, time);
+        var partitions = new RemotePartitions(models, () => book, options, network.AskAsync, closing, scheduler, time);
         return For(models, partitions, new OwnersFeeds(partitions, book, closing), options, scheduler, time, observedAs);
     }
 

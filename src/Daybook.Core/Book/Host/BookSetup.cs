@@ -26,7 +26,10 @@ internal sealed class BookSetup(DaybookBuilder builder)
     public bool HasProjectionSink => builder.HasProjectionSink;
 
     /// <summary>Puts tiers under the ledgers; null for none.</summary>
-    public TierFactory? Tiers => builder.Tiers;
+    public TierFactory? Tiers { get; private set; }
+
+    /// <summary>The plugins; null for none.</summary>
+    public IBookExtension? Extension { get; private set; }
 
     /// <summary>Configures the book of a <see cref="WarmUp"/> to keep its data in a folder; null to keep it in memory.</summary>
     public Action<DaybookBuilder, string>? WarmUpStore { get; private set; }
@@ -43,7 +46,12 @@ internal sealed class BookSetup(DaybookBuilder builder)
     public void AddHandler(ConstructorInfo constructor, Type command, Func<Expression, IEnumerable<Expression>, Expression> call) =>
         builder.Register(model => model.AddHandler(new HandlerCode(constructor, command, constructor.GetParameters(), call)));
 
-    public void UseTiers(TierFactory tiers) => builder.Tiers = tiers;
+    public void UseTiers(TierFactory tiers) => Tiers = tiers;
+
+    /// <returns>False if the book has another one.</returns>
+    public bool TryUseExtension(IBookExtension extension) => (Extension ??= extension) == extension;
+
+    public void RemoveExtension() => Extension = null;
 
     /// <summary>Has the warm-up of a host use the same kind of store as the book, instead of memory.</summary>
     public void UseWarmUpStore(Action<DaybookBuilder, string> useFolder) => WarmUpStore = useFolder;

@@ -86,7 +86,8 @@ internal static partial class BookFactory
             new SubscriptionRecords(storage, closing, new SubscriptionSizeWarning(logger, time)));
         var feeds = new BookFeeds(storage, closing, options.Partitions, router.HeadOf, plan.Scheduler, time);
         var log = new RemoteLog(logging.CreateLogger(LogCategories.Rpc), time);
-        var remote = network is null ? null : RemotePartitions.For(plan.Models, options, id, network, closing, plan.Scheduler, time);
+        var remote = network is null ? null
+            : new RemotePartitions(plan.Models, id, options, network.AskAsync, closing, plan.Scheduler, time);
         var partitions = remote is null ? (IPartitionClient)local : new RoutedPartitions(router, local, remote);
         var client = BookClient.For(plan.Models, partitions, feeds, options, plan.Scheduler, time, plan.Seams.ObservedAs);
         var node = new BookNode(router, new PartitionServer(plan.Models, id, local, router.ArrivedAsync, time, log),

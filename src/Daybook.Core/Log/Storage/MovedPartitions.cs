@@ -13,7 +13,7 @@ namespace Daybook.Core.Log;
 /// <param name="coordinator">Has the record; null while the store of the book is not open.</param>
 internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
 {
-    private const string Key = "places";
+    private const string Key = BookKeys.Placements;
 
     /// <summary>The address that each moved partition was moved to, as last read.</summary>
     public ImmutableSortedDictionary<int, string> Now { get; private set; } = ImmutableSortedDictionary<int, string>.Empty;

@@ -12,24 +12,18 @@ namespace Daybook.Core.Rpc;
 /// <param name="models">Knows the commands and states.</param>
 /// <param name="book">The id of the book; throws a transient error while it is not known.</param>
 /// <param name="options">How long to try, and how many requests may be under way.</param>
-/// <param name="network">Carries the requests.</param>
+/// <param name="call">Carries the requests.</param>
 /// <param name="closing">Ends the waits of readers.</param>
 /// <param name="scheduler">Runs the pauses.</param>
 /// <param name="time">Measures them.</param>
 internal sealed class RemotePartitions(
-    CurrentModel models, Func<Guid> book, DaybookOptions options, IPartitionNetwork network, BookClosing closing, Scheduler scheduler,
+    CurrentModel models, Func<Guid> book, DaybookOptions options, RpcCall call, BookClosing closing, Scheduler scheduler,
     TimeProvider time)
     : IPartitionClient
 {
     private const int EventsOfPage = 1000;
 
-    private readonly RpcSender _sender = new(book, options, network, scheduler, time);
-
-    /// <summary>Makes a client with the options of a book.</summary>
-    public static RemotePartitions For(
-        CurrentModel models, DaybookOptions options, Func<Guid> book, IPartitionNetwork network, BookClosing closing, Scheduler scheduler,
-        TimeProvider time) =>
-        new(models, book, options, network, closing, scheduler, time);
+    private readonly RpcSender _sender = new(book, options, call, scheduler, time);
 
     public PartitionMap Map { get; } = new(options.Partitions);
 

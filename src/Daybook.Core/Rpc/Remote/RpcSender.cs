@@ -4,14 +4,18 @@ using Daybook.Scheduling;
 
 namespace Daybook.Core.Rpc;
 
+/// <summary>Carries a request to the process that owns a partition, and returns the response.</summary>
+/// <exception cref="DaybookException">No response came within the timeout. The request may still have been received.</exception>
+internal delegate ValueTask<byte[]> RpcCall(PartitionId partition, byte[] request, TimeSpan timeout);
+
 /// <summary>Sends a request until it has a response, or until its partition has not responded for the request timeout.</summary>
 /// <param name="book">The id of the book; throws a transient error while it is not known.</param>
 /// <param name="options">The timeout, and how many requests may be under way.</param>
-/// <param name="network">Carries the requests.</param>
+/// <param name="call">Carries the requests.</param>
 /// <param name="scheduler">Runs the pauses.</param>
 /// <param name="time">Measures them.</param>
 internal sealed class RpcSender(
-    Func<Guid> book, DaybookOptions options, IPartitionNetwork network, Scheduler scheduler, TimeProvider time)
+    Func<Guid> book, DaybookOptions options, RpcCall call, Scheduler scheduler, TimeProvider time)
 {
     private readonly Retries _retries = new(options.RequestTimeout, scheduler, time);
     private readonly AdmissionLimit _admission = new(options.MaxRequestsInFlight, scheduler, time);
@@ -29,7 +33,7 @@ internal sealed class RpcSender(
         try
         {
             var outcome = await _retries.RunAsync(
-                timeout => network.AskAsync(command.Partition, frame ??= RpcFrame.Of(command, book()), timeout),
+                timeout => call(command.Partition, frame ??= RpcFrame.Of(command, book()), timeout),
                 bytes => ReadOutcome(command, bytes), isEndless: false, CancellationToken.None).ConfigureAwait(false);
             answer = outcome;
             return outcome;
@@ -60,7 +64,7 @@ internal sealed class RpcSender(
             while (true)
             {
                 var (isDone, answer) = await _retries.RunAsync(
-                    timeout => network.AskAsync(request.Partition, frame ??= RpcFrame.Of(request, book(), ticket), timeout),
+                    timeout => call(request.Partition, frame ??= RpcFrame.Of(request, book(), ticket), timeout),
                     bytes => Read(request, bytes), isEndless: request.Waits, cancellationToken).ConfigureAwait(false);
                 if (isDone)
                     return answer!;
