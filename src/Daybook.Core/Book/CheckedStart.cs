@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Partition;
 using Microsoft.Extensions.Logging;
 
@@ -15,16 +16,10 @@ internal static class CheckedStart
     {
         if (!plan.Seams.IsChecked)
             return () => Task.CompletedTask;
-        var checks = parts.Own(new OpeningChecks(StoredOf(book), plan.AllowsMissingKeys, logger, book.Closing));
+        var checks = parts.Own(OpeningChecks.For(book.Checked, plan.AllowsMissingKeys, logger, book.Closing));
         checks.Start(token => plan.Seams.Network is null ? router.Owned.WaitAsync(token) : FirstOwnedAsync(book, token));
         return () => checks.WaitAsync(TimeSpan.FromTicks(Math.Min(s_longest.Ticks, book.Options.OwnershipTimeout.Ticks / 4)));
     }
-
-    public static CheckedBook StoredOf(Book book) => new(book.Client.Models, book.Client.Partitions,
-        async token => (await book.Storage.OpenedAsync(token).ConfigureAwait(false)).Coordinator, book.Scheduler, book.Time)
-    {
-        Findings = book.Findings,
-    };
 
     /// <summary>A silo has joined its cluster by then, so it can reach the other partitions.</summary>
     private static async Task FirstOwnedAsync(Book book, CancellationToken cancellationToken)

@@ -18,13 +18,8 @@ public static class MissingKeysExtensions
         this IDaybook book, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(book);
-        var stored = CheckedStart.StoredOf(book as Book ?? (book as IOpenedBook)?.Opened ?? throw new DaybookException(
-            ErrorCode.InvalidArgument, "A client cannot check the keys. Make the call in a process that opens the book, such as a silo."));
-        var keys = stored.Models.Now.Codec.Personal.Keys ?? throw new DaybookException(ErrorCode.InvalidArgument,
-            "The book has no store for the keys of data subjects; choose one with UseSubjectKeys.");
-        var forgotten = await stored.ForgottenAsync(cancellationToken).ConfigureAwait(false);
-        var audit = new KeyAudit(keys.Store, forgotten.ContainsKey);
-        await audit.RunAsync(stored, cancellationToken).ConfigureAwait(false);
-        return [.. audit.Lost.Order(StringComparer.Ordinal).Select(subject => new StreamId(subject))];
+        var opened = book as Book ?? (book as IOpenedBook)?.Opened ?? throw new DaybookException(
+            ErrorCode.InvalidArgument, "A client cannot check the keys. Make the call in a process that opens the book, such as a silo.");
+        return await KeyAudit.FindLostAsync(opened.Checked, cancellationToken).ConfigureAwait(false);
     }
 }

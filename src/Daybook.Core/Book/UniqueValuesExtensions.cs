@@ -1,3 +1,5 @@
+using Daybook.Core.Features;
+
 namespace Daybook;
 
 /// <summary>Maintains the values of <see cref="UniqueAttribute"/> properties.</summary>
@@ -19,6 +21,6 @@ public static class UniqueValuesExtensions
         ArgumentNullException.ThrowIfNull(book);
         var opened = book as Book ?? (book as IOpenedBook)?.Opened ?? throw new DaybookException(ErrorCode.InvalidArgument,
             "Unique values cannot be backfilled from a client. Make the call in a process that opens the book, such as a silo.");
-        return await new ClaimBackfill(CheckedStart.StoredOf(opened)).RunAsync(cancellationToken).ConfigureAwait(false);
+        return await new ClaimBackfill(opened.Checked).RunAsync(cancellationToken).ConfigureAwait(false);
     }
 }

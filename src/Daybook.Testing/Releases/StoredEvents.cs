@@ -1,3 +1,5 @@
+using Daybook.Core.Operations;
+
 namespace Daybook.Testing.Releases;
 
 /// <summary>
@@ -26,26 +28,9 @@ public static class StoredEvents
         ArgumentNullException.ThrowIfNull(configure);
         var builder = new DaybookBuilder();
         configure(builder);
-        var isProjected = builder.Projections.Classes.Count > 0;
-        builder.Register(model => model.IsTrial = true);
-        var book = await builder.WithoutProjections().AllowMissingSubjectKeys().OpenAsync(cancellationToken: cancellationToken)
+        return await ReleaseCheck.RunAsync(
+            builder, (type, stream, version, error) => new StoredEventFailure(type, stream, version, error), cancellationToken)
             .ConfigureAwait(false);
-        await using var closing = book.ConfigureAwait(false);
-        var (plan, _) = await new ShapeCheck(book.Storage.Value!, book.Model.Shapes).CompareAsync(cancellationToken).ConfigureAwait(false);
-        var (shapes, timers) = (new StoredShapes(book.Model, plan), new StoredTimers(book.Model));
-        var fold = new StoredFold(book.Model, isProjected, shapes.ErrorOf);
-        await foreach (var recorded in book.StoredEventsAsync(cancellationToken).ConfigureAwait(false))
-        {
-            fold.Add(recorded);
-            timers.Add(recorded);
-        }
-        await fold.ReadIncompleteAsync(book, cancellationToken).ConfigureAwait(false);
-        var unique = await UniqueFailures.FindAsync(book, cancellationToken).ConfigureAwait(false);
-        var unsendable = await timers.FailuresAsync(cancellationToken).ConfigureAwait(false);
-        List<StoredEventFailure> failures = [.. fold.Failures, .. unsendable, .. shapes.WithoutEvents, .. unique];
-        if (await RenamedStates.FindAsync(CheckedStart.StoredOf(book), cancellationToken).ConfigureAwait(false) is var (taken, message))
-            failures.Add(new StoredEventFailure(taken.Type, taken.Stream, taken.Version, message));
-        return failures;
     }
 }
 

@@ -104,14 +104,14 @@ public sealed class CoordinationFuzzTests
         var witnesses = KeyWitnesses.None.With([new("a/1", new byte[32]), new("a/2", default, DateTimeOffset.UnixEpoch)]);
         return _fuzzer.RunAsync([witnesses.ToBytes()], async bytes =>
         {
-            var read = CheckRecords.Parse(new CoordinationRecord(CheckRecords.Keys, bytes, 0), CheckJson.Default.KeyWitnesses);
+            var read = CheckRecords.Parse(new CoordinationRecord(BookKeys.KeysCheck, bytes, 0), WitnessJson.Default.KeyWitnesses);
             Assert.False(await (read ?? throw damaged).AreInAsync(store, default));
         });
     }
 
     [Fact]
     public Task Backfilled_build() => RunAsync(
-        bytes => Assert.NotNull((CheckRecords.Parse(new(CheckRecords.Unique, bytes, 0), CheckJson.Default.BackfilledBuild)
+        bytes => Assert.NotNull((CheckRecords.Parse(new(BookKeys.UniqueCheck, bytes, 0), BackfillJson.Default.BackfilledBuild)
             ?? throw new DaybookException(ErrorCode.Corrupted, "The check runs again.")).Build),
         """{"format":1,"build":"0123456789abcdef"}""");
 

@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using Daybook.Coordination;
+using Daybook.Core.Consumers;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Memory;
 using Daybook.Subjects;
@@ -71,7 +73,7 @@ public sealed class GoldenRecordTests
         var keys = new MemorySubjectKeyStore();
         await keys.AddAsync([FormatSix.AnnsKey]);
         SubjectKey[] changes = [FormatSix.AnnsKey, await keys.EraseAsync("member/bob", s_at)];
-        var read = CheckRecords.Parse(await _records.ReadAsync(CheckRecords.Keys), CheckJson.Default.KeyWitnesses)!;
+        var read = CheckRecords.Parse(await _records.ReadAsync(BookKeys.KeysCheck), WitnessJson.Default.KeyWitnesses)!;
         Assert.True(await read.AreInAsync(keys, default));
         Assert.Equal(pinned, Encoding.UTF8.GetString(KeyWitnesses.None.With(changes).ToBytes()));
     }
@@ -81,9 +83,9 @@ public sealed class GoldenRecordTests
     {
         const string pinned = """{"format":1,"build":"000102030405060708090a0b0c0d0e0f"}""";
         await StoreAsync("checks/unique-values", pinned);
-        var read = CheckRecords.Parse(await _records.ReadAsync(CheckRecords.Unique), CheckJson.Default.BackfilledBuild)!;
+        var read = CheckRecords.Parse(await _records.ReadAsync(BookKeys.UniqueCheck), BackfillJson.Default.BackfilledBuild)!;
         Assert.Equal(new BackfilledBuild(CheckRecords.Format, "000102030405060708090a0b0c0d0e0f"), read);
-        Assert.Equal(pinned, JsonSerializer.Serialize(read, CheckJson.Default.BackfilledBuild));
+        Assert.Equal(pinned, JsonSerializer.Serialize(read, BackfillJson.Default.BackfilledBuild));
     }
 
     private ValueTask<CoordinationRecord> StoreAsync(string key, string text) => _records.CreateAsync(key, Encoding.UTF8.GetBytes(text));

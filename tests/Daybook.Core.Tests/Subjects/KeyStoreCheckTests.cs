@@ -1,4 +1,6 @@
 using System.Text;
+using Daybook.Core.Features;
+using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
 using Daybook.Subjects;
 
@@ -67,7 +69,7 @@ public sealed class KeyStoreCheckTests
             await book.PersonalData.ForgetAsync(Shop.Ann);
         }
         if (isRecordDamaged)
-            await CheckRecords.ChangeAsync(_shop.Coordinator, CheckRecords.Keys, _ => """{"format":1}"""u8.ToArray(), default);
+            await CheckRecords.ChangeAsync(_shop.Coordinator, BookKeys.KeysCheck, _ => """{"format":1}"""u8.ToArray(), default);
         await using var reopened = await WithOtherKeys.OpenAsync();
         Assert.Null((await reopened.ReadAsync<Customer>("ann")).State?.Name);
         Assert.IsType<Outcome.Rejected>(await reopened.Send(new Rename("ann", "Anna")));
@@ -79,9 +81,9 @@ public sealed class KeyStoreCheckTests
     {
         await using (var book = await _shop.OpenAsync())
             await book.Send(new Register("ann", "Ann", "Bonn"));
-        var before = await _shop.Coordinator.ReadAsync(CheckRecords.Keys);
+        var before = await _shop.Coordinator.ReadAsync(BookKeys.KeysCheck);
         await (await _shop.OpenAsync()).DisposeAsync();
-        Assert.Equal(before!.Version, (await _shop.Coordinator.ReadAsync(CheckRecords.Keys))?.Version);
+        Assert.Equal(before!.Version, (await _shop.Coordinator.ReadAsync(BookKeys.KeysCheck))?.Version);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Tests.Engine;
 using Daybook.Servers;
 using Daybook.Subjects;

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Serialization;
 using Daybook.Core.Features;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Shapes;
@@ -99,7 +100,7 @@ public sealed class PersonalValueTests
             await book.Streams.AppendAsync(new StreamId("log/a"), ExpectedVersion.Any,
                 Enumerable.Repeat(new EventData("line", "{}"u8.ToArray()), 1000).ToArray(), Books.NewId());
         await (await Place(new()).OpenAsync()).DisposeAsync();
-        Assert.NotNull(await _records.ReadAsync(CheckRecords.Keys));
+        Assert.NotNull(await _records.ReadAsync(BookKeys.KeysCheck));
     }
 
     [Fact]

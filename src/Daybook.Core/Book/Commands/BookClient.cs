@@ -109,7 +109,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (SealedBody.Is(body.Span))
-            return SealedSending.SendAsync(this, name, body, id, options, cancellationToken);
+            return SendSealedAsync();
         return telemetry.IsOn
             ? telemetry.SendAsync(name[(name.LastIndexOf('.') + 1)..], id, static send => send(), (Func<ValueTask<Outcome>>)SendPlainAsync)
             : SendPlainAsync();
@@ -117,6 +117,14 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         ValueTask<Outcome> SendPlainAsync() =>
             SendAsync(model => model.Names.Find(name).Accept(new CommandBody(body, model.Codec.Serializer)), id, options,
                 name, cancellationToken);
+
+        async ValueTask<Outcome> SendSealedAsync()
+        {
+            var model = models.Now;
+            var opened = await SealedCommands.OpenAsync(model.Codec, body, model.Names.Find(name).CommandType, cancellationToken)
+                .ConfigureAwait(false);
+            return await SendAsync(name, opened, id, options, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Sends a command that is looked for again when the model has changed meanwhile.</summary>

@@ -104,9 +104,9 @@ internal static partial class BookFactory
         };
         if (plan.Seams.ObservedAs is { } name)
             parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status));
-        book.PersonalData = new BookPersonalData(book, plan.Models, router, plan.Scheduler, time);
-        if (plan.Models.First.Codec.Transforms || plan.Models.MayChange)
-            FollowForgotten(plan.Models.First.Codec.Personal.Keys, router, parts, plan.Scheduler, time);
+        book.PersonalData = new BookPersonalData(book.Checked, book.Streams, book, router);
+        if (ForgottenSubjects.Following(book.Checked, router) is { } following)
+            parts.Own(following).Start();
         plan.Made(book);
         book.Start(new BookStart(storage, models.Opening, router, services.Ownership, projections, readiness, agreement)
         {
@@ -140,13 +140,6 @@ internal static partial class BookFactory
         if (storage.Naming.Chosen is null)
             LogMixedNaming(logging.CreateLogger<Book>());
         return storage;
-    }
-
-    private static void FollowForgotten(SubjectKeyRing? keys, PartitionRouter router, OwnedParts parts, Scheduler scheduler,
-        TimeProvider time)
-    {
-        if (keys is { Store.IsShared: true })
-            parts.Own(new BackgroundWork(new ForgottenSubjects(keys, router, scheduler, time).RunAsync, scheduler)).Start();
     }
 
     private static Guid IdOf(Opening<StoredBook> storage) => storage.Value?.Id

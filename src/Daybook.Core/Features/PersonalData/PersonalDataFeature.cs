@@ -10,9 +10,6 @@ internal sealed class PersonalDataFeature : IModelFeature
     /// <summary>The keys under which personal data is encrypted; null in a book without a key store.</summary>
     public SubjectKeyRing? Keys { get; set; }
 
-    /// <summary>Whether the book may open although the key store has none of its keys.</summary>
-    public bool AllowsMissingKeys { get; set; }
-
     public IJsonTypeInfoResolver Json => PersonalDataJson.Default;
 
     public void Describe(ExaminedTypes types) => types.Add(typeof(DataSubjectForgotten), isIdentity: true);

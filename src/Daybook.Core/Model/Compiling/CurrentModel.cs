@@ -7,6 +7,9 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     private volatile BookModel _now = first;
     private volatile BookNaming? _naming;
 
+    /// <summary>Raised after <see cref="Now"/> was set.</summary>
+    public event Action? Changed;
+
     /// <summary>What the program itself has registered. Other processes of the book have the same.</summary>
     public BookModel First { get; } = first;
 
@@ -20,6 +23,7 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
         {
             lock (_gate)
                 _now = Following(value, _naming);
+            Changed?.Invoke();
         }
     }
 

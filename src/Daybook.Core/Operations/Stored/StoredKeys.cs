@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Subjects;
 
@@ -67,8 +68,8 @@ internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, Ke
     private async Task<Dictionary<string, DateTimeOffset>> ErasuresAsync(CancellationToken cancellationToken)
     {
         var erasures = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
-        var record = await book.Coordinator.ReadAsync(CheckRecords.Keys, cancellationToken).ConfigureAwait(false);
-        foreach (var erased in CheckRecords.Parse(record, CheckJson.Default.KeyWitnesses)?.Erased ?? [])
+        var record = await book.Coordinator.ReadAsync(BookKeys.KeysCheck, cancellationToken).ConfigureAwait(false);
+        foreach (var erased in CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses)?.Erased ?? [])
             erasures[erased.Subject] = erased.At;
         var own = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).OwnStreamOf(partition!.Id);
         try

@@ -14,6 +14,10 @@ internal sealed class PersonalEvents(EventCodec codec, IEnumerable<PersonalType>
 
     public SubjectKeyRing? Keys => keys;
 
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has no key store.</exception>
+    public SubjectKeyRing RequiredKeys => keys ?? throw new DaybookException(ErrorCode.InvalidArgument,
+        "The book has no store for the keys of data subjects; choose one with UseSubjectKeys.");
+
     public IReadOnlyCollection<PersonalType> Types => _types.Values;
 
     /// <summary>Protects the personal data that is stored outside events; null in a book that has none.</summary>

@@ -1,6 +1,6 @@
 using Daybook.Core.Model;
 
-namespace Daybook.Testing.Releases;
+namespace Daybook.Core.Operations;
 
 /// <summary>Finds the stored events that a release would read with another meaning.</summary>
 /// <param name="model">The program's types.</param>
@@ -14,8 +14,8 @@ internal sealed class StoredShapes(BookModel model, ShapePlan plan)
     private readonly HashSet<TypeShape> _reported = [];
 
     /// <summary>The remaining types that would keep the book from opening.</summary>
-    public IEnumerable<StoredEventFailure> WithoutEvents => _errors.Where(error => !_reported.Contains(error.Key))
-        .Select(error => new StoredEventFailure(error.Key.Name, default, default, error.Value));
+    public IEnumerable<ReleaseFailure> WithoutEvents => _errors.Where(error => !_reported.Contains(error.Key))
+        .Select(error => new ReleaseFailure(error.Key.Name, default, default, error.Value));
 
     /// <returns>Null if the event keeps its meaning, as far as is known.</returns>
     public string? ErrorOf(RecordedEvent recorded)

@@ -4,7 +4,7 @@ using Daybook.Core.Model;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>An open book as its checks read it: through the owners of its partitions, wherever they run.</summary>
 /// <param name="Models">What is registered.</param>
@@ -21,7 +21,7 @@ internal sealed record CheckedBook(
     /// <summary>Where the checks leave what they find.</summary>
     public CheckFindings Findings { get; init; } = new();
 
-    private IEnumerable<PartitionId> All => Enumerable.Range(0, Partitions.Map.Count).Select(number => new PartitionId(number));
+    public IEnumerable<PartitionId> All => Enumerable.Range(0, Partitions.Map.Count).Select(number => new PartitionId(number));
 
     /// <summary>The streams of a category.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: an owner has changed meanwhile.</exception>
@@ -60,30 +60,5 @@ internal sealed record CheckedBook(
                 next = batch.Next;
             }
         }
-    }
-
-    /// <summary>The subjects that the book has recorded as forgotten. Truncation removes such a record only after all the events about
-    /// the subject in the same partition.</summary>
-    public async Task<Dictionary<string, DateTimeOffset>> ForgottenAsync(CancellationToken cancellationToken)
-    {
-        var forgotten = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
-        foreach (var partition in All)
-        {
-            try
-            {
-                var own = Partitions.Map.OwnStreamOf(partition);
-                await foreach (var e in Partitions.ReadEventsAsync(own, null, ReadDirection.Backwards, cancellationToken)
-                    .ConfigureAwait(false))
-                {
-                    if (e.Type == DataSubjectForgotten.Type && Models.Now.Codec.Read(e.Type, e.Data.Span) is DataSubjectForgotten found)
-                        forgotten[found.Subject] = found.At;
-                }
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-            {
-                // The rest of the stream is gone.
-            }
-        }
-        return forgotten;
     }
 }

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Model;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>Finds the claims that are named by a personal value itself. 0.1.0 wrote those, and so does a release that does not mark the
 /// data yet. Forgetting the person does not change them.</summary>

@@ -2,7 +2,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Microsoft.Extensions.Logging;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>Checks the types of a release against the shapes that the book has recorded, and records the new ones.</summary>
 /// <param name="storage">The store of the book.</param>

@@ -1,8 +1,7 @@
-using Daybook.Core.Features;
 using Daybook.Core.Partition;
 using Daybook.Scheduling;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// Learns whom other processes have forgotten, and then forgets the keys and states that this one has. If the key store does not answer for
@@ -18,11 +17,18 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
     public static readonly TimeSpan Bound = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
 
     private int _seen;
 
-    public async Task RunAsync(CancellationToken stopping)
+    /// <summary>The background work; null if no other process can erase a key that this one uses.</summary>
+    public static BackgroundWork? Following(CheckedBook book, PartitionRouter router) =>
+        (book.Models.First.Codec.Transforms || book.Models.MayChange)
+        && book.Models.First.Codec.Personal.Keys is { Store.IsShared: true } keys
+            ? new(new ForgottenSubjects(keys, router, book.Scheduler, book.Time).RunAsync, book.Scheduler)
+            : null;
+
+    private async Task RunAsync(CancellationToken stopping)
     {
         await scheduler.YieldAsync().ConfigureAwait(false);
         for (var known = time.GetTimestamp(); !stopping.IsCancellationRequested;)
@@ -30,7 +36,7 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
             var asked = time.GetTimestamp();
             if (await TryFollowAsync(stopping).ConfigureAwait(false))
                 known = asked;
-            else if (time.GetElapsedTime(known) + s_interval + s_patience > Bound)
+            else if (time.GetElapsedTime(known) + s_interval + s_timeout > Bound)
             {
                 keys.Clear();
                 router.ForgetPersonalData();
@@ -43,7 +49,7 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
     {
         try
         {
-            var forgotten = await keys.Store.ForgottenAsync(_seen, stopping).AsTask().WaitAsync(s_patience, time,
+            var forgotten = await keys.Store.ForgottenAsync(_seen, stopping).AsTask().WaitAsync(s_timeout, time,
                 stopping).ConfigureAwait(false);
             if (forgotten.Count > 0)
             {

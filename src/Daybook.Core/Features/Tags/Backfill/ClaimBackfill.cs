@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Modeling;
 using Daybook.Core.Partition;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// Writes the missing claims of unique values while the book is in use. It locks no aggregate: if a value changes before its claim is
@@ -27,8 +26,18 @@ internal sealed class ClaimBackfill(CheckedBook book)
                 await Task.WhenAll(some.Select(stream => FillAsync(aggregate, stream, cancellationToken))).ConfigureAwait(false);
         }
         var result = new UniqueBackfill(_claimed, [.. _conflicts.OrderBy(conflict => conflict.Aggregate)]);
-        book.Findings.Backfilled(result.Conflicts);
+        Report(book, result.Conflicts);
         return result;
+    }
+
+    /// <summary>Replaces the conflicts that the health check shows.</summary>
+    public static void Report(CheckedBook book, IReadOnlyList<UniqueConflict> conflicts)
+    {
+        var problem = conflicts is [var first, ..]
+            ? $"have {conflicts.Count} conflicts. Resolve them, then call BackfillUniqueValuesAsync in this process or restart it. " +
+                $"The first: {first.Message}"
+            : null;
+        book.Findings.Report("unique values", () => problem);
     }
 
     private async Task FillAsync(AggregateModel aggregate, StreamId stream, CancellationToken cancellationToken)

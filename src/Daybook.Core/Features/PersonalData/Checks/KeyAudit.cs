@@ -1,7 +1,6 @@
-using Daybook.Core.Features;
 using Daybook.Subjects;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>Reads all events of a book, and tries the stored key of each data subject on the first event or timer about it.</summary>
 /// <param name="store">The key store.</param>
@@ -23,6 +22,41 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
 
     /// <summary>Whether keys are missing and none is right: the store is empty, or belongs to another book.</summary>
     public bool IsForeign => Lost.Count > 0 && _lastRight is null;
+
+    /// <summary>The subjects that the book has recorded as forgotten. Truncation removes such a record only after all the events about
+    /// the subject in the same partition.</summary>
+    public static async Task<Dictionary<string, DateTimeOffset>> ForgottenAsync(CheckedBook book, CancellationToken cancellationToken)
+    {
+        var forgotten = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
+        foreach (var partition in book.All)
+        {
+            try
+            {
+                var own = book.Partitions.Map.OwnStreamOf(partition);
+                await foreach (var e in book.Partitions.ReadEventsAsync(own, null, ReadDirection.Backwards, cancellationToken)
+                    .ConfigureAwait(false))
+                {
+                    if (e.Type == DataSubjectForgotten.Type
+                        && book.Models.Now.Codec.Read(e.Type, e.Data.Span) is DataSubjectForgotten found)
+                        forgotten[found.Subject] = found.At;
+                }
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+            {
+                // The rest of the stream is gone.
+            }
+        }
+        return forgotten;
+    }
+
+    /// <summary>Audits a book, and lists the subjects whose keys are lost.</summary>
+    public static async Task<StreamId[]> FindLostAsync(CheckedBook book, CancellationToken cancellationToken)
+    {
+        var store = book.Models.Now.Codec.Personal.RequiredKeys.Store;
+        var audit = new KeyAudit(store, (await ForgottenAsync(book, cancellationToken).ConfigureAwait(false)).ContainsKey);
+        await audit.RunAsync(book, cancellationToken).ConfigureAwait(false);
+        return [.. audit.Lost.Order(StringComparer.Ordinal).Select(subject => new StreamId(subject))];
+    }
 
     public async Task RunAsync(CheckedBook book, CancellationToken cancellationToken)
     {

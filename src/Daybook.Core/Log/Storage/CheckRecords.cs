@@ -1,10 +1,8 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Daybook.Coordination;
-using Daybook.Core.Log;
 
-namespace Daybook;
+namespace Daybook.Core.Log;
 
 /// <summary>
 /// The coordination records that let a book skip a check that it has passed before. They are caches: a record that is missing, damaged or
@@ -13,12 +11,6 @@ namespace Daybook;
 internal static class CheckRecords
 {
     public const int Format = 1;
-
-    /// <summary>Holds <see cref="KeyWitnesses"/>.</summary>
-    public const string Keys = "checks/subject-keys";
-
-    /// <summary>Holds <see cref="BackfilledBuild"/>.</summary>
-    public const string Unique = "checks/unique-values";
 
     public static T? Parse<T>(CoordinationRecord? record, JsonTypeInfo<T> type)
         where T : class, ICheckRecord
@@ -69,14 +61,3 @@ internal interface ICheckRecord
     /// <summary>Checks what the deserializer does not, such as the elements of arrays.</summary>
     bool IsWhole() => true;
 }
-
-/// <summary>The build of the application for which every unique value has its claim.</summary>
-/// <param name="Format">The format of the record.</param>
-/// <param name="Build">A hash of the code that determines the values.</param>
-internal sealed record BackfilledBuild(int Format, string Build) : ICheckRecord;
-
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(BackfilledBuild))]
-[JsonSerializable(typeof(KeyWitnesses))]
-internal sealed partial class CheckJson : JsonSerializerContext;

@@ -1,6 +1,6 @@
 using Daybook.Core.Model;
 
-namespace Daybook.Testing.Releases;
+namespace Daybook.Core.Operations;
 
 /// <summary>Folds the events of a book, stream by stream, in the order of their partitions.</summary>
 /// <param name="model">The program's types.</param>
@@ -13,10 +13,10 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
     // by stream, an event after or beside those that are not among all events
     private readonly Dictionary<StreamId, RecordedEvent> _incomplete = [];
     private readonly HashSet<StreamId> _unfoldable = [];
-    private readonly List<StoredEventFailure> _failures = [];
+    private readonly List<ReleaseFailure> _failures = [];
     private PartitionId _partition;
 
-    public IReadOnlyList<StoredEventFailure> Failures => _failures;
+    public IReadOnlyList<ReleaseFailure> Failures => _failures;
 
     public void Add(RecordedEvent recorded)
     {
@@ -75,7 +75,7 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
             return;
         foreach (var stream in tags.Where(tag => !IsThere(tag)).Select(tag => tag.Stream.Value))
         {
-            _failures.Add(new StoredEventFailure(recorded.Type, recorded.Stream, recorded.Version,
+            _failures.Add(new ReleaseFailure(recorded.Type, recorded.Stream, recorded.Version,
                 $"It was recorded before its type had the tag that makes it an event of '{stream}' too, and is not there. " +
                 "Leave the type as it was, and give the tag to a new one."));
         }
@@ -115,7 +115,7 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
     {
         _unfolded.Add(recorded.Stream);
         _unfoldable.Add(recorded.Stream);
-        _failures.Add(new StoredEventFailure(recorded.Type, recorded.Stream, recorded.Version, error));
+        _failures.Add(new ReleaseFailure(recorded.Type, recorded.Stream, recorded.Version, error));
     }
 
     private void Fold(AggregateModel aggregate, RecordedEvent recorded)

@@ -1,6 +1,7 @@
 using Daybook.Core.Model;
+using Microsoft.Extensions.Logging;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>A state that has lost its streams, because its category has changed.</summary>
 /// <param name="Event">An event under the old category that the state takes.</param>
@@ -11,9 +12,21 @@ internal sealed record RenamedState(RecordedEvent Event, string Message);
 /// Finds a state whose class was renamed without keeping its category, so that all its aggregates seem to be new. It is a state that came
 /// with a later release, has no streams, and takes the events of a recorded category that no state has any more.
 /// </summary>
-internal static class RenamedStates
+internal sealed partial class RenamedStates(CheckedBook book, ILogger logger) : IOpeningCheck
 {
     private const int Sampled = 16;
+
+    public DaybookException? Refusal { get; private set; }
+
+    public async Task<bool> RunAsync(CancellationToken cancellationToken)
+    {
+        if (!book.Models.Now.Shapes.IsTrial && await FindAsync(book, cancellationToken).ConfigureAwait(false) is { } renamed)
+        {
+            LogRenamed(logger, renamed.Message);
+            Refusal = new DaybookException(ErrorCode.InvalidArgument, renamed.Message);
+        }
+        return true;
+    }
 
     public static async Task<RenamedState?> FindAsync(CheckedBook book, CancellationToken cancellationToken)
     {
@@ -62,4 +75,7 @@ internal static class RenamedStates
         }
         return null;
     }
+
+    [LoggerMessage(1230, LogLevel.Error, "A state does not find its aggregates: {Finding}")]
+    private static partial void LogRenamed(ILogger logger, string finding);
 }

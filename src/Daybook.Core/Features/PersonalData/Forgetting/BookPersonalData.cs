@@ -1,39 +1,33 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using Daybook.Core.Features;
-using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Reactions;
-using Daybook.Scheduling;
 using Daybook.Subjects;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>Forgets data subjects of a book.</summary>
 /// <param name="book">The book.</param>
-/// <param name="models">Its event types.</param>
-/// <param name="router">Its partitions.</param>
-/// <param name="scheduler">Runs what waits.</param>
-/// <param name="time">The clock.</param>
-internal sealed class BookPersonalData(Book book, CurrentModel models, PartitionRouter router, Scheduler scheduler,
-    TimeProvider time) : IPersonalData
+/// <param name="streams">Reads its events.</param>
+/// <param name="recorder">Records events in its partitions.</param>
+/// <param name="router">The partitions that are owned here.</param>
+internal sealed class BookPersonalData(CheckedBook book, IEventStore streams, IReactingBook recorder, PartitionRouter router)
+    : IPersonalData
 {
-    private SubjectKeyRing Keys => models.Now.Codec.Personal.Keys ?? throw new DaybookException(ErrorCode.InvalidArgument,
-        "The book has no store for the keys of data subjects; choose one with UseSubjectKeys.");
+    private SubjectKeyRing Keys => book.Models.Now.Codec.Personal.RequiredKeys;
 
     public async ValueTask<ForgottenSubject> ForgetAsync(StreamId subject, CancellationToken cancellationToken = default)
     {
         RequestCheck.Stream(subject);
-        var forgotten = await Keys.EraseAsync(subject.Value, time.GetUtcNow(), cancellationToken).ConfigureAwait(false);
+        var forgotten = await Keys.EraseAsync(subject.Value, book.Time.GetUtcNow(), cancellationToken).ConfigureAwait(false);
         Keys.Forget([forgotten]);
         router.ForgetPersonalData();
         if (Keys.Store.IsShared)
             // until all others have done the same
-            await scheduler.DelayAsync(ForgottenSubjects.Bound, time, cancellationToken).ConfigureAwait(false);
+            await book.Scheduler.DelayAsync(ForgottenSubjects.Bound, book.Time, cancellationToken).ConfigureAwait(false);
         try
         {
-            var partitions = Enumerable.Range(0, router.Map.Count)
-                .Select(i => RecordAsync(new PartitionId(i), forgotten, cancellationToken));
+            var partitions = book.All.Select(partition => RecordAsync(partition, forgotten, cancellationToken));
             return new ForgottenSubject(subject, forgotten.ForgottenAt!.Value, await Task.WhenAll(partitions).ConfigureAwait(false));
         }
         catch (DaybookException e)
@@ -51,17 +45,17 @@ internal sealed class BookPersonalData(Book book, CurrentModel models, Partition
         await Keys.LoadAsync([subject.Value], cancellationToken).ConfigureAwait(false);
         var state = Keys.Find(subject.Value)?.ForgottenAt is null ? PersonalDataState.Encrypted : PersonalDataState.Erased;
         var aggregates = new HashSet<StreamId> { subject };
-        await foreach (var read in book.Streams.ReadAllAsync(cancellationToken: cancellationToken).ConfigureAwait(false))
+        await foreach (var read in streams.ReadAllAsync(cancellationToken: cancellationToken).ConfigureAwait(false))
         {
             if (SealedBody.IsAbout(subject.Value, read.Recorded.Data.Span))
                 yield return new PersonalEvent(read.Recorded, state);
-            else if (models.Now.Codec.Personal.PlainSubjectsOf(read.Recorded).Contains(subject.Value))
+            else if (book.Models.Now.Codec.Personal.PlainSubjectsOf(read.Recorded).Contains(subject.Value))
                 yield return new PersonalEvent(read.Recorded, PersonalDataState.Plain);
             else
                 continue;
             aggregates.Add(read.Recorded.Stream);
         }
-        await foreach (var claim in ClearClaims.OfAsync(CheckedStart.StoredOf(book), aggregates, cancellationToken).ConfigureAwait(false))
+        await foreach (var claim in ClearClaims.OfAsync(book, aggregates, cancellationToken).ConfigureAwait(false))
             yield return new PersonalEvent(claim, PersonalDataState.Plain);
     }
 
@@ -70,7 +64,7 @@ internal sealed class BookPersonalData(Book book, CurrentModel models, Partition
         var at = forgotten.ForgottenAt!.Value;
         var id = CommandId.From("daybook.forgotten",
             string.Create(CultureInfo.InvariantCulture, $"{partition.Value}/{at.UtcTicks}/{forgotten.Subject}"));
-        var outcome = await ((IReactingBook)book).RecordAsync(partition, new DataSubjectForgotten(forgotten.Subject, at), id,
+        var outcome = await recorder.RecordAsync(partition, new DataSubjectForgotten(forgotten.Subject, at), id,
             cancellationToken).ConfigureAwait(false);
         return outcome is Outcome.Accepted accepted
             ? accepted.Position

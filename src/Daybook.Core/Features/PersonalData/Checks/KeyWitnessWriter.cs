@@ -1,7 +1,8 @@
+using Daybook.Core.Log;
 using Daybook.Scheduling;
 using Daybook.Subjects;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>Adds the changes of a key store to the book's <see cref="KeyWitnesses"/>. Changes that arrive during a write share the next
 /// one.</summary>
@@ -40,8 +41,8 @@ internal sealed class KeyWitnessWriter(CheckedBook book)
     {
         byte[]? written = null;
         await CheckRecords.ChangeAsync(
-            await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false), CheckRecords.Keys,
-            record => written = (CheckRecords.Parse(record, CheckJson.Default.KeyWitnesses) ?? (_mayCreate ? KeyWitnesses.None : null))
+            await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false), BookKeys.KeysCheck,
+            record => written = (CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses) ?? (_mayCreate ? KeyWitnesses.None : null))
                 ?.With(changes).ToBytes(),
             cancellationToken).ConfigureAwait(false);
         return written is not null;

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Features;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Subjects;
 using Microsoft.Extensions.Logging;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>
 /// Checks that a key store is the book's own and is up to date. Usually the <see cref="KeyWitnesses"/> prove that with one lookup.
@@ -14,54 +15,69 @@ namespace Daybook;
 /// <param name="keys">Its keys.</param>
 /// <param name="logger">Where findings go.</param>
 /// <param name="closing">Cancelled when the book is closed.</param>
-internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing keys, ILogger logger, CancellationToken closing) : IKeyGuard
+internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing keys, ILogger logger, CancellationToken closing)
+    : IOpeningCheck, IKeyGuard, IAsyncDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
     private readonly KeyWitnessWriter _witnesses = new(book);
     private readonly ConcurrentDictionary<string, SubjectKey> _erasures = new(StringComparer.Ordinal);
     private volatile HashSet<string> _lost = [];
     private volatile DaybookException? _refusal;
+    private volatile MissingKeys? _missing;
     private Task<bool>? _loading;
     private Task? _creating;
 
     /// <summary>Whether the book may be used although the store has none of its keys.</summary>
-    public bool MayLackKeys { get; init; }
+    private bool MayLackKeys { get; init; }
 
-    /// <summary>Why the book must not be used with this store; null if it may, or if that is not known yet.</summary>
     public DaybookException? Refusal => _refusal;
 
     private bool IsNeeded => book.Models.Now.Codec.Transforms;
 
-    /// <summary>Runs the check, or joins the run in progress. After a failure, the next call runs it again.</summary>
-    public Task RunAsync()
+    /// <summary>Guards the keys of a book until it is disposed; null for a book without a key store.</summary>
+    public static KeyStoreCheck? Attach(CheckedBook book, bool mayLackKeys, ILogger logger, CancellationToken closing)
     {
-        lock (_lock)
-            return !IsNeeded ? Task.CompletedTask : _creating is { IsFaulted: false } running ? running : _creating = CheckAsync();
+        if (book.Models.First.Codec.Personal.Keys is not { } keys)
+            return null;
+        var check = new KeyStoreCheck(book, keys, logger, closing) { MayLackKeys = mayLackKeys };
+        keys.Attach(check);
+        return check;
+    }
+
+    public string? InputOf(BookModel model) => model.Codec.Transforms ? "personal data" : null;
+
+    public async Task<bool> RunAsync(CancellationToken cancellationToken)
+    {
+        await JoinAsync().ConfigureAwait(false);
+        return _refusal is null;
     }
 
     /// <summary>Waits for the run in progress, after the book has begun to close.</summary>
-    public async Task EndAsync() =>
+    public async ValueTask DisposeAsync()
+    {
         await Task.WhenAll(_loading ?? Task.CompletedTask, _creating ?? Task.CompletedTask)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        keys.Detach(this);
+    }
 
     public ValueTask BeforeLoadingAsync(CancellationToken cancellationToken) =>
         IsNeeded ? WaitAsync(IsCurrentAsync(), cancellationToken) : default;
 
-    public ValueTask BeforeCreatingAsync(CancellationToken cancellationToken) => WaitAsync(RunAsync(), cancellationToken);
+    public ValueTask BeforeCreatingAsync(CancellationToken cancellationToken) => WaitAsync(JoinAsync(), cancellationToken);
 
     public SubjectKey? ErasureOf(string subject) => _erasures.GetValueOrDefault(subject);
 
     public bool IsLost(string subject) => _refusal is not null || _lost.Contains(subject);
 
-    public void Forgotten(string subject) => book.Findings.Forgotten(subject);
+    public void Forgotten(string subject) => _missing?.Forgotten(subject);
 
     public async Task NoteAsync(IReadOnlyList<SubjectKey> changed)
     {
         try
         {
-            await _witnesses.AddAsync(changed, closing).WaitAsync(s_patience, book.Time, closing).ConfigureAwait(false);
+            await _witnesses.AddAsync(changed, closing).WaitAsync(s_timeout, book.Time, closing).ConfigureAwait(false);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -70,11 +86,18 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
         }
     }
 
+    /// <summary>Runs the check, or joins the run in progress. After a failure, the next call runs it again.</summary>
+    private Task JoinAsync()
+    {
+        lock (_lock)
+            return !IsNeeded ? Task.CompletedTask : _creating is { IsFaulted: false } running ? running : _creating = CheckAsync();
+    }
+
     private async ValueTask WaitAsync(Task step, CancellationToken cancellationToken)
     {
         try
         {
-            await step.WaitAsync(s_patience, book.Time, cancellationToken).ConfigureAwait(false);
+            await step.WaitAsync(s_timeout, book.Time, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException) when (!step.IsFaulted)
         {
@@ -93,11 +116,11 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
     {
         await book.Scheduler.YieldAsync().ConfigureAwait(false);
         var coordinator = await book.CoordinatorAsync(closing).ConfigureAwait(false);
-        var record = await coordinator.ReadAsync(CheckRecords.Keys, closing).ConfigureAwait(false);
-        var witnesses = CheckRecords.Parse(record, CheckJson.Default.KeyWitnesses);
+        var record = await coordinator.ReadAsync(BookKeys.KeysCheck, closing).ConfigureAwait(false);
+        var witnesses = CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses);
         if (witnesses is not null && await witnesses.AreInAsync(keys.Store, closing).WaitAsync(closing).ConfigureAwait(false))
             return true;
-        var forgotten = await book.ForgottenAsync(closing).ConfigureAwait(false);
+        var forgotten = await KeyAudit.ForgottenAsync(book, closing).ConfigureAwait(false);
         foreach (var erased in witnesses?.Erased ?? [])
             forgotten.TryAdd(erased.Subject, erased.At);
         foreach (var some in forgotten.Keys.Chunk(1000))
@@ -120,7 +143,8 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
         var audit = new KeyAudit(keys.Store, _erasures.ContainsKey);
         await audit.RunAsync(book, closing).ConfigureAwait(false);
         _lost = audit.Lost;
-        book.Findings.KeysAreMissing(audit.Lost);
+        _missing = new MissingKeys(audit.Lost);
+        book.Findings.Report("key store", _missing.Problem);
         if (audit.Lost.Count > 0)
             LogLost(logger, audit.Lost.Count, MissingKeys.Describe(audit.Lost));
         if (audit.IsForeign && !MayLackKeys)
@@ -139,8 +163,8 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
             LogErasedAgain(logger, erasures.Length);
         // The claims of unique values depend on a key, which this store may lack.
         var coordinator = await book.CoordinatorAsync(closing).ConfigureAwait(false);
-        await CheckRecords.ChangeAsync(coordinator, CheckRecords.Unique, _ => null, closing).ConfigureAwait(false);
-        await CheckRecords.ChangeAsync(coordinator, CheckRecords.Keys, _ => null, closing).ConfigureAwait(false);
+        await CheckRecords.ChangeAsync(coordinator, BookKeys.UniqueCheck, _ => null, closing).ConfigureAwait(false);
+        await CheckRecords.ChangeAsync(coordinator, BookKeys.KeysCheck, _ => null, closing).ConfigureAwait(false);
         if (audit.Lost.Count > 0)
             return;
         _witnesses.AllowCreating();

@@ -2,7 +2,7 @@ using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 
-namespace Daybook.Testing.Releases;
+namespace Daybook.Core.Operations;
 
 /// <summary>Finds the pending timers whose commands a release cannot send. It reads each as the timer would.</summary>
 /// <param name="model">The program's types.</param>
@@ -11,17 +11,16 @@ internal sealed class StoredTimers(BookModel model)
     private readonly Dictionary<Guid, Pending> _pending = [];
 
     /// <summary>Call it after all events were added.</summary>
-    public async Task<List<StoredEventFailure>> FailuresAsync(CancellationToken cancellationToken)
+    public async Task<List<ReleaseFailure>> FailuresAsync(CancellationToken cancellationToken)
     {
-        var failures = new List<StoredEventFailure>();
+        var failures = new List<ReleaseFailure>();
         foreach (var (type, stream, version, timer) in _pending.Values.OrderBy(each => each.Stream).ThenBy(each => each.Version.Value))
         {
             try
             {
                 var binding = model.Names.Find(timer.Command);
                 var body = await SealedCommands.OpenAsync(
-                    model.Codec, ShapeStamp.OrFirst(timer.Body), command => command == binding.CommandType, cancellationToken)
-                    .ConfigureAwait(false);
+                    model.Codec, ShapeStamp.OrFirst(timer.Body), binding.CommandType, cancellationToken).ConfigureAwait(false);
                 binding.Accept(new CommandBody(body, model.Codec.Serializer));
             }
             catch (DaybookException e)

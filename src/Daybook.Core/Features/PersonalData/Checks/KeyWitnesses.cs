@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using System.Text.Json.Serialization;
+using Daybook.Core.Log;
 using Daybook.Subjects;
 
-namespace Daybook;
+namespace Daybook.Core.Features;
 
 /// <summary>The latest changes of a book's key store. A store that has them all is the book's own, and is not an older copy.</summary>
 /// <param name="Format">The format of the record.</param>
@@ -36,7 +38,7 @@ internal sealed record KeyWitnesses(int Format, CreatedKey[] Created, ErasedKey[
             && Erased.All(erased => found[erased.Subject].Any(key => key.ForgottenAt is not null));
     }
 
-    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, CheckJson.Default.KeyWitnesses);
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, WitnessJson.Default.KeyWitnesses);
 
     private static string CheckOf(SubjectKey key) => Convert.ToHexStringLower(HMACSHA256.HashData(key.Key.Span, "daybook.check"u8), 0, 8);
 }
@@ -50,3 +52,8 @@ internal sealed record CreatedKey(string Subject, string Check);
 /// <param name="Subject">Its subject.</param>
 /// <param name="At">When.</param>
 internal sealed record ErasedKey(string Subject, DateTimeOffset At);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(KeyWitnesses))]
+internal sealed partial class WitnessJson : JsonSerializerContext;

@@ -1,0 +1,45 @@
+using Daybook.Core.Features;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>Finds out whether the code of a release can read an existing book.</summary>
+internal static class ReleaseCheck
+{
+    /// <param name="builder">The application's registrations, and a copy of the book.</param>
+    /// <param name="failure">Makes the caller's report from an event's type, stream and version, and the reason.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <exception cref="DaybookException">The book cannot be opened.</exception>
+    public static async Task<List<T>> RunAsync<T>(
+        DaybookBuilder builder, Func<string, StreamId, StreamVersion, string, T> failure, CancellationToken cancellationToken)
+    {
+        var isProjected = builder.Projections.Classes.Count > 0;
+        builder.Register(model => model.IsTrial = true);
+        var book = await builder.WithoutProjections().AllowMissingSubjectKeys().OpenAsync(cancellationToken: cancellationToken)
+            .ConfigureAwait(false);
+        await using var closing = book.ConfigureAwait(false);
+        var failures = await FindAsync(book, isProjected, cancellationToken).ConfigureAwait(false);
+        return failures.ConvertAll(found => failure(found.EventType, found.Stream, found.Version, found.Error));
+    }
+
+    private static async Task<List<ReleaseFailure>> FindAsync(Book book, bool isProjected, CancellationToken cancellationToken)
+    {
+        var (plan, _) = await new ShapeCheck(book.Storage.Value!, book.Model.Shapes).CompareAsync(cancellationToken).ConfigureAwait(false);
+        var (shapes, timers) = (new StoredShapes(book.Model, plan), new StoredTimers(book.Model));
+        var fold = new StoredFold(book.Model, isProjected, shapes.ErrorOf);
+        await foreach (var recorded in book.StoredEventsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            fold.Add(recorded);
+            timers.Add(recorded);
+        }
+        await fold.ReadIncompleteAsync(book, cancellationToken).ConfigureAwait(false);
+        var unique = await UniqueFailures.FindAsync(book, cancellationToken).ConfigureAwait(false);
+        var unsendable = await timers.FailuresAsync(cancellationToken).ConfigureAwait(false);
+        List<ReleaseFailure> failures = [.. fold.Failures, .. unsendable, .. shapes.WithoutEvents, .. unique];
+        if (await RenamedStates.FindAsync(book.Checked, cancellationToken).ConfigureAwait(false) is var (taken, message))
+            failures.Add(new(taken.Type, taken.Stream, taken.Version, message));
+        return failures;
+    }
+}
+
+/// <summary>A stored event that a release cannot read or fold, and why.</summary>
+internal sealed record ReleaseFailure(string EventType, StreamId Stream, StreamVersion Version, string Error);
