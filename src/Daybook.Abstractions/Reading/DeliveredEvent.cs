@@ -49,7 +49,7 @@ public sealed class DeliveredEvent
     private void Refuse(string reason, bool parks)
     {
         ArgumentNullException.ThrowIfNull(reason);
-        WholeText.Of(reason, "reason for refusing an event");
+        WellFormed.Check(reason, "The reason for refusing an event");
         lock (_lock)
         {
             if (!_isClosed)

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text.Json;
-using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook.Embedded.Sqlite;
@@ -26,7 +25,7 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
         _options = options;
         _form = new DocumentForm<TDocument>(options.Json);
         _fold = new DocumentFold<TDocument>(projection, code, _form);
-        Shapes = new(projection, new ContractShapes(options.Json).Of(typeof(TDocument)));
+        Shapes = new(projection, _form.RecordedShape, _form.ChangesSince);
         _table = SqliteSchema.TableOf(projection);
         _select = $"SELECT document, checksum FROM {_table} WHERE key = ?1";
         _upsert = $"INSERT INTO {_table} (key, document, checksum) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET document = " +

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Daybook.Core.Model;
 using Daybook.Projections;
 using Microsoft.Data.Sqlite;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook.Embedded.Sqlite;
@@ -9,11 +8,11 @@ namespace Daybook.Embedded.Sqlite;
 /// stop counting when the file is deleted. The table is optional, so earlier releases still open the file.
 /// </summary>
 /// <param name="projection">The version.</param>
-/// <param name="shape">The shape of its document type in the running code.</param>
-internal sealed class SqliteShapes(ProjectionId projection, Shape shape)
+/// <param name="text">The shape of its document type in the running code.</param>
+/// <param name="compare">Describes how the code is incompatible with recorded shapes; null if it is not.</param>
+internal sealed class SqliteShapes(ProjectionId projection, string text, Func<IEnumerable<string>, string?> compare)
 {
     private readonly string _table = SqliteSchema.TableOf(projection);
-    private readonly string _text = ShapeText.Of(shape);
 
     /// <summary>Compares the code with the stored documents. Their table must exist.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it would misread them.</exception>
@@ -22,11 +21,11 @@ internal sealed class SqliteShapes(ProjectionId projection, Shape shape)
         session.Execute(
             "CREATE TABLE IF NOT EXISTS daybook_shapes (name TEXT NOT NULL, shape TEXT NOT NULL, checksum INTEGER NOT NULL) STRICT");
         var recorded = IsEmpty(session) ? [] : Recorded(session);
-        if (recorded.Contains(_text))
+        if (recorded.Contains(text))
             return;
-        if (ShapeComparison.Of(recorded.Select(ShapeParser.TryParse).OfType<Shape>(), shape) is { Count: > 0 } changes)
+        if (compare(recorded) is { } changes)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The document type of projection {projection} does not match its stored documents. {ShapeChange.Join(changes)} Or " +
+                $"The document type of projection {projection} does not match its stored documents. {changes} Or " +
                 "raise the Version of the projection, which rebuilds it.");
     }
 
@@ -36,9 +35,9 @@ internal sealed class SqliteShapes(ProjectionId projection, Shape shape)
         Check(session);
         if (IsEmpty(session))
             Remove(session, _table);
-        if (!Recorded(session).Contains(_text))
-            session["INSERT INTO daybook_shapes VALUES (?1, ?2, ?3)"].Bind(1, _table).Bind(2, _text)
-                .Bind(3, SqliteChecksum.Of(_table, Encoding.UTF8.GetBytes(_text))).Run();
+        if (!Recorded(session).Contains(text))
+            session["INSERT INTO daybook_shapes VALUES (?1, ?2, ?3)"].Bind(1, _table).Bind(2, text)
+                .Bind(3, SqliteChecksum.Of(_table, Encoding.UTF8.GetBytes(text))).Run();
     }
 
     internal static void Remove(SqliteSession session, string table) =>

@@ -16,7 +16,7 @@ internal static class ProjectionShape
 
     internal static string Events(Type projection)
     {
-        var names = CodeReferences.TypesOf(projection)
+        var names = MentionedTypes.In(projection)
             .Select(t => t.GetCustomAttribute<EventTypeAttribute>()?.Name)
             .OfType<string>().Distinct().Order(StringComparer.Ordinal);
         return $"events {string.Join(", ", names)}";

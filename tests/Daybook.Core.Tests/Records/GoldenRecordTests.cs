@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Daybook.Coordination;
-using Daybook.Core.Consumers;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Memory;

@@ -40,6 +40,17 @@ public sealed class DocumentForm<TDocument>
         _runtimeTypes = new(json);
     }
 
+    /// <summary>The shape of the document type, for a sink to store next to the documents.</summary>
+    internal string RecordedShape => ShapeText.Of(Shape);
+
+    private Shape Shape => field ??= new ContractShapes(_info.Options).Of(typeof(TDocument));
+
+    /// <summary>Describes how the type would misread documents of the recorded shapes; null if it reads them all.</summary>
+    internal string? ChangesSince(IEnumerable<string> recorded) =>
+        ShapeComparison.Of(recorded.Select(ShapeParser.TryParse).OfType<Shape>(), Shape) is { Count: > 0 } changes
+            ? ShapeChange.Join(changes)
+            : null;
+
     private static JsonTypeInfo<TDocument> InfoIn(JsonSerializerOptions json)
     {
         try

@@ -58,8 +58,8 @@ internal sealed class MentionedEvents(Type? reader)
             Follow(step, depth);
         foreach (var parameter in method.GetParameters()) // an overload that is found at run time need not use its event
             Note(parameter.ParameterType);
-        _names.UnionWith(CodeReferences.TextsOf(method).Where(EngineEvents.Has));
-        foreach (var member in CodeReferences.WithTypes(method))
+        _names.UnionWith(CodeReader.TextsOf(method).Where(EngineEvents.Has));
+        foreach (var member in CodeReader.MembersOf(method, withTypes: true))
         {
             Note(member as Type ?? member.DeclaringType);
             foreach (var argument in member is MethodInfo { IsGenericMethod: true } generic ? generic.GetGenericArguments() : [])

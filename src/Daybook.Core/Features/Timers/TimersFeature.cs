@@ -30,7 +30,7 @@ internal sealed class TimersFeature : IModelFeature
         var commands = model.Bindings.ToDictionary(binding => binding.CommandType);
         codec.Schedule = model.HasTimers ? scheduled => Store(scheduled, commands) : Refuse;
         foreach (var aggregate in model.Aggregates)
-            aggregate.HasTimers = model.HasTimers;
+            aggregate.TrailingEvents = model.HasTimers ? EngineEvents.OfTimers : null;
     }
 
     /// <exception cref="DaybookException">No handler takes the command (<see cref="ErrorCode.UnknownType"/>), or it cannot be stored

@@ -49,8 +49,8 @@ internal sealed class AggregateModel
     /// <summary>Whether it folds events with personal data. Its states are then never stored, and forgotten when somebody is.</summary>
     public bool HoldsPersonalData { get; set; }
 
-    /// <summary>Whether the book runs timers, whose events may be in its streams.</summary>
-    public bool HasTimers { get; set; }
+    /// <summary>The stored names of events that a feature adds to its streams and readers do not see; null for none.</summary>
+    public IReadOnlySet<string>? TrailingEvents { get; set; }
 
     /// <summary>The default naming of the book that uses it; exact until that book is open.</summary>
     public KeyNaming Naming { get; private set; }

@@ -102,7 +102,8 @@ internal static class FoldCompiler
         return all.Any(other => other.Name is "Create" or "Apply" && WhyUnusable(other, state) is null
                 && other.GetParameters()[0].ParameterType == @event)
             || all.Concat(state.GetNestedTypes(All).SelectMany(Inherited)).Concat<MethodBase>(state.GetConstructors(All))
-                .Where(caller => caller != method).SelectMany(CodeReferences.Of).Any(method.HasSameMetadataDefinitionAs);
+                .Where(caller => caller != method).SelectMany(caller => CodeReader.MembersOf(caller))
+                .Any(method.HasSameMetadataDefinitionAs);
     }
 
     private static string Signature(MethodInfo method) =>

@@ -33,7 +33,7 @@ internal sealed class LocalPartitionClient(
     public BookAgreement Agreement => agreement;
 
     public ValueTask<Outcome> SendAsync(WriteRequest request) =>
-        TrailingTimers.Concern(request) ? TrailingTimers.SendAsync(request, this, PostAsync) : PostAsync(request);
+        TrailingEvents.Concern(request) ? TrailingEvents.SendAsync(request, this, PostAsync) : PostAsync(request);
 
     public ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
         AskAsync(partition, new OutcomeRequest(id), cancellationToken);

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Reflection.Metadata;
 
 namespace Daybook.Core.Model;
 
@@ -34,35 +35,33 @@ internal static class ConstructorProof
     {
         if (constructor.DeclaringType == typeof(object))
             return true;
-        if (constructor.GetMethodBody()?.GetILAsByteArray() is not { } code)
-            return false;
-        var generics = constructor.DeclaringType is { IsGenericType: true } type ? type.GetGenericArguments() : null;
-        var reader = new CodeReader(code, constructor.Module, generics);
         var stack = new Stack<int>();
-        while (reader.Next() is { } instruction)
+        foreach (var instruction in CodeReader.Read(constructor))
         {
-            switch (instruction.Kind)
+            switch (instruction.Code)
             {
-                case CodeKind.Nothing:
+                case >= ILOpCode.Ldarg_0 and <= ILOpCode.Ldarg_3 when instruction.Code - ILOpCode.Ldarg_0 < arguments.Length:
+                    stack.Push(arguments[instruction.Code - ILOpCode.Ldarg_0]);
                     break;
-                case CodeKind.Argument when instruction.Operand < arguments.Length:
+                case ILOpCode.Ldarg_s when instruction.Operand < arguments.Length:
                     stack.Push(arguments[instruction.Operand]);
                     break;
-                case CodeKind.Constant:
+                case (>= ILOpCode.Ldnull and <= ILOpCode.Ldc_r8) or ILOpCode.Ldstr:
                     stack.Push(Constant);
                     break;
-                case CodeKind.Store when stack.Count == 2 && instruction.Member is FieldInfo field:
+                case ILOpCode.Stfld when stack.Count == 2 && CodeReader.Resolve(constructor, instruction) is FieldInfo field:
                     stores[(field.Module, field.MetadataToken)] = stack.Pop();
                     if (stack.Pop() != This)
                         return false;
                     break;
-                case CodeKind.Call when instruction.Member is ConstructorInfo called && stack.Count == called.GetParameters().Length + 1:
+                case ILOpCode.Call when CodeReader.Resolve(constructor, instruction) is ConstructorInfo called
+                    && stack.Count == called.GetParameters().Length + 1:
                     var passed = stack.Reverse().ToArray();
                     stack.Clear();
                     if (passed[0] != This || !Run(called, passed, stores))
                         return false;
                     break;
-                case CodeKind.Return:
+                case ILOpCode.Ret:
                     return true;
                 default:
                     return false;

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 
@@ -11,6 +12,9 @@ namespace Daybook.Core.Model;
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal static class DerivedProperty
 {
+    private const BindingFlags Declared =
+        BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
+
     private const BindingFlags Instance = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
 
     /// <summary>Whether a field of a class belongs to such a property.</summary>
@@ -25,14 +29,14 @@ internal static class DerivedProperty
     /// <summary>A <c>with</c> expression copies the property while it changes the arguments, so no code may call a setter.</summary>
     private static bool NeverChanges(Type type) =>
         StoredMembers.Fields(type).All(field => field.IsInitOnly)
-        && !type.GetProperties(Instance).Any(property => property.SetMethod is { } setter && CodeReferences.MayBeCalled(setter));
+        && !type.GetProperties(Instance).Any(property => property.SetMethod is { } setter && MayBeCalled(setter));
 
     private static bool IsCopy(ConstructorInfo constructor) =>
         !constructor.IsPublic && constructor.GetParameters() is [var only] && only.ParameterType == constructor.DeclaringType;
 
     /// <summary>False for code that reads a static field or property, such as a counter or the clock, or makes an id.</summary>
     private static bool UsesArgumentsAlone(MethodBase method, HashSet<MethodBase> seen) =>
-        !seen.Add(method) || CodeReferences.Of(method).All(member => member switch
+        !seen.Add(method) || CodeReader.MembersOf(method).All(member => member switch
         {
             FieldInfo field => !field.IsStatic || (field.IsInitOnly && KnownTypes.IsOfFramework(field.DeclaringType!)),
             MethodBase called when called.DeclaringType is not { } type || !KnownTypes.IsOfFramework(type) =>
@@ -45,4 +49,22 @@ internal static class DerivedProperty
         ofFramework.DeclaringType is { Namespace: "System" or "System.Runtime.CompilerServices" } type
         && type != typeof(Random) && type != typeof(Guid) && type != typeof(Environment) && ofFramework.Name != nameof(GetHashCode)
         && !(ofFramework.IsStatic && ofFramework.GetParameters().Length == 0);
+
+    /// <summary>Whether code in the method's own assembly may call it. True when that cannot be ruled out.</summary>
+    private static bool MayBeCalled(MethodInfo method)
+    {
+        if (method.IsVirtual || method.DeclaringType!.IsGenericType)
+            return true; // calls name it by other tokens
+        var token = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(token, method.MetadataToken);
+        try
+        {
+            return method.Module.GetTypes().SelectMany(type => type.GetMethods(Declared).Concat<MethodBase>(type.GetConstructors(Declared)))
+                .Any(caller => (caller.GetMethodBody()?.GetILAsByteArray() ?? []).AsSpan().IndexOf(token) >= 0);
+        }
+        catch (Exception e) when (e is ReflectionTypeLoadException or TypeLoadException or IOException)
+        {
+            return true;
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Reflection.Metadata;
 using System.Runtime.CompilerServices;
 
 namespace Daybook.Core.Model;
@@ -19,20 +20,11 @@ internal static class PlainGetter
             return null;
         if (getter.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false))
             return type.GetField($"<{property.Name}>k__BackingField", Declared);
-        if (getter.GetMethodBody()?.GetILAsByteArray() is not { } code)
-            return null;
-        var reader = new CodeReader(code, getter.Module, type.IsGenericType ? type.GetGenericArguments() : null);
-        return Next(reader) is { Kind: CodeKind.Argument, Operand: 0 } && Next(reader) is { Kind: CodeKind.Load, Member: FieldInfo field }
-            && reader.OnlyReturnIsLeft()
-            ? field
-            : null;
+        return CodeReader.Read(getter).ToArray() is [{ Code: ILOpCode.Ldarg_0 }, { Code: ILOpCode.Ldfld } load, .. var rest]
+            && OnlyReturns(rest) ? (FieldInfo)CodeReader.Resolve(getter, load) : null;
     }
 
-    private static Instruction? Next(CodeReader reader)
-    {
-        var next = reader.Next();
-        while (next is { Kind: CodeKind.Nothing })
-            next = reader.Next();
-        return next;
-    }
+    /// <summary>Whether code returns what is on the stack: directly, or through a local as in a debug build.</summary>
+    private static bool OnlyReturns(Instruction[] code) => code is [{ Code: ILOpCode.Ret }]
+        or [{ Code: ILOpCode.Stloc_0 }, { Code: ILOpCode.Br_s, Operand: 0 }, { Code: ILOpCode.Ldloc_0 }, { Code: ILOpCode.Ret }];
 }

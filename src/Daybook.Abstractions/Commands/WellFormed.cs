@@ -1,4 +1,4 @@
-namespace Daybook.Core.Model;
+namespace Daybook;
 
 /// <summary>Refuses text that UTF-8 cannot hold: stored, two such texts would become one.</summary>
 internal static class WellFormed
