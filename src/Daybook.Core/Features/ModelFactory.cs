@@ -5,7 +5,8 @@ namespace Daybook.Core.Features;
 /// <summary>Creates models that have the engine's features. A new <see cref="IModelFeature"/> is listed here.</summary>
 internal static class ModelFactory
 {
-    public static BookModelBuilder NewBuilder() => new(new TimersFeature(), new PersonalDataFeature());
+    public static BookModelBuilder NewBuilder() =>
+        new(new TagsFeature(), new TimersFeature(), new PersonalDataFeature(), new UniqueValuesFeature());
 
     /// <summary>Builds a model from registrations.</summary>
     /// <exception cref="DaybookException">One is wrong, or they do not fit together; the message names type, member or method.</exception>

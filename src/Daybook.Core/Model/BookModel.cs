@@ -5,7 +5,7 @@ namespace Daybook.Core.Model;
 /// <summary>Everything registered with a book, compiled and checked; never changes while it runs.</summary>
 /// <param name="commands">The handlers by the type of their command.</param>
 /// <param name="aggregates">The aggregates by the type of their state.</param>
-/// <param name="values">Those that the engine keeps for unique values.</param>
+/// <param name="values">The aggregates that features keep for themselves.</param>
 /// <param name="codec">Reads and writes events.</param>
 /// <param name="shapes">See <see cref="Shapes"/>.</param>
 /// <param name="checksFolds">See <see cref="ChecksFolds"/>.</param>

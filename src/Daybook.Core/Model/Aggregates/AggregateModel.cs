@@ -40,11 +40,11 @@ internal sealed class AggregateModel
     /// <summary>Reads and writes the events: the codec of the model that the aggregate belongs to.</summary>
     public EventCodec Codec { get; private set; } = null!;
 
-    /// <summary>Finds the aggregates that events belong to by their tags; null in a book whose events have none.</summary>
-    public EventTags? Tags { get; private set; }
+    /// <summary>Routes the events of commands that name this aggregate first; null if they go only where they are emitted.</summary>
+    public IEventRouter? Router { get; set; }
 
-    /// <summary>What no two of the aggregates share; null for nothing.</summary>
-    public UniqueProperties? Unique { get; private set; }
+    /// <summary>Checks each decision that changes such an aggregate; null for none.</summary>
+    public IStateConstraint? Constraint { get; set; }
 
     /// <summary>Whether it folds events with personal data. Its states are then never stored, and forgotten when somebody is.</summary>
     public bool HoldsPersonalData { get; set; }
@@ -65,8 +65,7 @@ internal sealed class AggregateModel
     public IEnumerable<Type> Parameters => _creates.Parameters.Concat(_applies.Parameters).Distinct();
 
     /// <summary>Makes it part of a model.</summary>
-    public void Complete(StateForm form, EventCodec codec, EventTags? tags, UniqueProperties? unique) =>
-        (Form, Codec, Tags, Unique, Naming) = (form, codec, tags, unique, KeyNaming.Exact);
+    public void Complete(StateForm form, EventCodec codec) => (Form, Codec, Naming) = (form, codec, KeyNaming.Exact);
 
     /// <summary>Makes it follow the rules of a book that 0.1.0-preview created.</summary>
     public void FollowPreview() => (Naming, Form) = (KeyNaming.Preview, Form.KeepingComparers());

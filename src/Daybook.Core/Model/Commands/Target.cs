@@ -20,6 +20,15 @@ internal readonly record struct Target(StreamId Stream, AggregateModel Model, bo
     /// <summary>The text of its key.</summary>
     public ReadOnlySpan<char> Key => Stream.Value.AsSpan(Model.Category.Length + 1);
 
+    /// <summary>The index of a stream among targets; -1 if it is not there.</summary>
+    public static int IndexOf(StreamId stream, ReadOnlySpan<Target> targets)
+    {
+        var index = targets.Length - 1;
+        while (index >= 0 && targets[index].Stream != stream)
+            index--;
+        return index;
+    }
+
     /// <summary>Whether a key of a decision means this aggregate.</summary>
     public bool IsNamedBy(object key) => key is StreamId stream ? stream == Stream : Key.SequenceEqual(KeyText.Of(key, Naming));
 }

@@ -9,12 +9,10 @@ namespace Daybook.Core.Model;
 /// them by reflection, or the source generator has written their registration.</summary>
 internal sealed class BookModelBuilder
 {
-    /// <summary>Known where a state has unique values.</summary>
-    private static readonly Type[] s_ofValues = [typeof(ValueTaken), typeof(ValueFreed)];
-
     private readonly Dictionary<Type, CommandBinding> _commands = [];
     private readonly Dictionary<Type, object> _handlers = [];
     private readonly Dictionary<Type, AggregateModel> _aggregates = [];
+    private readonly HashSet<AggregateModel> _engineAggregates = [];
     private readonly Dictionary<string, Type> _events = new(StringComparer.Ordinal);
     private readonly HashSet<string> _ignored = new(StringComparer.Ordinal) { OperatorAction.Type };
     private readonly HashSet<Type> _unchanging = [];
@@ -43,7 +41,7 @@ internal sealed class BookModelBuilder
     public IServiceProvider? Services { get; set; }
 
     /// <summary>What is known of the types that are stored.</summary>
-    public ExaminedTypes Types { get; } = BookTypes.Examined();
+    public ExaminedTypes Types { get; } = new();
 
     /// <summary>The types of the commands that have a handler.</summary>
     public IEnumerable<Type> Commands => _commands.Keys;
@@ -142,6 +140,12 @@ internal sealed class BookModelBuilder
         _aggregates.Add(model.StateType, model);
     }
 
+    /// <summary>Adds an aggregate that a feature keeps for itself. Handlers and queries cannot name it.</summary>
+    public void AddEngineAggregate(AggregateModel model) => _engineAggregates.Add(model);
+
+    /// <summary>Whether states must have a method for an event type.</summary>
+    public bool ChangesState(Type type) => !_unchanging.Contains(type);
+
     public void AddEvent(Type type)
     {
         if (type.GetCustomAttribute<EventTypeAttribute>() is not { } named)
@@ -201,15 +205,9 @@ internal sealed class BookModelBuilder
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The events named '{both}' are ignored, but '{_events[both]}' is registered for them. Remove the type, or the call of " +
                 "Ignore.");
-        Serializer ??= new JsonEventSerializer([.. _json, BookJson.Default, .. _features.Select(feature => feature.Json)]);
-        if (TypeReflection.IsSupported)
-            AddTaggedStates();
+        Serializer ??= new JsonEventSerializer([.. _json, .. _features.Select(feature => feature.Json)]);
         foreach (var feature in _features)
             feature.AddTypes(this);
-        var values = _aggregates.Keys.Select(Types.UniqueOf).OfType<UniqueProperties>().SelectMany(properties => properties.Values)
-            .ToArray();
-        foreach (var type in values.Length == 0 ? [] : s_ofValues)
-            AddEvent(type);
         new ModelCheck(_aggregates.Values, _upcastTypes, _events.Values, Warnings).Run(_unchanging);
         var forms = new StoredForms(Serializer, Types.IsIdentity, WritesSnapshots, Warnings.Add);
         var results = _commands.Values.Select(command => command.Result).OfType<ResultForm>().ToArray();
@@ -219,11 +217,8 @@ internal sealed class BookModelBuilder
         var codec = CodecOf(forms);
         foreach (var feature in _features)
             feature.Compile(this, codec);
-        var tags = TagsOf(codec);
-        foreach (var aggregate in _aggregates.Values)
-            aggregate.Complete(forms.OfState(aggregate.StateType), codec, tags, Types.UniqueOf(aggregate.StateType));
-        foreach (var aggregate in values)
-            aggregate.Complete(forms.OfState(aggregate.StateType), codec, null, null);
+        foreach (var aggregate in _aggregates.Values.Concat(_engineAggregates))
+            aggregate.Complete(forms.OfState(aggregate.StateType), codec);
         foreach (var result in results)
             result.Complete(forms.OfState(result.Type));
         _preparations.Bind(_commands);
@@ -232,7 +227,7 @@ internal sealed class BookModelBuilder
         Warnings.AddLeftOut(_commands.ContainsKey);
         var shapes = new ShapeCompiler(Serializer, Shapes, _upcastTypes).Compile(_events, _aggregates.Values, _commands.Values)
             with { HasTimers = HasTimers, IsTrial = IsTrial };
-        return new(_commands, _aggregates, values, codec, shapes, ChecksFolds)
+        return new(_commands, _aggregates, _engineAggregates, codec, shapes, ChecksFolds)
         {
             Behaviors = [.. _behaviors], Warnings = Warnings, Features = _features,
         };
@@ -240,7 +235,7 @@ internal sealed class BookModelBuilder
 
     private EventCodec CodecOf(StoredForms forms)
     {
-        var types = _events.Select(e => new EventType(e.Key, e.Value, forms.IsIdentity(e.Value), !_unchanging.Contains(e.Value)));
+        var types = _events.Select(e => new EventType(e.Key, e.Value, forms.IsIdentity(e.Value), ChangesState(e.Value)));
         return new EventCodec(Serializer!, [.. types], _upcasts, _ignored) { Versions = EventVersions.Of(_upcastTypes) };
     }
 
@@ -250,39 +245,5 @@ internal sealed class BookModelBuilder
         while (_upcastTypes.TryGetValue(type, out var next) && next != type)
             type = next;
         return type;
-    }
-
-    /// <summary>Adds the states that events are tagged with and that no handler takes.</summary>
-    [RequiresUnreferencedCode(TypeReflection.Needed)]
-    [RequiresDynamicCode(TypeReflection.Needed)]
-    private void AddTaggedStates()
-    {
-        var seen = new HashSet<Type>();
-        while (_aggregates.Count > 0 && _events.Values.Where(seen.Add).ToArray() is not [] and var types)
-        {
-            foreach (var (type, tag) in types.SelectMany(type => Types.TagsOf(type).Select(tag => (type, tag))))
-            {
-                if (!_aggregates.Values.Any(aggregate => aggregate.Category == tag.Category)
-                    && TagInspector.StateOf(type, tag.Category) is { } state)
-                    this.AddAggregate(state);
-            }
-        }
-    }
-
-    private EventTags? TagsOf(EventCodec codec)
-    {
-        var readers = new TagCompiler(_aggregates.Values, _upcastTypes, _unchanging).Compile(_events.Values, Types);
-        foreach (var command in _commands.Values)
-        {
-            foreach (var (aggregate, count) in command.JoinedKeys)
-            {
-                if (!readers.Values.SelectMany(tags => tags).Any(tag => tag.Aggregate == aggregate && tag.Properties == count))
-                    throw new DaybookException(ErrorCode.InvalidArgument,
-                        $"The handler of '{command.CommandType}' asks for '{aggregate.StateType}' by {count} properties, and no event is " +
-                        $"tagged so. Mark the events of that state with [Tag(\"{aggregate.Category}\", …)] and {count} of their " +
-                        "properties.");
-            }
-        }
-        return readers.Count == 0 ? null : new EventTags(readers, codec);
     }
 }

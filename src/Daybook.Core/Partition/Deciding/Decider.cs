@@ -130,6 +130,10 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
             request.Extend(_plan.Missing);
             return verdict;
         }
+        catch (ValueRejectedException e)
+        {
+            return Verdict.Rejected(e.Rejection);
+        }
         catch (DaybookException e) when (e.Code is ErrorCode.HandlerFailed or ErrorCode.UnknownType)
         {
             throw request.Unrecordable(e);

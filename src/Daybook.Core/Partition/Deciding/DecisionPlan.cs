@@ -1,23 +1,30 @@
 using Daybook.Core.Log;
 using Daybook.Core.Model;
-using Daybook.Core.Modeling;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>Turns a decision into what it does to each stream, and checks that it makes sense (invariant J7).</summary>
-internal sealed class DecisionPlan(bool checks, BookNaming naming)
+/// <summary>
+/// Turns an accepted decision into what it does to each stream, and validates it (invariant J7). Features attach in this order: an
+/// <see cref="IEventRouter"/> routes the events, an <see cref="IValueTransform"/> seals them, and an <see cref="IStateConstraint"/> checks
+/// the new states.
+/// </summary>
+internal sealed class DecisionPlan
 {
     private readonly List<Emission> _emissions = [];
     private readonly List<StreamWrite> _writes = [];
     private readonly object[] _fewEvents = new object[4];
-    private readonly EventRouting _routing = new(naming);
-    private UniqueClaims? _claims;
+    private readonly EventRouting _routing;
+    private readonly EventFolder _folder;
+    private bool _isConstrained;
 
-    /// <summary>Aggregates that the events of the last decision belong to and that were not locked; none when it was carried out.</summary>
-    public IReadOnlyCollection<Target> Missing => _routing.Missing;
+    public DecisionPlan(bool checksFolds, BookNaming naming) =>
+        (_routing, _folder) = (new EventRouting(naming, Missing), new EventFolder(checksFolds));
 
-    /// <inheritdoc cref="UniqueClaims.Consulted"/>
-    public int Consulted => _claims?.Consulted ?? 0;
+    /// <summary>The aggregates that the last decision needs and that were not locked.</summary>
+    public List<Target> Missing { get; } = [];
+
+    /// <inheritdoc cref="DecisionDraft.Consulted"/>
+    public int Consulted { get; private set; }
 
     /// <summary>Forgets the last decision.</summary>
     public void Clear()
@@ -26,7 +33,8 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
         _writes.Clear();
         Array.Clear(_fewEvents);
         _routing.Clear();
-        _claims?.Clear();
+        Missing.Clear();
+        (Consulted, _isConstrained) = (0, false);
     }
 
     /// <param name="decision">An accepted decision.</param>
@@ -39,71 +47,14 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
     public Verdict Make(Decision decision, object? result, ReadOnlySpan<Target> targets, int named, ReadOnlySpan<StreamState> states)
     {
         Clear();
-        try
-        {
-            return MakeWrites(decision, targets, named, states) is { } writes ? Verdict.Accepted(writes, result)
-                : _claims?.Refusal is { } refusal ? Verdict.Rejected(refusal)
-                : Verdict.NeedsStreams;
-        }
-        catch (ValueRejectedException e)
-        {
-            return Verdict.Rejected(e.Rejection);
-        }
-    }
-
-    private List<StreamWrite>? MakeWrites(Decision decision, ReadOnlySpan<Target> targets, int named, ReadOnlySpan<StreamState> states)
-    {
         decision.CopyTo(_emissions);
-        if (targets.Length == 1 && targets[0].Model.Tags?.Concern(_emissions) != true)
+        if (targets.Length == 1 && targets[0].Model.Router?.Concerns(_emissions) != true)
             MakeOne(targets[0], states[0]);
-        else if (_routing.Route(_emissions, targets, named) is { } routed)
+        else if (_routing.Route(_emissions, targets, targets[..named]) is var routed && Missing.Count == 0)
             MakeAll(routed, targets, states);
-        else
-            return null;
-        return _writes.Exists(static write => write.Model!.Unique is not null) ? Claim(targets, states) : _writes;
-    }
-
-    private void MakeAll(List<RoutedEvent> routed, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
-    {
-        var events = new object[routed.Count];
-        for (int start = 0, end = 0; start < events.Length; start = end)
-        {
-            var place = routed[start].Target;
-            for (; end < events.Length && routed[end].Target == place; end++)
-                events[end] = routed[end].Event;
-            _writes.Add(Write(targets[place], states[place], new(events, start, end - start)));
-        }
-    }
-
-    /// <summary>Adds what the writes do to unique values.</summary>
-    private List<StreamWrite>? Claim(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
-    {
-        _claims ??= new(_routing.Missing);
-        foreach (var write in _writes)
-            _claims.Add(write, states[EventRouting.PlaceOf(write.Stream, targets)].State);
-        Target[] changed = [.. _claims.Changed];
-        foreach (var claim in changed)
-        {
-            var events = _claims.EventsOf(claim, new LockedStates(targets, states, _writes));
-            if (events.Count > 0 && EventRouting.PlaceOf(claim.Stream, targets) is >= 0 and var place)
-                _writes.Add(Write(targets[place], states[place], events.ToArray()));
-        }
-        if (Missing.Count > 0 || _claims.Refusal is not null)
-            return null;
-        if (changed.Length > 0)
-            Order(targets);
-        return _writes;
-    }
-
-    private void Order(ReadOnlySpan<Target> targets)
-    {
-        var writes = _writes.ToDictionary(write => write.Stream);
-        _writes.Clear();
-        foreach (var target in targets)
-        {
-            if (writes.TryGetValue(target.Stream, out var write))
-                _writes.Add(write);
-        }
+        if (_isConstrained && ApplyConstraints(targets, states) is { } rejection)
+            return Verdict.Rejected(rejection);
+        return Missing.Count == 0 ? Verdict.Accepted(_writes, result) : Verdict.NeedsStreams;
     }
 
     private void MakeOne(Target target, StreamState state)
@@ -113,70 +64,55 @@ internal sealed class DecisionPlan(bool checks, BookNaming naming)
         {
             if (_emissions[i].Key is { } key && !target.IsNamedBy(key))
                 throw EventRouting.Unnamed(key);
-            events[i] = _emissions[i].Event is EventData && target.Model.StateType == typeof(UniqueValue)
-                ? UniqueClaims.Appended(target, _emissions[i].Event)
-                : _emissions[i].Event;
+            events[i] = _emissions[i].Event;
         }
         if (_emissions.Count > 0)
-            _writes.Add(Write(target, state, new(events, 0, _emissions.Count)));
+            Write(target, state, new(events, 0, _emissions.Count));
     }
 
-    private StreamWrite Write(Target target, StreamState before, ArraySegment<object> events)
+    private void MakeAll(List<RoutedEvent> routed, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
     {
-        var (state, version) = before;
-        var isKnown = version == 0 || state is not null;
-        List<(int Index, object Command)>? timers = null;
-        for (var i = 0; i < events.Count; i++)
+        var events = new object[routed.Count];
+        for (int start = 0, end = 0; start < events.Length; start = end)
         {
-            var emitted = Taken(target.Model.Codec, events[i]);
-            Fold(target, ref state, isKnown, (events[i] as TaggedEvent)?.Event ?? events[i], emitted.Read, emitted.ChangesState);
-            if (events[i] is ScheduledCommand timer && target.Model.Codec.Transforms)
-                (timers ??= []).Add((i, timer.Command));
-            events[i] = target.Model.Codec.Seal(emitted.Written, target.Stream);
-        }
-        if (timers is not null)
-            target.Model.Codec.Transform.SealCommands(events, timers, target.Stream);
-        return new StreamWrite(target.Stream, target.Model, version + events.Count, events, state, isKnown);
-    }
-
-    /// <summary>Folds an event into a state if that is known.</summary>
-    private void Fold(Target target, ref object? state, bool isKnown, object emitted, object read, bool changesState)
-    {
-        try
-        {
-            if (checks && isKnown && emitted is not EventData)
-                FoldCheck.Run(target.Model, state, emitted);
-            var isFirst = state is null;
-            if (isKnown ? target.Model.TryFold(ref state, read) : target.Model.Knows(read.GetType()))
-                return;
-            if (changesState && isFirst && isKnown && target.Model.Knows(read.GetType()))
-                throw Untaken(target, read.GetType());
-            if (isFirst && emitted is ScheduledCommand or CancelledCommand)
-                throw new DaybookException(ErrorCode.HandlerFailed,
-                    $"A timer belongs to an aggregate, and '{target.Stream}' does not exist yet. Emit the event that creates it first.");
-        }
-        catch (Exception e) when (e is not DaybookException)
-        {
-            throw new DaybookException(ErrorCode.HandlerFailed,
-                $"'{target.Model.StateType}' failed to fold '{read.GetType()}' into stream '{target.Stream}': {ExceptionText.Of(e)}", e);
+            var index = routed[start].Target;
+            for (; end < events.Length && routed[end].Target == index; end++)
+                events[end] = routed[end].Event;
+            Write(targets[index], states[index], new(events, start, end - start));
         }
     }
 
-    /// <summary>The state has an Apply method for the event, so recording it before the state exists would lose its effect.</summary>
-    private static DaybookException Untaken(Target target, Type type) => new(ErrorCode.HandlerFailed,
-        $"'{target.Model.StateType}' has no Create method for '{type}', which would be the first event of " +
-        $"stream '{target.Stream}'. Add the method, or mark the event type with [EventType(\"…\", ChangesState = false)].");
-
-    private static EmittedEvent Taken(EventCodec codec, object @event)
+    private Rejection? ApplyConstraints(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
     {
-        try
+        var draft = new DecisionDraft(targets, states);
+        foreach (var write in _writes)
+            draft.Change(write.Stream, write.State);
+        foreach (var constraint in _writes.Select(write => write.Model!.Constraint).Distinct())
+            constraint?.Apply(draft);
+        Missing.AddRange(draft.Missing);
+        Consulted = draft.Consulted;
+        if (draft is { Rejection: null, Missing: [], Added: not [] })
+            Merge(draft.Added.ToDictionary(), targets, states);
+        return draft.Rejection;
+    }
+
+    /// <summary>Adds the events of constraints, and keeps the writes in the order of the targets.</summary>
+    private void Merge(Dictionary<StreamId, object[]> added, ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)
+    {
+        var writes = _writes.ToDictionary(write => write.Stream);
+        _writes.Clear();
+        for (var i = 0; i < targets.Length; i++)
         {
-            return codec.Take(@event);
+            if (writes.TryGetValue(targets[i].Stream, out var write))
+                _writes.Add(write);
+            else if (added.TryGetValue(targets[i].Stream, out var events))
+                Write(targets[i], states[i], events);
         }
-        catch (Exception e) when (e is not DaybookException)
-        {
-            throw new DaybookException(ErrorCode.HandlerFailed,
-                $"'{@event.GetType()}' cannot be read as the type that it is upcast to: {ExceptionText.Of(e)}", e);
-        }
+    }
+
+    private void Write(Target target, StreamState before, ArraySegment<object> events)
+    {
+        _writes.Add(_folder.Write(target, before, events));
+        _isConstrained |= target.Model.Constraint is not null;
     }
 }

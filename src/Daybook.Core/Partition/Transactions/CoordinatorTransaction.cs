@@ -56,7 +56,7 @@ internal sealed class CoordinatorTransaction : Branch
     public StreamWrite[] OwnWrites => TransactionPart.Of(Id.Coordinator, _parts).Writes;
 
     /// <summary>The version of the first named aggregate, which is one of the coordinator's own.</summary>
-    public long Version => Heads[EventRouting.PlaceOf(Request.First.Stream, Targets.Span)].Version;
+    public long Version => Heads[Target.IndexOf(Request.First.Stream, Targets.Span)].Version;
 
     /// <summary>The version of the first named aggregate once this is committed.</summary>
     public long ResultVersion { get; private set; }

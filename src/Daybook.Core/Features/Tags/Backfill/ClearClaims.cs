@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
 

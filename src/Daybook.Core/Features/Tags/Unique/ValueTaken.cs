@@ -1,4 +1,4 @@
-namespace Daybook.Core.Model;
+namespace Daybook.Core.Features;
 
 /// <summary>An aggregate has a unique value from now on.</summary>
 /// <param name="Owner">Its stream.</param>

@@ -1,4 +1,6 @@
-namespace Daybook.Core.Model;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Features;
 
 /// <summary>A tag as it stands on an event type (<see cref="TagAttribute"/>).</summary>
 /// <param name="Category">The category of the aggregate.</param>

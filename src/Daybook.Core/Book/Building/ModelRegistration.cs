@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 
@@ -38,7 +39,7 @@ public sealed class ModelRegistration
         where TEvent : notnull
     {
         _model.Types.Add(typeof(TEvent), isIdentity);
-        _model.Types.Add(typeof(TEvent), Array.ConvertAll(tags, tag => tag.Declared));
+        _model.Feature<TagsFeature>().Declare(typeof(TEvent), Array.ConvertAll(tags, tag => tag.Declared));
         _model.AddEvent(typeof(TEvent), name, changesState);
     }
 
@@ -57,7 +58,8 @@ public sealed class ModelRegistration
             return;
         _model.Types.Add(typeof(TState), isIdentity);
         if (unique.Length > 0)
-            _model.Types.Add(typeof(TState), new UniqueProperties<TState>(Array.ConvertAll(unique, property => property.Declared)));
+            _model.Feature<UniqueValuesFeature>().Declare(
+                typeof(TState), new UniqueProperties<TState>(Array.ConvertAll(unique, property => property.Declared)));
         _model.AddAggregate(new AggregateModel(typeof(TState), category, new(typeof(TState), "Create", creates),
             new(typeof(TState), "Apply", applies)));
     }

@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using Daybook.Core.Model;
 
-namespace Daybook.Core.Model;
+namespace Daybook.Core.Features;
 
 /// <summary>Finds the unique properties of states by reflection.</summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]

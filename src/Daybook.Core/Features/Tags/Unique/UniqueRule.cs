@@ -1,6 +1,9 @@
 using Daybook.Core.Features;
+using System.Security.Cryptography;
+using System.Text;
+using Daybook.Core.Model;
 
-namespace Daybook.Core.Model;
+namespace Daybook.Core.Features;
 
 /// <summary>A <see cref="UniqueAttribute"/> property. Each of its values has a <em>claim</em>: a stream that names the aggregate that took
 /// the value last.</summary>
@@ -63,6 +66,13 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
 
     /// <summary>The claim that is named by the value itself.</summary>
     public Target ClearClaimOf(string value) => new(StreamId.For(claims.Category, value), claims, Required: false);
+
+    /// <summary>
+    /// The next link in a claim's chain. A backfill that finds several aggregates with one value notes each further one in such a link. Its
+    /// name is derived from the previous one, so it is as secret as that, and is marked as hashed only if that is.
+    /// </summary>
+    public Target NextLinkOf(StreamId claim) =>
+        ClearClaimOf((IsHashed(claim) ? "#" : "~") + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(claim.Value)), 0, 16));
 
     /// <summary>The rejection of a value that another aggregate has. It is recorded, so it does not quote personal data.</summary>
     public Rejection Refuse(AggregateModel aggregate, string value) => Decision.Reject(reason, aggregate.HoldsPersonalData

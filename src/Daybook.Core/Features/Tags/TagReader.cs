@@ -1,4 +1,6 @@
-namespace Daybook.Core.Model;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Features;
 
 /// <summary>Reads one tag of events of one type.</summary>
 /// <param name="aggregate">What the events belong to by it.</param>

@@ -1,15 +1,15 @@
+using Daybook.Core.Model;
 using Daybook.Core.Modeling;
 
-namespace Daybook.Core.Model;
+namespace Daybook.Core.Features;
 
 /// <summary>The properties of a state whose values no two aggregates share (<see cref="UniqueAttribute"/>).</summary>
-internal abstract class UniqueProperties
+internal abstract class UniqueProperties : IStateConstraint
 {
     /// <summary>One for each property.</summary>
     public abstract UniqueRule[] Rules { get; }
 
-    /// <summary>The aggregates of the values, one for each property.</summary>
-    public IEnumerable<AggregateModel> Values => Rules.Select(rule => rule.Claims);
+    public void Apply(DecisionDraft draft) => new UniqueClaims(draft).Apply(this);
 }
 
 /// <summary>One property of a state whose values no two aggregates share.</summary>

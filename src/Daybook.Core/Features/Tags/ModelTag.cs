@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using Daybook.Core.Model;
+using Daybook.Core.Features;
 
 namespace Daybook.Generated;
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Features;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Modeling; // part of the fingerprint of its snapshots, so it cannot change
