@@ -51,11 +51,25 @@ public sealed class CommandProgressTests
         Assert.Equal(TimeSpan.Zero, _progress.WaitingFor);
     }
 
+    [Fact]
+    public void Command_that_begins_in_a_turn_may_end_outside_of_one()
+    {
+        _progress.BeginInTurn(_time.GetTimestamp());
+        _progress.BeginInTurn(_time.GetTimestamp());
+        End(s_rejected, after: 1);
+        _time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(2, _progress.WaitingFor.TotalSeconds);
+
+        _progress.EndInTurn(s_rejected, null, _time.GetTimestamp());
+        _time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(TimeSpan.Zero, _progress.WaitingFor);
+    }
+
     private void Begin() => _progress.Begin(_time.GetTimestamp());
 
     private void End(object answer, int after)
     {
         _time.Advance(TimeSpan.FromSeconds(after));
-        _progress.End(answer, _time.GetTimestamp());
+        _progress.End(answer as Outcome, answer as DaybookException, _time.GetTimestamp());
     }
 }

@@ -14,7 +14,7 @@ internal sealed class LockWaitsQuery(PartitionId partition) : OwnerQuery<IReadOn
     public static LockWaitsQuery Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
     public override ValueTask<IReadOnlyList<LockWait>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.AskAsync(Partition, new LockWaitsRequest(), cancellationToken);
+        owner.AskAsync(Partition, new InspectRequest<IReadOnlyList<LockWait>>(machine => machine.LockWaits()), cancellationToken);
 
     public override IReadOnlyList<LockWait> ReadResponse(ref RecordDecoder decoder)
     {

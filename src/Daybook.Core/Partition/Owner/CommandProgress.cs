@@ -28,11 +28,9 @@ internal sealed class CommandProgress(TimeProvider time)
     }
 
     /// <summary>Counts a command as answered. Any thread may call it.</summary>
-    /// <param name="answer">Its outcome or error; null when it has neither.</param>
-    /// <param name="now">A timestamp.</param>
-    public void End(object? answer, long now)
+    public void End(Outcome? outcome, DaybookException? error, long now)
     {
-        Note(answer as Outcome, answer as DaybookException, now);
+        Note(outcome, error, now);
         Interlocked.Decrement(ref _waiting);
     }
 

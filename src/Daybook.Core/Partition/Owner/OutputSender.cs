@@ -37,7 +37,7 @@ internal sealed class OutputSender(PartitionId partition, ILease lease, Partitio
     {
         var reply = await reading.ConfigureAwait(false);
         if (reply.Request is WriteRequest write)
-            Progress.End(reply.Error ?? (object)write.Response, services.Time.GetTimestamp());
+            Progress.End(write.Response, reply.Error, services.Time.GetTimestamp());
         AnswerRun.Start(services.Scheduler, reply);
     }
 

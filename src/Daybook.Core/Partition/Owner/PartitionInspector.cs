@@ -25,3 +25,19 @@ internal sealed class PartitionInspector(PartitionContext context, Participant p
         return new InDoubtReport([.. prepared], [.. State.Decided.Keys]);
     }
 }
+
+/// <summary>A stream that requests wait for.</summary>
+/// <param name="Stream">The stream.</param>
+/// <param name="Holder">What holds it, for people.</param>
+/// <param name="Waiting">How many wait.</param>
+internal sealed record LockWait(StreamId Stream, string Holder, int Waiting);
+
+/// <summary>What a partition knows of transactions that are in flight.</summary>
+/// <param name="Prepared">Those that it has prepared.</param>
+/// <param name="Committed">Those that it has committed as their coordinator, and that a participant may not have heard of.</param>
+internal sealed record InDoubtReport(IReadOnlyList<InDoubtTransaction> Prepared, IReadOnlyList<TransactionId> Committed);
+
+/// <summary>A prepared transaction.</summary>
+/// <param name="Id">The transaction.</param>
+/// <param name="Streams">The streams that it holds.</param>
+internal sealed record InDoubtTransaction(TransactionId Id, IReadOnlyList<string> Streams);

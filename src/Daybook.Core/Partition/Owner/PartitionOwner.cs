@@ -26,7 +26,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private readonly PartitionMachine _machine;
     private readonly HandlerWatch _watch;
     private readonly RecoveryPointWriter _recoveryPoints;
-    private readonly AppendsInFlight _appends;
+    private readonly EntryWriter _entries;
     private readonly AppendSettled _settled = new(); // in the mailbox once at most
     private readonly EntryDurable _durable = new();
     private readonly TickTimer _ticks;
@@ -55,7 +55,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             Naming = services.Models.Naming ?? BookNaming.Exact,
         });
         _recoveryPoints = new RecoveryPointWriter(journal, services.Limits.RecoveryPointEvery, Post, warn, Stop, services.Scheduler);
-        _appends = new AppendsInFlight(services.Time, () => Post(_settled));
+        _entries = new EntryWriter(journal, Feed, new AppendsInFlight(services.Time, () => Post(_settled)));
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));
         _mailbox.Post(new OwnershipBegan());
     }
@@ -64,7 +64,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
 
     public Journal Journal { get; }
 
-    /// <summary>Reads of what is durable, beside the turns.</summary>
+    /// <summary>Reads of what is durable, outside the turns.</summary>
     public OwnerReads Reads { get; }
 
     public PartitionFeed Feed { get; }
@@ -75,14 +75,14 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     /// <inheritdoc cref="OwnerGauges.MayWaitForPeers"/>
     public bool MayWaitForPeers => _gauges.MayWaitForPeers;
 
-    public PartitionStatus Status() => new(Id, Journal.Epoch, Feed.Head, new[] { _gauges.InTurnFor, _appends.Waiting }.Max(), null)
+    public PartitionStatus Status() => new(Id, Journal.Epoch, Feed.Head, new[] { _gauges.InTurnFor, _entries.Waiting }.Max(), null)
     {
         InDoubtFor = _gauges.InDoubtFor,
         LockWaits = _gauges.LockWaits,
         CommandsWaitingFor = _sender.Progress.WaitingFor,
     };
 
-    /// <summary>Lets the first turn begin, which takes up what was under way. Nothing that was posted before comes before that.</summary>
+    /// <summary>Schedules the first turn, which resumes the transactions in flight before it handles any other input.</summary>
     public void Start() => Schedule();
 
     public void Post(PartitionInput input)
@@ -103,7 +103,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     }
 
     /// <summary>Stops: everything pending is answered with <paramref name="why"/> or as in doubt.</summary>
-    public void Stop(DaybookException why) => Post(new Ending(why));
+    public void Stop(DaybookException why) => Post(new OwnershipEnding(why));
 
     /// <summary>Ends the ownership if its thread is stuck in a handler: that command failed,
     /// the others are answered as for any failure.</summary>
@@ -153,7 +153,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             _machine.Prefetch(_mailbox.Next);
             if (input is WriteRequest)
                 _sender.Progress.BeginInTurn(now);
-            if (input is Ending ending)
+            if (input is OwnershipEnding ending)
                 Fail(ending.Why);
             else if (_failure is { } failure)
                 Refuse(input, failure);
@@ -186,7 +186,10 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private void CarryOut()
     {
         foreach (var batch in _output.Entries)
-            Append(batch);
+        {
+            if (_failure is null && _entries.Append(batch) is { } error)
+                Fail(error);
+        }
         _output.Entries.Clear();
         if (_output.Head is { } head)
         {
@@ -203,54 +206,22 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             _ = _sender.SendAsync(Reads.AnswerAsync(lookup));
         _output.Lookups.Clear();
         if (_output.NextLedgerFrom is { } next)
-            _ = RollAsync(next);
+            _ = PostAsync(_entries.RollAsync(next));
         _output.NextLedgerFrom = null;
         _sender.Send(_output.Replies, _gauges.TurnStarted);
     }
 
-    private void Append(Batch batch)
-    {
-        if (_failure is not null)
-            return;
-        Feed.Offer(batch.Entry);
-        var task = Journal.AppendAsync(batch.Entry.Bytes);
-        if (task.IsFaulted)
-            Fail(AsDaybook(task.Exception!.InnerException));
-        else
-            _appends.Add(task);
-    }
-
     private void TakeSettled()
     {
-        while (_appends.TryTake(out var append))
-        {
-            if (!append.IsCompletedSuccessfully)
-            {
-                Fail(AsDaybook(append.Exception?.InnerException));
-                return;
-            }
+        DaybookException? error;
+        while (_entries.TryTakeDurable(out error))
             _machine.Step(_durable, _output);
-        }
-        _appends.Await();
+        if (error is not null)
+            Fail(error);
     }
 
-    private async Task RollAsync(JournalOffset next)
-    {
-        try
-        {
-            await Journal.RollAsync(next, CancellationToken.None).ConfigureAwait(false);
-            Post(new LedgerChanged(Journal.Ledger));
-        }
-        catch (Exception e)
-        {
-            Stop(e as DaybookException
-                ?? new DaybookException(ErrorCode.StoreFailed,
-                    $"The journal of partition {Id} could not go on in a new ledger: {e.Message}", e));
-        }
-    }
-
-    private async Task PostAsync<TInput>(Task<TInput> loading)
-        where TInput : PartitionInput => Post(await loading.ConfigureAwait(false));
+    private async Task PostAsync<TInput>(Task<TInput> work)
+        where TInput : PartitionInput => Post(await work.ConfigureAwait(false));
 
     private void Schedule()
     {
@@ -260,11 +231,11 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     }
 
     /// <summary>Ends the ownership on another thread than that of its turns, which is in user code and loses the machine.</summary>
-    private void EndIfInside(TimeSpan limit, DaybookException why, Func<WriteRequest, DaybookException> meaning)
+    private void EndIfInside(TimeSpan limit, DaybookException why, Func<WriteRequest, DaybookException> errorFor)
     {
         if (!_watch.TakeIfStuck(limit, out var inside))
             return;
-        Fail(why, inside is WriteRequest request ? new Reply(request, meaning(request)) : null);
+        Fail(why, inside is WriteRequest request ? new Reply(request, errorFor(request)) : null);
         _takenAway = true;
         RefuseMail();
     }
@@ -284,8 +255,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             AnswerRun.Start(_services.Scheduler, new Reply(request, PartitionErrors.NothingWritten(Id, failure)));
     }
 
-    /// <param name="failure">Answers everything that is pending.</param>
-    /// <param name="own">The answer of the request that has another one.</param>
+    /// <param name="failure">Why the ownership ends.</param>
+    /// <param name="own">A reply that replaces the general one for its request.</param>
     private void Fail(DaybookException failure, Reply? own = null)
     {
         if (_failure is not null)
@@ -304,16 +275,4 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _ended.Cancel();
         _failed(failure);
     }
-
-    private DaybookException AsDaybook(Exception? error) => error as DaybookException
-        ?? new DaybookException(ErrorCode.StoreFailed, $"An append to the journal of partition {Id} failed: {error?.Message}", error);
-
-    /// <summary>The driver's own input: it never reaches the machine.</summary>
-    private sealed class Ending(DaybookException why) : PartitionInput
-    {
-        public DaybookException Why { get; } = why;
-    }
-
-    /// <summary>The driver's own input: the oldest append has succeeded or failed.</summary>
-    private sealed class AppendSettled : PartitionInput;
 }

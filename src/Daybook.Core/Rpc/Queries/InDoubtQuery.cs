@@ -19,7 +19,7 @@ internal sealed class InDoubtQuery(PartitionId partition, bool asksAgain) : Owne
     }
 
     public override ValueTask<InDoubtReport> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.AskAsync(Partition, new InDoubtRequest(asksAgain), cancellationToken);
+        owner.AskAsync(Partition, new InspectRequest<InDoubtReport>(machine => machine.InDoubt(asksAgain)), cancellationToken);
 
     public override InDoubtReport ReadResponse(ref RecordDecoder decoder)
     {

@@ -28,15 +28,14 @@ internal sealed class RpcSender(
     public async ValueTask<Outcome> SendAsync(WriteRpc command)
     {
         _admission.Enter();
-        var (progress, frame, answer) = (_progress[command.Partition.Value], default(byte[]), default(object));
+        var (progress, frame) = (_progress[command.Partition.Value], default(byte[]));
+        var (outcome, error) = (default(Outcome), default(DaybookException));
         progress.Begin(time.GetTimestamp());
         try
         {
-            var outcome = await _retries.RunAsync(
+            return outcome = await _retries.RunAsync(
                 timeout => call(command.Partition, frame ??= RpcFrame.Of(command, book()), timeout),
                 bytes => ReadOutcome(command, bytes), isEndless: false, CancellationToken.None).ConfigureAwait(false);
-            answer = outcome;
-            return outcome;
         }
         catch (InDoubtException e)
         {
@@ -44,12 +43,12 @@ internal sealed class RpcSender(
         }
         catch (DaybookException e)
         {
-            answer = e;
+            error = e;
             throw;
         }
         finally
         {
-            progress.End(answer, time.GetTimestamp());
+            progress.End(outcome, error, time.GetTimestamp());
             _admission.Leave();
         }
     }

@@ -1,0 +1,68 @@
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>Appends an owner's entries to its journal, and reports which have become durable. Any failure ends the ownership.</summary>
+/// <param name="journal">The journal.</param>
+/// <param name="feed">Is offered each entry.</param>
+/// <param name="appends">The appends in flight.</param>
+internal sealed class EntryWriter(Journal journal, PartitionFeed feed, AppendsInFlight appends)
+{
+    /// <summary>How long the oldest append has been waiting for the ledger; zero when none is.</summary>
+    public TimeSpan Waiting => appends.Waiting;
+
+    /// <returns>The error if the append failed at once; else null.</returns>
+    public DaybookException? Append(Batch batch)
+    {
+        feed.Offer(batch.Entry);
+        var append = journal.AppendAsync(batch.Entry.Bytes);
+        if (append.IsFaulted)
+            return ErrorOf(append);
+        appends.Add(append);
+        return null;
+    }
+
+    /// <summary>Takes the oldest append if it is durable. Call it until it returns false, after an append has settled.</summary>
+    /// <param name="error">Why the oldest append failed; null if it did not.</param>
+    public bool TryTakeDurable(out DaybookException? error)
+    {
+        error = null;
+        if (!appends.TryTake(out var append))
+            appends.Await();
+        else if (append.IsCompletedSuccessfully)
+            return true;
+        else
+            error = ErrorOf(append);
+        return false;
+    }
+
+    /// <summary>Continues the journal in a new ledger. Never throws.</summary>
+    /// <returns>The input that reports the result.</returns>
+    public async Task<PartitionInput> RollAsync(JournalOffset next)
+    {
+        try
+        {
+            await journal.RollAsync(next, CancellationToken.None).ConfigureAwait(false);
+            return new LedgerChanged(journal.Ledger);
+        }
+        catch (Exception e)
+        {
+            return new OwnershipEnding(e as DaybookException ?? new DaybookException(ErrorCode.StoreFailed,
+                $"The journal of partition {feed.Partition} could not go on in a new ledger: {e.Message}", e));
+        }
+    }
+
+    private DaybookException ErrorOf(Task append) => append.Exception?.InnerException as DaybookException
+        ?? new DaybookException(ErrorCode.StoreFailed,
+            $"An append to the journal of partition {feed.Partition} failed: {append.Exception?.InnerException?.Message}",
+            append.Exception?.InnerException);
+}
+
+/// <summary>The oldest append has succeeded or failed. Only the driver handles it.</summary>
+internal sealed class AppendSettled : PartitionInput;
+
+/// <summary>The ownership must end. Only the driver handles it.</summary>
+internal sealed class OwnershipEnding(DaybookException why) : PartitionInput
+{
+    public DaybookException Why { get; } = why;
+}
