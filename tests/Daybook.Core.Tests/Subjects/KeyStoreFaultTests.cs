@@ -32,6 +32,22 @@ public sealed class KeyStoreFaultTests
     }
 
     [Fact]
+    public async Task Command_that_waits_for_a_key_holds_no_lock()
+    {
+        await using var book = await new Shop { Keys = _keys }.OpenAsync();
+        await book.Send(new Register("ann", null, "(erased)")); // has nothing to encrypt
+        var store = new TaskCompletionSource();
+        _keys.Adding = store.Task;
+
+        var rename = book.SendAsync(new Rename("ann", "Ann"), Books.NewId()).AsTask();
+        Assert.IsType<Outcome.Accepted>(await book.Send(new Discount("ann", 5)));
+        Assert.False(rename.IsCompleted);
+        store.SetResult();
+
+        Assert.Equal(new StreamVersion(3), Assert.IsType<Outcome.Accepted>(await rename).Version);
+    }
+
+    [Fact]
     public async Task Failed_erasure_leaves_everything_as_it_was()
     {
         await using var book = await new Shop { Keys = _keys }.OpenAsync();
@@ -115,6 +131,9 @@ public sealed class KeyStoreFaultTests
 
         public Exception? Failure { get; set; }
 
+        /// <summary>New keys wait for it.</summary>
+        public Task Adding { get; set; } = Task.CompletedTask;
+
         public bool IsShared { get; init; }
 
         private MemorySubjectKeyStore Keys => Failure is null ? _keys : throw Failure;
@@ -123,9 +142,12 @@ public sealed class KeyStoreFaultTests
             CancellationToken cancellationToken = default) =>
             Keys.FindAsync(subjects, cancellationToken);
 
-        public ValueTask<IReadOnlyList<SubjectKey>> AddAsync(IReadOnlyCollection<SubjectKey> keys,
-            CancellationToken cancellationToken = default) =>
-            Keys.AddAsync(keys, cancellationToken);
+        public async ValueTask<IReadOnlyList<SubjectKey>> AddAsync(IReadOnlyCollection<SubjectKey> keys,
+            CancellationToken cancellationToken = default)
+        {
+            await Adding.WaitAsync(cancellationToken);
+            return await Keys.AddAsync(keys, cancellationToken);
+        }
 
         public ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default) =>
             Keys.EraseAsync(subject, at, cancellationToken);

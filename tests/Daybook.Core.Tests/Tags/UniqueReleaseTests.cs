@@ -57,6 +57,45 @@ public sealed class UniqueReleaseTests
         Assert.Equal(4, await book.Streams.ReadAllAsync().CountAsync()); // claims are no events of the application
     }
 
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(2, true)]
+    [InlineData(9, false)]
+    [InlineData(9, true)]
+    public async Task Duplicate_value_stays_taken_until_its_last_owner_gives_it_up(int owners, bool backwards)
+    {
+        string[] users = [.. Enumerable.Range(1, owners).Select(i => $"u{(backwards ? owners - i : i)}")];
+        await NameAsync<Plain>([.. users.Select(user => (user, (string?)"Ann"))]);
+        await using var book = await Place(new()).AddAggregate<Exact>().OpenAsync();
+        Assert.Equal(owners - 1, (await book.BackfillUniqueValuesAsync()).Conflicts.Count);
+
+        foreach (var user in users)
+        {
+            Assert.IsType<Outcome.Rejected>(await NameAsync(book, "new", "Ann"));
+            Assert.IsType<Outcome.Accepted>(await NameAsync(book, user, null));
+        }
+
+        Assert.IsType<Outcome.Accepted>(await NameAsync(book, "new", "Ann"));
+        Assert.IsType<Outcome.Rejected>(await NameAsync(book, users[0], "Ann"));
+    }
+
+    [Theory]
+    [InlineData("1", "2")]
+    [InlineData("2", "1")]
+    public async Task Duplicate_of_a_personal_value_stays_taken_under_a_hashed_name(string first, string second)
+    {
+        await NameAsync<Plain>(("1", "Ann"), ("2", "Ann"));
+        await using var book = await Place(new()).AddAggregate<Personal>().OpenAsync();
+        Assert.Single((await book.BackfillUniqueValuesAsync()).Conflicts);
+        var proof = await book.PersonalData.EventsOfAsync(StreamId.For("user", first)).ToListAsync();
+        Assert.DoesNotContain(proof, found => found.Recorded.Stream.Value.StartsWith("user.login/", StringComparison.Ordinal));
+
+        Assert.IsType<Outcome.Accepted>(await NameAsync(book, first, "Bea"));
+        Assert.IsType<Outcome.Rejected>(await NameAsync(book, "3", "Ann"));
+        Assert.IsType<Outcome.Accepted>(await NameAsync(book, second, "Cat"));
+        Assert.IsType<Outcome.Accepted>(await NameAsync(book, "3", "Ann"));
+    }
+
     [Fact]
     public async Task Claim_in_clear_text_holds_before_any_backfill_and_shows_in_the_proof()
     {
@@ -137,5 +176,7 @@ public sealed class UniqueReleaseTests
     internal sealed record Personal([Unique] string Login)
     {
         public static Personal Create(PersonallyNamed e) => new(e.Name);
+
+        public Personal Apply(PersonallyNamed e) => this with { Login = e.Name };
     }
 }

@@ -15,6 +15,7 @@ internal sealed class ClaimBackfill(CheckedBook book)
 
     private readonly BookModel _model = book.Models.Now;
     private readonly ConcurrentQueue<UniqueConflict> _conflicts = new();
+    private readonly ConcurrentDictionary<UniqueConflict, (UniqueRule Rule, StreamId Claim)> _duplicated = new();
     private int _claimed;
 
     public async Task<UniqueBackfill> RunAsync(CancellationToken cancellationToken)
@@ -26,6 +27,10 @@ internal sealed class ClaimBackfill(CheckedBook book)
                 await Task.WhenAll(some.Select(stream => FillAsync(aggregate, stream, cancellationToken))).ConfigureAwait(false);
         }
         var result = new UniqueBackfill(_claimed, [.. _conflicts.OrderBy(conflict => conflict.Aggregate)]);
+        var duplicates = result.Conflicts.Where(_duplicated.ContainsKey).GroupBy(found => _duplicated[found], found => found.Aggregate);
+        foreach (var some in duplicates.Chunk(AtOnce))
+            await Task.WhenAll(some.Select(same => LinkAsync(same.Key.Rule, same.Key.Claim, [.. same], cancellationToken)))
+                .ConfigureAwait(false);
         Report(book, result.Conflicts);
         return result;
     }
@@ -67,13 +72,35 @@ internal sealed class ClaimBackfill(CheckedBook book)
                 return null;
             if (owner is { } other && (await ValueAsync(aggregate, rule, other, cancellationToken).ConfigureAwait(false)).Value == value)
             {
-                if ((await ValueAsync(aggregate, rule, stream, cancellationToken).ConfigureAwait(false)).Value == value)
-                    return new(UniqueConflictKind.Duplicate, stream, rule.Property,
-                        $"'{stream}' and '{other}' have the same [Unique] {rule.Property}. Change it in one of them.") { Other = other };
+                if ((await ValueAsync(aggregate, rule, stream, cancellationToken).ConfigureAwait(false)).Value != value)
+                    continue;
+                conflict = new(UniqueConflictKind.Duplicate, stream, rule.Property,
+                    $"'{stream}' and '{other}' have the same [Unique] {rule.Property}. Change it in one of them.") { Other = other };
+                _duplicated[conflict] = (rule, claim);
+                return conflict;
             }
-            else if (await TryClaimAsync(claim, version, stream, cancellationToken).ConfigureAwait(false))
+            if (await TryClaimAsync(claim, version, stream, cancellationToken).ConfigureAwait(false))
             {
+                Interlocked.Increment(ref _claimed);
                 return null;
+            }
+        }
+    }
+
+    /// <summary>Adds the duplicates of a value to its claim's chain, so that it stays taken when the claim's owner gives it up.</summary>
+    private async Task LinkAsync(UniqueRule rule, StreamId claim, List<StreamId> duplicates, CancellationToken cancellationToken)
+    {
+        for (var link = rule.NextLinkOf(claim).Stream; duplicates.Count > 0;)
+        {
+            var (version, state) = await book.Partitions.ReadStateAsync(link, rule.Claims, null, cancellationToken).ConfigureAwait(false);
+            if (state is UniqueValue taken)
+            {
+                duplicates.RemoveAll(duplicate => duplicate.Value == taken.Owner);
+                link = rule.NextLinkOf(link).Stream;
+            }
+            else
+            {
+                await TryClaimAsync(link, version, duplicates[0], cancellationToken).ConfigureAwait(false); // the next read shows who won
             }
         }
     }
@@ -118,10 +145,7 @@ internal sealed class ClaimBackfill(CheckedBook book)
     {
         var request = AppendRequest.For(_model, claim, ExpectedVersion.Exactly(read), [_model.Codec.Encode(new ValueTaken(owner.Value))],
             new CommandId(book.Scheduler.NewId()), CommandOptions.None);
-        if (await book.Partitions.SendAsync(request).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false) is not Outcome.Accepted)
-            return false;
-        Interlocked.Increment(ref _claimed);
-        return true;
+        return await book.Partitions.SendAsync(request).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false) is Outcome.Accepted;
     }
 
     /// <summary>Forgotten people all have the same replacement, which is not a conflict.</summary>

@@ -1,4 +1,3 @@
-using Daybook.Core.Features;
 using System.Security.Cryptography;
 using System.Text;
 using Daybook.Core.Model;
