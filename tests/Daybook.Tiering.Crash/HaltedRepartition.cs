@@ -22,7 +22,7 @@ internal static class HaltedRepartition
         var target = new DaybookBuilder().UseBookKeeper(zooKeeper, root: $"/new-{book}");
         var records = target.Coordinator!;
         target.UseCoordinator(async token => new PacedCoordinator(await records(token), written: CountAsync));
-        await using var old = await ChosenStores.OpenAsync(new DaybookBuilder().UseBookKeeper(zooKeeper, root: $"/old-{book}"), default);
+        await using var old = await new DaybookBuilder().UseBookKeeper(zooKeeper, root: $"/old-{book}").Setup.OpenStoresAsync(default);
         await RepartitionExtensions.RepartitionAsync(old.Ledgers, new PacedCoordinator(old.Coordinator, written: CountAsync), target, 3,
             () => Task.FromResult<IReadOnlyList<Reactions.ReactionProgress>>([]), null, default);
         Console.WriteLine($"book {book} done");

@@ -59,12 +59,8 @@ internal static class BackupCommands
             var folder = words.GetRequiredValue(data);
             var under = UnderPlace.Existing(words.GetRequiredValue(from));
             var end = await ProgressBar.RunAsync(words, "entries", () => ToRestoreAsync(under, options.Backup, token), meter =>
-            {
-                var book = new DaybookBuilder().UseEmbedded(folder);
-                var open = DaybookBuilder.Chosen(book.Ledgers, "ledgers");
-                return book.UseLedgers(async opening => new MeteredLedgers(await open(opening).ConfigureAwait(false), meter))
-                    .RestoreAsync(under, options, token).AsTask();
-            }).ConfigureAwait(false);
+                BackupRestore.IntoAsync(new DaybookBuilder().UseEmbedded(folder), under, options,
+                    ledgers => new MeteredLedgers(ledgers, meter), token).AsTask()).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync($"Restored a book into '{folder}'. It ends at position {end}.")
                 .ConfigureAwait(false);
         });
@@ -135,7 +131,7 @@ internal static class BackupCommands
         meter => new BackupPlace(new MeteredObjects(under, meter)).VerifyAsync(name, cancellationToken).AsTask());
 
     /// <summary>How many entries the book has that no earlier backup has copied.</summary>
-    private static async Task<long> ToCopyAsync(LookedAtBook book, IUnderStore under, CancellationToken cancellationToken)
+    private static async Task<long> ToCopyAsync(AttachedBook book, IUnderStore under, CancellationToken cancellationToken)
     {
         var before = await new BackupObjects(under).ReadAllAsync(cancellationToken).ConfigureAwait(false);
         var copied = before.SelectMany(

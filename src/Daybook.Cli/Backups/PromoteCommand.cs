@@ -24,8 +24,8 @@ internal static class PromoteCommand
                     "A book moves to bookies. Name their ZooKeeper servers by --to zookeeper://HOST:PORT.");
             var place = cluster.Find(words, words.GetRequiredValue(to));
             var folder = new BookAddress.InFolder(Path.GetFullPath(words.GetRequiredValue(data)));
-            await using var closed = await LookedAtBook.OpenWritableAsync(folder, token).ConfigureAwait(false);
-            var book = await closed.AboveAsync(words.GetValue(under), token).ConfigureAwait(false);
+            await using var closed = await AttachedBook.OpenWritableAsync(folder, token).ConfigureAwait(false);
+            var book = await closed.WithTiersAsync(words.GetValue(under), token).ConfigureAwait(false);
             await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Ledgers, null, token), async meter =>
             {
                 await PromotionExtensions.PromoteClosedAsync(

@@ -3,7 +3,6 @@ using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
 using Daybook.Cli.Projections;
-using Daybook.Core.Log;
 using Daybook.Postgres;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -54,14 +53,13 @@ internal static class RepartitionCommand
     }
 
     /// <summary>How far the reactions are, as their processes have recorded it in PostgreSQL.</summary>
-    private static async Task<IReadOnlyList<ReactionProgress>> ReactionsAsync(LookedAtBook book, PostgresProjectionOptions? readModels,
+    private static async Task<IReadOnlyList<ReactionProgress>> ReactionsAsync(AttachedBook book, PostgresProjectionOptions? readModels,
         CancellationToken cancellationToken)
     {
         if (readModels is null)
             return [];
         await using var database = new PostgresProjections(readModels);
-        database.Bind(await BookIdentity.EstablishAsync(book.Coordinator, Scheduler.ThreadPool.NewRandom(),
-            cancellationToken).ConfigureAwait(false));
+        database.Bind((await book.Stored.IdentifyAsync(Scheduler.ThreadPool, cancellationToken).ConfigureAwait(false)).Id);
         return await database.ReadProgressAsync(cancellationToken).ConfigureAwait(false);
     }
 

@@ -30,8 +30,10 @@ internal sealed class BookFolder : IAsyncDisposable
             throw NoBookIn(folder);
     }
 
-    /// <inheritdoc cref="Book.StoredEventsAsync"/>
-    public IAsyncEnumerable<RecordedEvent> ReadAsync() => Book.StoredEventsAsync();
+    /// <summary>All stored events, those of the engine included, partition by partition.</summary>
+    public IAsyncEnumerable<RecordedEvent> ReadAsync() => Book.Partitions.ToAsyncEnumerable()
+        .SelectMany(each => Book.Streams.ReadAllAsync(filter: new EventFilter { Partition = each.Partition, IncludesEngineEvents = true }))
+        .Select(stored => stored.Recorded);
 
     public ValueTask DisposeAsync() => Book.DisposeAsync();
 

@@ -48,15 +48,15 @@ internal sealed class BookPlace(string? orElse = null)
     /// <param name="readsAll">Whether all ledgers are read, so that the under-store of a book with tiers must be named once some have left
     /// for it.</param>
     /// <exception cref="DaybookException">There is no book, or it cannot be read.</exception>
-    public async Task<LookedAtBook> OpenAsync(ParseResult words, CancellationToken cancellationToken, bool readsAll = true)
+    public async Task<AttachedBook> OpenAsync(ParseResult words, CancellationToken cancellationToken, bool readsAll = true)
     {
         var book = IsWritable
-            ? await LookedAtBook.OpenWritableAsync(Find(words)!, cancellationToken).ConfigureAwait(false)
-            : await LookedAtBook.OpenAsync(Find(words)!, cancellationToken).ConfigureAwait(false);
+            ? await AttachedBook.OpenWritableAsync(Find(words)!, cancellationToken).ConfigureAwait(false)
+            : await AttachedBook.OpenAsync(Find(words)!, cancellationToken).ConfigureAwait(false);
         try
         {
             return readsAll || Under(words) is not null
-                ? await book.AboveAsync(Under(words), cancellationToken).ConfigureAwait(false) : book;
+                ? await book.WithTiersAsync(Under(words), cancellationToken).ConfigureAwait(false) : book;
         }
         catch
         {

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
-using Daybook.Core.Log;
+using Daybook.Core.Operations;
 using Daybook.Embedded.Store;
 using Daybook.Files;
 using Daybook.Ledgers;
@@ -82,7 +82,7 @@ internal static class BenchCommand
         {
             cancellationToken.ThrowIfCancellationRequested();
             var began = Stopwatch.GetTimestamp();
-            await writer.AppendAsync(StoreRehearsal.Entry).ConfigureAwait(false);
+            await writer.AppendAsync(BookDoctor.ProbeEntry).ConfigureAwait(false);
             times[i] = Stopwatch.GetElapsedTime(began).TotalMilliseconds;
         }
         Array.Sort(times);
@@ -96,7 +96,7 @@ internal static class BenchCommand
         {
             var count = 0L;
             for (; Stopwatch.GetElapsedTime(began) < s_duration && !cancellationToken.IsCancellationRequested; count++)
-                await writer.AppendAsync(StoreRehearsal.Entry).ConfigureAwait(false);
+                await writer.AppendAsync(BookDoctor.ProbeEntry).ConfigureAwait(false);
             return count;
         })).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();

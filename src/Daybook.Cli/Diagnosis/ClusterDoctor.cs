@@ -1,9 +1,7 @@
 using System.Globalization;
 using Daybook.BookKeeper;
 using Daybook.Cli.Books;
-using Daybook.Core.Log;
 using Daybook.Core.Operations;
-using Daybook.Ledgers;
 using Daybook.ZooKeeper;
 
 namespace Daybook.Cli.Diagnosis;
@@ -25,9 +23,8 @@ internal static class ClusterDoctor
         await checkup.RunAsync("bookies", () => BookiesAsync(cluster.Client, cancellationToken)).ConfigureAwait(false);
         await checkup.RunAsync("leases, records and ledgers", async () =>
         {
-            await using var stores = await ChosenStores.OpenAsync(cluster.Choose(), cancellationToken).ConfigureAwait(false);
-            await CoordinatorRehearsal.RunAsync(stores.Coordinator, cancellationToken).ConfigureAwait(false);
-            await StoreRehearsal.RunAsync(stores.Ledgers, cancellationToken).ConfigureAwait(false);
+            await using var stores = await cluster.Choose().Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
+            await BookDoctor.RehearseAsync(stores, cancellationToken).ConfigureAwait(false);
             return "made, written, taken over and deleted";
         }).ConfigureAwait(false);
         await checkup.RunAsync("copies", () => CopiesAsync(cluster, cancellationToken)).ConfigureAwait(false);
@@ -35,17 +32,8 @@ internal static class ClusterDoctor
 
     private static async Task<string> CopiesAsync(BookAddress.OnCluster cluster, CancellationToken cancellationToken)
     {
-        await using var stores = await ChosenStores.OpenAsync(cluster.Choose(), cancellationToken).ConfigureAwait(false);
-        var audit = await CopyAudit.RunAsync((ICopyChecker)stores.Ledgers, stores.Coordinator, _ => true, cancellationToken)
-            .ConfigureAwait(false);
-        if (audit.Missing.Count > 0)
-            throw new DaybookException(ErrorCode.Unavailable,
-                string.Join(" ", audit.Findings.Select(each => $"{each.Subject} {each.Problem}")));
-        var found = audit.Ledgers == 0 ? $"there is no book with ledgers at {cluster.Root} yet"
-            : string.Create(CultureInfo.InvariantCulture, $"none is missing in {audit.Ledgers:N0} ledgers");
-        return audit.IsSampled
-            ? $"{found}, judging by samples: some bookies cannot list their entries. 'daybook ledgers replicate' checks every entry"
-            : found;
+        await using var stores = await cluster.Choose().Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
+        return await BookDoctor.CheckCopiesAsync(stores, cluster.Root, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task<string> ClockAsync(ZooKeeperOptions servers, CancellationToken cancellationToken)

@@ -2,13 +2,11 @@ using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Projections;
 using Daybook.Cli.Reports;
-using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Embedded;
 using Daybook.Embedded.Coordination;
-using Daybook.Ledgers;
 using Daybook.Memory;
-using Daybook.Tiering;
 
 namespace Daybook.Cli.Diagnosis;
 
@@ -79,22 +77,16 @@ internal static class FolderCommands
         if (!File.Exists(Path.Combine(data, "ledgers", "FORMAT")))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"Folder '{data}' holds no ledgers; name the folder that was passed to UseEmbedded.");
-        using var ledgers = ReadOnlyFolder.OpenLedgers(Path.Combine(data, "ledgers"));
         var records = Path.Combine(data, "coordination");
-        if (!apply && !File.Exists(Path.Combine(records, "FORMAT")))
-            return await ExamineAsync(ledgers, new MemoryCoordinator(), apply, output).ConfigureAwait(false);
-        await using var coordinator = await (apply ? LocalCoordinator.OpenAsync(records) : ReadOnlyFolder.OpenCoordinatorAsync(records))
-            .ConfigureAwait(false);
-        if (under is null)
-        {
-            await LookedAtBook.ExpectKeptAsync(ledgers, coordinator, CancellationToken.None).ConfigureAwait(false);
-            return await ExamineAsync(ledgers, coordinator, apply, output).ConfigureAwait(false);
-        }
-        await using var tiers = new TieredLedgerStore(ledgers, coordinator, new TieringOptions { UnderStore = UnderPlace.Existing(under) });
-        return await ExamineAsync(tiers, coordinator, apply, output).ConfigureAwait(false);
+        var isLost = !apply && !File.Exists(Path.Combine(records, "FORMAT"));
+        await using var stores = new AttachedBook(await StoredBook.AttachAsync(
+            _ => new(ReadOnlyFolder.OpenLedgers(Path.Combine(data, "ledgers"))),
+            async token => isLost ? new MemoryCoordinator()
+                : apply ? await LocalCoordinator.OpenAsync(records, cancellationToken: token).ConfigureAwait(false)
+                : await ReadOnlyFolder.OpenCoordinatorAsync(records).ConfigureAwait(false),
+            CancellationToken.None).ConfigureAwait(false));
+        var book = await stores.WithTiersAsync(isLost ? null : under, CancellationToken.None).ConfigureAwait(false);
+        var opens = await BookDoctor.ExamineAsync(book.Stored, apply, output.WriteLine, CancellationToken.None).ConfigureAwait(false);
+        return opens ? Whole : Found;
     }
-
-    private static async Task<int> ExamineAsync(ILedgerStore ledgers, ICoordinator coordinator, bool apply, TextWriter output) =>
-        await new BookDoctor(ledgers, coordinator, output.WriteLine).RunAsync(apply, CancellationToken.None).ConfigureAwait(false) ? Whole
-            : Found;
 }

@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Ledgers;
 
 namespace Daybook.Cli.Progress;
@@ -17,7 +16,14 @@ internal sealed class Meter
     /// <param name="without">Those that do not count; null for none.</param>
     /// <param name="cancellationToken">Stops counting.</param>
     public static async Task<long> EntriesOfAsync(ILedgerStore ledgers, IReadOnlySet<LedgerId>? without,
-        CancellationToken cancellationToken) =>
-        (await FoundLedger.AllAsync(ledgers, cancellationToken).ConfigureAwait(false)).Where(ledger => without?.Contains(ledger.Id) != true)
-            .Sum(ledger => ledger.Last.Value + 1);
+        CancellationToken cancellationToken)
+    {
+        var entries = 0L;
+        await foreach (var id in ledgers.ListAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (without?.Contains(id) != true && await ledgers.TryOpenAsync(id, cancellationToken).ConfigureAwait(false) is { } ledger)
+                entries += ledger.LastAddConfirmed.Value + 1;
+        }
+        return entries;
+    }
 }

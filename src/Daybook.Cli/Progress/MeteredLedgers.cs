@@ -4,7 +4,7 @@ using Daybook.Ledgers;
 namespace Daybook.Cli.Progress;
 
 /// <summary>Counts the entries that are read from ledgers or appended to them.</summary>
-internal sealed class MeteredLedgers(ILedgerStore inner, Meter meter) : ILedgerStore, IAsyncDisposable
+internal sealed class MeteredLedgers(ILedgerStore inner, Meter meter) : ILedgerStore
 {
     public int MaxEntryBytes => inner.MaxEntryBytes;
 
@@ -32,8 +32,6 @@ internal sealed class MeteredLedgers(ILedgerStore inner, Meter meter) : ILedgerS
         inner.DeleteAsync(ledger, cancellationToken);
 
     public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken = default) => inner.ListAsync(cancellationToken);
-
-    public ValueTask DisposeAsync() => inner is IAsyncDisposable disposable ? disposable.DisposeAsync() : default;
 
     private sealed class Writer(ILedgerWriter inner, Meter meter) : ILedgerWriter
     {

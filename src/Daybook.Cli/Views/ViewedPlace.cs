@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
-using Daybook.Core.Log;
 using Daybook.Core.Operations;
 using Daybook.Embedded;
 
@@ -29,8 +28,8 @@ internal sealed class ViewedPlace(Func<string, string?> variable)
         {
             var book = await _place.OpenAsync(words, cancellationToken, readsAll).ConfigureAwait(false);
             var keys = book.Folder is { } folder ? Path.Combine(folder, ReadOnlyFolder.KeysFile) : null;
-            return BookOperations.Of(new StoredBook(book.Ledgers, book.Coordinator) { Parts = book.Parts }, keys, ReadOnlyFolder.OpenKeys,
-                token => book.Under is null ? LookedAtBook.ExpectKeptAsync(book.Own, book.Coordinator, token) : default);
+            return BookOperations.Of(book.Stored, keys, ReadOnlyFolder.OpenKeys,
+                book.ExpectReadableAsync);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.AlreadyInUse)
         {

@@ -41,11 +41,6 @@ public static class BackupExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(under);
-        options ??= new RestoreOptions();
-        var (_, backup) = await BackupChoice.FindAsync(new BackupObjects(under), options, cancellationToken).ConfigureAwait(false);
-        var stores = await ChosenStores.OpenAsync(builder, cancellationToken).ConfigureAwait(false);
-        await using var closing = stores.ConfigureAwait(false);
-        return await new BackupRestore(stores.Ledgers, stores.Coordinator, under, builder.Scheduler).RunAsync(backup, options,
-            cancellationToken).ConfigureAwait(false);
+        return await BackupRestore.IntoAsync(builder, under, options ?? new(), ledgers => ledgers, cancellationToken).ConfigureAwait(false);
     }
 }

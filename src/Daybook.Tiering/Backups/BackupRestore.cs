@@ -13,6 +13,22 @@ namespace Daybook.Tiering.Backups;
 /// <param name="scheduler">Generates ids.</param>
 internal sealed class BackupRestore(ILedgerStore ledgers, ICoordinator coordinator, IUnderStore under, Scheduler scheduler)
 {
+    /// <summary>Finds the backup, and only then opens the builder's stores and restores into them.</summary>
+    /// <param name="builder">The new book.</param>
+    /// <param name="under">Where the backup is.</param>
+    /// <param name="options">Which backup, and how much of it.</param>
+    /// <param name="observe">Wraps the new ledger store, for example to show progress.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    public static async ValueTask<BookPosition> IntoAsync(DaybookBuilder builder, IUnderStore under, RestoreOptions options,
+        Func<ILedgerStore, ILedgerStore> observe, CancellationToken cancellationToken)
+    {
+        var (_, backup) = await BackupChoice.FindAsync(new BackupObjects(under), options, cancellationToken).ConfigureAwait(false);
+        var stores = await builder.Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
+        await using var closing = stores.ConfigureAwait(false);
+        return await new BackupRestore(observe(stores.Ledgers), stores.Coordinator, under, builder.Scheduler)
+            .RunAsync(backup, options, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <returns>The position at which the new book ends.</returns>
     public async ValueTask<BookPosition> RunAsync(BookImage backup, RestoreOptions options, CancellationToken cancellationToken)
     {
@@ -52,7 +68,7 @@ internal sealed class BackupRestore(ILedgerStore ledgers, ICoordinator coordinat
         if (missing.Count > 0)
             throw new DaybookException(ErrorCode.NoSuchObject,
                 $"The backup needs object '{missing[0]}', which does not exist in {under.Place}" +
-                $"{(missing.Count == 1 ? "" : $", like {missing.Count - 1} others")}. Nothing was restored. Restore the object from a copy, or " +
-                "choose a backup that does not need it: 'daybook verify' names those that do.");
+                $"{(missing.Count == 1 ? "" : $", like {missing.Count - 1} others")}. Nothing was restored. Restore the object from a " +
+                "copy, or choose a backup that does not need it: 'daybook verify' names those that do.");
     }
 }

@@ -17,14 +17,14 @@ internal sealed class BookBackup(
     /// <exception cref="DaybookException">The under-store or the book's store failed. Earlier backups are not affected.</exception>
     public async ValueTask<Backup> RunAsync(IUnderStore under, CancellationToken cancellationToken)
     {
-        var capture = await ImageCapture.BeginAsync(new StoredBook(ledgers, coordinator), owned, scheduler, time, cancellationToken)
-            .ConfigureAwait(false);
+        var book = new StoredBook(ledgers, coordinator);
+        book = book with { Id = await BookImage.IdOfAsync(book, cancellationToken).ConfigureAwait(false) };
         var place = new BackupObjects(under);
         var name = await place.BeginAsync(time.GetUtcNow(), scheduler.NewId(), cancellationToken).ConfigureAwait(false);
-        var before = await place.FindNewestAsync(capture.Book, cancellationToken).ConfigureAwait(false);
+        var before = await place.FindNewestAsync(book.Id, cancellationToken).ConfigureAwait(false);
         var earlier = before?.Copies().ToDictionary() ?? [];
-        var copies = new BackupCopies(ledgers, under, BackupObjects.LedgersOf(capture.Book), earlier, before?.CutLedgers ?? [], scheduler);
-        var image = await capture.RunAsync(CopyAsync, cancellationToken).ConfigureAwait(false);
+        var copies = new BackupCopies(ledgers, under, BackupObjects.LedgersOf(book.Id), earlier, before?.CutLedgers ?? [], scheduler);
+        var image = await BookImage.CaptureAsync(book, CopyAsync, owned, scheduler, time, cancellationToken).ConfigureAwait(false);
         await place.CompleteAsync(name, image, cancellationToken).ConfigureAwait(false);
         image = await place.ReadAsync(name, cancellationToken).ConfigureAwait(false);
         return new Backup(name, image.Taken, image.Position) { CopiedBytes = copies.Bytes };

@@ -31,18 +31,8 @@ internal sealed class LedgerOffload(ILedgerStore ledgers, IUnderStore under, Led
     }
 
     /// <summary>Whether a ledger is still in its own store.</summary>
-    public async ValueTask<bool> IsKeptAsync(LedgerId ledger, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await ledgers.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
-            return true;
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
-        {
-            return false;
-        }
-    }
+    public async ValueTask<bool> IsKeptAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+        await ledgers.TryOpenAsync(ledger, cancellationToken).ConfigureAwait(false) is not null;
 
     /// <summary>Deletes a ledger from its own store. The copy stays, and is the only one from then on.</summary>
     /// <remarks>A copy that was damaged meanwhile is made again.</remarks>

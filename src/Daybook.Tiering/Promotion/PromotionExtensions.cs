@@ -27,7 +27,7 @@ public static class PromotionExtensions
         if (!leaving.Storage.Ledgers.ListsLocally)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "Only a book in a folder can be promoted. Make a backup of this one, and restore it into a folder or where it shall go.");
-        var stores = await ChosenStores.OpenAsync(target, cancellationToken).ConfigureAwait(false);
+        var stores = await target.Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
         await using var opened = stores.ConfigureAwait(false);
         await leaving.Storage.PromoteAsync(stores, leaving.PrepareAsync, leaving.StopAsync, cancellationToken).ConfigureAwait(false);
     }
@@ -36,7 +36,7 @@ public static class PromotionExtensions
     internal static async ValueTask PromoteClosedAsync(
         ILedgerStore ledgers, ICoordinator records, DaybookBuilder target, CancellationToken cancellationToken)
     {
-        var stores = await ChosenStores.OpenAsync(target, cancellationToken).ConfigureAwait(false);
+        var stores = await target.Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
         await using var opened = stores.ConfigureAwait(false);
         if (await new StoredBook(ledgers, records).ResumeMoveAsync(stores, target.Scheduler, cancellationToken).ConfigureAwait(false)
             is { } book)

@@ -57,7 +57,7 @@ public static class RepartitionExtensions
         target.Setup.Options.Validate();
         var repartition = new BookRepartition(target.Setup.Options, target.Scheduler, stop,
             (copied, total) => progress?.Report(new RepartitionProgress(copied, total)));
-        await repartition.RunAsync(new StoredBook(ledgers, records), token => ChosenStores.OpenAsync(target, token), cancellationToken)
+        await repartition.RunAsync(new StoredBook(ledgers, records), target.Setup.OpenStoresAsync, cancellationToken)
             .ConfigureAwait(false);
     }
 }

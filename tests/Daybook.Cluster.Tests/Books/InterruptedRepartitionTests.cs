@@ -84,7 +84,7 @@ public sealed class InterruptedRepartitionTests
         var target = LeavingPurses.At(cluster.ConnectString, "/larger", 3);
         var open = target.Coordinator!;
         target.UseCoordinator(async token => new PacedCoordinator(await open(token), written: written));
-        await using var old = await ChosenStores.OpenAsync(LeavingPurses.At(from, "/daybook", 4), default);
+        await using var old = await LeavingPurses.At(from, "/daybook", 4).Setup.OpenStoresAsync(default);
         await RepartitionExtensions.RepartitionAsync(
             old.Ledgers, old.Coordinator, target, 3, () => Task.FromResult<IReadOnlyList<Reactions.ReactionProgress>>([]), null,
             cancellationToken);

@@ -33,7 +33,7 @@ public sealed class UsedClusterTests(ThreeBookies bookies) : IDisposable
 
         await Tools.ExpectAsync(0, "promote", "--book", _folder["book"], "--to", place);
 
-        await using (var stores = await ChosenStores.OpenAsync(On(cluster, "/promoted"), default))
+        await using (var stores = await On(cluster, "/promoted").Setup.OpenStoresAsync(default))
         {
             var record = await stores.Coordinator.ReadAsync("book/partitions");
             Assert.Matches("^2 relocated [0-9]+ to 1[0-9]{6}000000000$", Encoding.ASCII.GetString(record!.Value.Span));
@@ -73,7 +73,7 @@ public sealed class UsedClusterTests(ThreeBookies bookies) : IDisposable
         Assert.Equal(100, await _load.AcknowledgedAsync(copy));
         Assert.Equal(300, (await Tools.ExpectAsync(0, "export", "--book", $"{cluster.Place}/more")).Count('\n'));
         Assert.Equal(beside.Accepted, await beside.AcknowledgedAsync(original));
-        await using (var stores = await ChosenStores.OpenAsync(On(cluster, "/restored"), default))
+        await using (var stores = await On(cluster, "/restored").Setup.OpenStoresAsync(default))
         {
             foreach (var ledger in await stores.Ledgers.ListAsync().ToListAsync())
                 await stores.Ledgers.DeleteAsync(ledger);

@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Core.Operations;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Journals;
 using Daybook.Projections;
@@ -244,7 +243,7 @@ public sealed class ExpiryTests : IAsyncLifetime
             await _book.Coordinator.DeleteAsync(key, (await _book.Coordinator.ReadAsync(key))!.Version);
         await Assert.ThrowsAsync<DaybookException>(() => _book.OpenAsync());
         var report = new List<string>();
-        Assert.True(await new BookDoctor(_book.Ledgers, _book.Coordinator, report.Add).RunAsync(apply: true, default),
+        Assert.True(await new ManifestRepair(_book.Ledgers, _book.Coordinator, report.Add).RunAsync(apply: true, default),
             string.Join('\n', report));
         Assert.Contains("Nothing would be lost.", report);
         await _book.OpenAsync();

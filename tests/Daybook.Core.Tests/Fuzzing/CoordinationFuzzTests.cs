@@ -76,7 +76,7 @@ public sealed class CoordinationFuzzTests
     [Fact]
     public async Task Record_of_shapes()
     {
-        var (coordinator, key) = (new MemoryCoordinator(), $"{ShapeRecords.Prefix}/0");
+        var (coordinator, key) = (new MemoryCoordinator(), $"{BookKeys.Shapes}/0");
         var shape = new RecordedShape(StoredKind.State, "a", TypeShape.IdOf(ShapeSample), ShapeSample) { Fingerprint = 5 };
         await new ShapeRecords([], 0).TryAddAsync(coordinator, [shape, shape with { Supersedes = Supersession.Unused }], default);
         await _fuzzer.RunAsync([(await coordinator.ReadAsync(key))!.Value.ToArray()], async bytes =>

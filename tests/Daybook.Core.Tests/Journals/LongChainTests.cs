@@ -75,7 +75,7 @@ public sealed class LongChainTests
         await AppendAsync(old);
         var owner = await TakeOverAsync();
         await Assert.ThrowsAsync<DaybookException>(() => old.RollAsync(new JournalOffset(4), default).AsTask());
-        Assert.Equal(2, (await _coordinator.ListAsync(ChainPages.Prefix)).Count);
+        Assert.Equal(2, (await _coordinator.ListAsync(BookKeys.ChainPages)).Count);
         await GrowAsync(owner, links: 3);
         await ExpectWholeAsync(owner, isSwept: true);
     }
@@ -159,7 +159,7 @@ public sealed class LongChainTests
         Assert.Equal(whole.Ledgers, (await owner.Reader.WholeAsync(default)).Ledgers);
         Assert.InRange(stored.Recent.Count, 1, 2 * s_small.PageLinks);
         if (isSwept)
-            Assert.Equal(await CountPagesAsync(stored.Earlier!), (await _coordinator.ListAsync(ChainPages.Prefix)).Count);
+            Assert.Equal(await CountPagesAsync(stored.Earlier!), (await _coordinator.ListAsync(BookKeys.ChainPages)).Count);
     }
 
     private async Task<int> CountPagesAsync(IReadOnlyList<ChainPart> parts) => parts.Count

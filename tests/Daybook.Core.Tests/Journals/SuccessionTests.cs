@@ -11,7 +11,7 @@ public sealed class SuccessionTests
     {
         var (from, to, next) = (new MemoryCoordinator(), new MemoryCoordinator(), Guid.NewGuid());
         await BookIdentity.EstablishAsync(from, new Random(1), default);
-        var mark = await to.CreateAsync(BookIdentity.Key, "unfinished"u8.ToArray());
+        var mark = await to.CreateAsync(BookKeys.Id, "unfinished"u8.ToArray());
         BookSuccession? succession = null;
         var paused = new InterruptedCoordinator(from)
         {

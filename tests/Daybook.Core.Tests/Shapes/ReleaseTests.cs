@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
@@ -42,7 +43,7 @@ public sealed partial class ReleaseTests
         await AgreeAsync(new Grown(1, Appended.Approved, "new"), "b");
         Assert.Equal(s_terms, await TermsAsync<Terms>());
         await TermsAsync<Grown>();
-        Assert.Equal(["shapes/0", "shapes/1"], await _records.ListAsync(ShapeRecords.Prefix));
+        Assert.Equal(["shapes/0", "shapes/1"], await _records.ListAsync(BookKeys.Shapes));
     }
 
     [Fact]
@@ -93,7 +94,7 @@ public sealed partial class ReleaseTests
         await _records.DeleteAsync("shapes/0", (await _records.ReadAsync("shapes/0"))!.Version);
         var failure = Assert.Single(await StoredEvents.FoldAsync(book => Place(book).AddHandlers(typeof(LoanHandlers<Renamed>))));
         Assert.Contains("stored values have \"fee\"", failure.Error, StringComparison.Ordinal);
-        Assert.Empty(await _records.ListAsync(ShapeRecords.Prefix));
+        Assert.Empty(await _records.ListAsync(BookKeys.Shapes));
         await TermsAsync<Terms>();
         await RefusalOfAsync<Shifted>();
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using Daybook.Core.Features;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 
@@ -44,7 +45,7 @@ public sealed class KeyNamingTests
         await _book.WriteAsPreviewAsync(book => book.Send(new Add<decimal>(2.50m, 1)).AsTask());
         await using (var upgraded = await _book.OpenAsync())
             await ReleasedBook.TruncateAsync(upgraded);
-        await _book.Records.DeleteAsync(NamingRecord.Key, (await _book.Records.ReadAsync(NamingRecord.Key))!.Version);
+        await _book.Records.DeleteAsync(BookKeys.Naming, (await _book.Records.ReadAsync(BookKeys.Naming))!.Version);
 
         await using var book = await _book.OpenAsync();
 
@@ -166,7 +167,7 @@ public sealed class KeyNamingTests
     [InlineData("garbage", ErrorCode.Corrupted)]
     public async Task Record_that_cannot_be_read_keeps_the_book_closed(string record, ErrorCode code)
     {
-        await _book.Records.CreateAsync(NamingRecord.Key, Encoding.UTF8.GetBytes(record));
+        await _book.Records.CreateAsync(BookKeys.Naming, Encoding.UTF8.GetBytes(record));
         Assert.Equal(code, (await Assert.ThrowsAsync<DaybookException>(() => _book.OpenAsync().AsTask())).Code);
     }
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Ledgers;
@@ -39,10 +40,10 @@ internal sealed class ReleasedBook(Func<DaybookBuilder, DaybookBuilder> model)
 
     private async Task WriteAsync(DaybookBuilder builder, BookNaming naming, Func<Book, Task> write)
     {
-        var record = await Records.CreateAsync(NamingRecord.Key, NamingRecord.ToBytes(naming));
+        var record = await Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(naming));
         await using (var book = await builder.OpenAsync())
             await write(book);
-        await Records.DeleteAsync(NamingRecord.Key, record.Version);
+        await Records.DeleteAsync(BookKeys.Naming, record.Version);
     }
 
     private sealed class WithoutMetadata(ILedgerStore inner) : ILedgerStore

@@ -116,7 +116,7 @@ public sealed class BadBackupTests : IDisposable
         var records = new MemoryCoordinator();
         var overtaken = new PacedCoordinator(
             records, async key =>
-                await (key == BookKeys.Partitions ? records.CreateAsync(BookIdentity.Key, "another restore"u8.ToArray()).AsTask()
+                await (key == BookKeys.Partitions ? records.CreateAsync(BookKeys.Id, "another restore"u8.ToArray()).AsTask()
                     : Task.CompletedTask));
         var (_, backup) = await BackupChoice.FindAsync(new BackupObjects(_under), new RestoreOptions(), default);
         var restore = new BackupRestore(new MemoryLedgerStore(), overtaken, _under, Scheduler.ThreadPool);

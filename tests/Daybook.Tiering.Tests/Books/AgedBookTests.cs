@@ -1,6 +1,5 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Core.Operations;
 using Daybook.Embedded.Coordination;
 using Daybook.Embedded.Store;
 using Daybook.Embedded.Tests.Truncation;
@@ -35,7 +34,7 @@ public sealed class AgedBookTests
     {
         var aged = await new AgedBook().AgeAsync(Tier.Size(3000, 100_000));
         await (await aged.Builder().OpenAsync()).DisposeAsync(); // replays everything, once
-        foreach (var page in await aged.Coordinator.ListAsync(ChainPages.Prefix))
+        foreach (var page in await aged.Coordinator.ListAsync(BookKeys.ChainPages))
             await DeleteAsync(aged, page);
         var counted = new CountedLedgers(aged.Ledgers);
         await using var book = await new AgedBook { Ledgers = counted, Coordinator = aged.Coordinator }.Builder().OpenAsync();
@@ -80,7 +79,7 @@ public sealed class AgedBookTests
         await using (var book = await aged.Builder().OpenAsync())
             Assert.Equal(900, (await book.TruncateAsync(default, new JournalOffset(long.MaxValue))).Value);
         Assert.Equal(900, await aged.Ledgers.ListAsync().Select(ledger => ledger.Value).MinAsync());
-        Assert.Equal(3, (await aged.Coordinator.ListAsync(ChainPages.Prefix)).Count);
+        Assert.Equal(3, (await aged.Coordinator.ListAsync(BookKeys.ChainPages)).Count);
         await using var again = await aged.Builder().OpenAsync();
         Assert.Equal(1900, (await again.ReadAsync<Jar>("a")).State!.Amount);
     }
@@ -119,10 +118,10 @@ public sealed class AgedBookTests
     {
         var (aged, lines) = (await new AgedBook().AgeAsync(Runs), new List<string>());
         await (await aged.Builder().OpenAsync()).DisposeAsync();
-        await DeleteAsync(aged, Assert.Single(await aged.Coordinator.ListAsync(ChainPages.Prefix)));
-        Assert.False(await new BookDoctor(aged.Ledgers, aged.Coordinator, lines.Add).RunAsync(apply: false, default));
+        await DeleteAsync(aged, Assert.Single(await aged.Coordinator.ListAsync(BookKeys.ChainPages)));
+        Assert.False(await new ManifestRepair(aged.Ledgers, aged.Coordinator, lines.Add).RunAsync(apply: false, default));
         Assert.Contains("older ledgers of the manifest 'journals/0' is lost", lines[0], StringComparison.Ordinal);
-        Assert.True(await new BookDoctor(aged.Ledgers, aged.Coordinator, lines.Add).RunAsync(apply: true, default));
+        Assert.True(await new ManifestRepair(aged.Ledgers, aged.Coordinator, lines.Add).RunAsync(apply: true, default));
         await AgedBook.ExpectAsync(aged.Builder(), Runs);
     }
 

@@ -57,7 +57,7 @@ public sealed class InterruptedRepartitionTests : IDisposable
         }
         await Assert.ThrowsAsync<DaybookException>(async () => await _books.Book().OpenAsync());
         await Assert.ThrowsAsync<DaybookException>(async () => await New().OpenAsync());
-        await using (var old = await ChosenStores.OpenAsync(_books.Book(), default))
+        await using (var old = await _books.Book().Setup.OpenStoresAsync(default))
             await RepartitionExtensions.RepartitionAsync(
                 old.Ledgers, old.Coordinator, _books.Book("new"), 3, () => throw new InvalidOperationException("It has been left."), null,
                 default);

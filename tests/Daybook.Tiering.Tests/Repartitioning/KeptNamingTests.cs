@@ -22,7 +22,7 @@ public sealed class KeptNamingTests
         Assert.Equal(naming, (await NamingRecord.FindAsync(ledgers, records, default)).Chosen);
         foreach (var partition in (int[])[0, 1])
         {
-            var manifest = await new ManifestRecord(records, JournalIdentity.KeyOf(new PartitionId(partition))).ReadWholeAsync(default);
+            var manifest = await new ManifestRecord(records, BookKeys.Manifest(new PartitionId(partition))).ReadWholeAsync(default);
             var last = await ledgers.OpenAsync(manifest!.Ledgers[^1].Stored);
             Assert.Equal(hasPreviewNames, LedgerOrigin.TryRead(last.Metadata.Span)!.PreviewNames);
         }

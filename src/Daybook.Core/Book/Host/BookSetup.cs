@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Reflection;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
@@ -45,6 +46,11 @@ internal sealed class BookSetup(DaybookBuilder builder)
     [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
     public void AddHandler(ConstructorInfo constructor, Type command, Func<Expression, IEnumerable<Expression>, Expression> call) =>
         builder.Register(model => model.AddHandler(new HandlerCode(constructor, command, constructor.GetParameters(), call)));
+
+    /// <summary>Opens the chosen ledger store and coordinator without starting a book on them. Writes nothing.</summary>
+    public ValueTask<StoredBook> OpenStoresAsync(CancellationToken cancellationToken) => StoredBook.AttachAsync(
+        token => DaybookBuilder.Chosen(builder.Ledgers, "ledgers")(token),
+        token => DaybookBuilder.Chosen(builder.Coordinator, "coordinator")(token), cancellationToken);
 
     public void UseTiers(TierFactory tiers) => Tiers = tiers;
 

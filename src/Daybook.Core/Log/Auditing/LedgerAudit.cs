@@ -66,7 +66,7 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
         ICoordinator coordinator, Action<string>? pageLost, CancellationToken cancellationToken)
     {
         var manifests = new SortedDictionary<string, JournalManifest>(StringComparer.Ordinal);
-        foreach (var key in await coordinator.ListAsync(JournalIdentity.Prefix, cancellationToken).ConfigureAwait(false))
+        foreach (var key in await coordinator.ListAsync(BookKeys.Journals, cancellationToken).ConfigureAwait(false))
         {
             try
             {
@@ -77,7 +77,7 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
             {
                 if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
                     manifests[key] = JournalManifest.Parse(key, record.Value.Span) with { Earlier = null };
-                pageLost($"a record in '{ChainPages.Prefix}' with older ledgers of the manifest '{key}' is lost or damaged");
+                pageLost($"a record in '{BookKeys.ChainPages}' with older ledgers of the manifest '{key}' is lost or damaged");
             }
         }
         return manifests;
@@ -90,7 +90,7 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
         + "or run 'daybook doctor --book FOLDER', which shows what 'daybook repair' can restore from the ledgers and what would be lost.");
 
     private async ValueTask<bool> AnyManifestAsync(CancellationToken cancellationToken) =>
-        (await coordinator.ListAsync(JournalIdentity.Prefix, cancellationToken).ConfigureAwait(false)).Count > 0;
+        (await coordinator.ListAsync(BookKeys.Journals, cancellationToken).ConfigureAwait(false)).Count > 0;
 
     private async ValueTask CheckAsync(
         string key, JournalManifest manifest, Dictionary<LedgerId, FoundLedger> found, List<string> problems,
@@ -103,7 +103,7 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
                 ?? await FoundLedger.FindAsync(ledgers, link.Stored, cancellationToken).ConfigureAwait(false);
             if (ledger is null && await IsStillNamedAsync(key, pages, link, cancellationToken).ConfigureAwait(false))
                 problems.Add($"the manifest '{key}' names ledger {link.Stored}, which does not exist");
-            else if (ledger?.Origin is { } origin && $"{JournalIdentity.Prefix}/{origin.Partition}" != key)
+            else if (ledger?.Origin is { } origin && $"{BookKeys.Journals}/{origin.Partition}" != key)
                 problems.Add($"the manifest '{key}' names {ledger}, which belongs to another partition");
         }
     }
@@ -113,12 +113,12 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
         IReadOnlyDictionary<string, JournalManifest> manifests, List<FoundLedger> found, List<string> problems,
         CancellationToken cancellationToken)
     {
-        if (await coordinator.ReadAsync(BookIdentity.Key, cancellationToken).ConfigureAwait(false) is not { } id)
+        if (await coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is not { } id)
             return;
         var book = Encoding.ASCII.GetString(id.Value.Span);
         foreach (var ledger in found.Where(ledger => ledger.Origin?.Book.ToString("D") == book))
         {
-            var key = $"{JournalIdentity.Prefix}/{ledger.Origin!.Partition}";
+            var key = $"{BookKeys.Journals}/{ledger.Origin!.Partition}";
             var epoch = manifests.GetValueOrDefault(key)?.Epoch ?? default;
             if (ledger.Origin.Epoch > epoch)
                 problems.Add($"{ledger} is of a later epoch than the manifest '{key}' with epoch {epoch}");

@@ -14,7 +14,7 @@ internal static class RecentAudit
     public static async ValueTask<bool> PassesAsync(ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken)
     {
         var manifests = new Dictionary<string, JournalManifest>(StringComparer.Ordinal);
-        foreach (var key in await coordinator.ListAsync(JournalIdentity.Prefix, cancellationToken).ConfigureAwait(false))
+        foreach (var key in await coordinator.ListAsync(BookKeys.Journals, cancellationToken).ConfigureAwait(false))
         {
             if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
                 manifests[key] = JournalManifest.Parse(key, record.Value.Span);
@@ -38,5 +38,5 @@ internal static class RecentAudit
         ILedgerStore ledgers, string key, JournalManifest manifest, CancellationToken cancellationToken) =>
         manifest.Recent is not [.., var last]
         || (await FoundLedger.FindAsync(ledgers, last.Stored, cancellationToken).ConfigureAwait(false) is { Origin: { } origin }
-            && $"{JournalIdentity.Prefix}/{origin.Partition}" == key && origin.Epoch <= manifest.Epoch);
+            && $"{BookKeys.Journals}/{origin.Partition}" == key && origin.Epoch <= manifest.Epoch);
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Coordination;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
@@ -31,6 +32,27 @@ internal sealed record BookImage
 
     public static BookPosition PositionAt(Guid book, IEnumerable<long> ends) =>
         new(book, [.. ends.Select(end => new ReadPlace(new JournalOffset(end)))]);
+
+    /// <summary>The id under which a book's images are stored. Writes nothing to the book.</summary>
+    /// <exception cref="DaybookException">There is no book, it was moved elsewhere, or its restore was interrupted.</exception>
+    public static async ValueTask<Guid> IdOfAsync(StoredBook book, CancellationToken cancellationToken)
+    {
+        var id = await ImageCapture.IdOfAsync(book, cancellationToken).ConfigureAwait(false);
+        return await StoredBook.ReadPartitionsAsync(book.Coordinator, cancellationToken).ConfigureAwait(false) is not null
+            ? id
+            : throw new DaybookException(ErrorCode.InvalidArgument,
+                "There is no book to back up: no process has opened one here yet. Check the folder or the address.");
+    }
+
+    /// <summary>Takes the image of a book. See <see cref="ImageCapture"/> and <see cref="JournalEnds"/> for the parameters.</summary>
+    public static async ValueTask<BookImage> CaptureAsync(
+        StoredBook book, Func<LedgerId, LedgerEnd, ValueTask<byte[]>> copy, Func<PartitionId, JournalOffset?> owned, Scheduler scheduler,
+        TimeProvider time, CancellationToken cancellationToken)
+    {
+        var partitions = await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
+        var ends = new JournalEnds(book.Ledgers, book.Coordinator, partitions, owned, scheduler, time);
+        return await new ImageCapture(book, ends, copy).RunAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Null unless partitions and journals match, and every ledger has a copy.</summary>
     /// <exception cref="JsonException">It is not the JSON of an image.</exception>

@@ -83,7 +83,9 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
                 continue;
             }
             var end = cut.Cuts.GetValueOrDefault(ledger, new LedgerEnd(reader.LastAddConfirmed.Value + 1, default));
-            await incoming.CopyAsync(reader, end, metadata, cancellationToken).ConfigureAwait(false);
+            var copier = new LedgerCopier(await incoming.CreateAsync(ledger, metadata, cancellationToken).ConfigureAwait(false));
+            await using var closing = copier.ConfigureAwait(false);
+            await copier.CopyAsync(reader, end, cancellationToken).ConfigureAwait(false);
         }
         if (image.LedgerRecords().Select(copy => copy.Ledger).ToList() is [_, ..] all)
             await incoming.PassAsync(all.MaxBy(ledger => ledger.Value), cancellationToken).ConfigureAwait(false);

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
@@ -9,48 +8,23 @@ namespace Daybook.Core.Log;
 /// Takes the image of a book, running or closed: copies the closed ledgers, finds a cut, and copies the rest up to it. It does not fence
 /// or delay the owners of the partitions.
 /// </summary>
-internal sealed class ImageCapture
+/// <param name="book">The book, with the id from <see cref="IdOfAsync"/>.</param>
+/// <param name="ends">Measures its journals.</param>
+/// <param name="copy">Copies a ledger up to an end, unless it has done so before, and returns the offload record of the copy.</param>
+internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<LedgerId, LedgerEnd, ValueTask<byte[]>> copy)
 {
     private const int Attempts = 10;
 
-    private readonly StoredBook _book;
-    private readonly JournalEnds _ends;
-
-    private ImageCapture(StoredBook book, JournalEnds ends) => (_book, _ends) = (book, ends);
-
-    /// <summary>The id under which the book's backups are stored.</summary>
-    public Guid Book => _book.Id;
-
-    /// <summary>Prepares a capture. Writes nothing to the book.</summary>
-    /// <param name="book">The book.</param>
-    /// <param name="owned">The end of a journal that this process writes; null for others.</param>
-    /// <param name="scheduler">Runs the pauses.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    /// <exception cref="DaybookException">There is no book, it was moved elsewhere, or its restore was interrupted.</exception>
-    public static async ValueTask<ImageCapture> BeginAsync(
-        StoredBook book, Func<PartitionId, JournalOffset?> owned, Scheduler scheduler, TimeProvider time,
-        CancellationToken cancellationToken)
-    {
-        var id = await IdOfAsync(book, cancellationToken).ConfigureAwait(false);
-        var partitions = await StoredBook.ReadPartitionsAsync(book.Coordinator, cancellationToken).ConfigureAwait(false)
-            ?? throw new DaybookException(ErrorCode.InvalidArgument,
-                "There is no book to back up: no process has opened one here yet. Check the folder or the address.");
-        return new(book with { Id = id }, new JournalEnds(book.Ledgers, book.Coordinator, partitions, owned, scheduler, time));
-    }
-
     /// <summary>Retries if a ledger is truncated or a recovery point is replaced meanwhile.</summary>
-    /// <param name="copy">Copies a ledger up to an end, unless it has done so before, and returns the offload record of the copy.</param>
-    /// <param name="cancellationToken">Stops it.</param>
-    public async ValueTask<BookImage> RunAsync(Func<LedgerId, LedgerEnd, ValueTask<byte[]>> copy, CancellationToken cancellationToken)
+    public async ValueTask<BookImage> RunAsync(CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                foreach (var end in await _ends.MeasureAsync(cancellationToken).ConfigureAwait(false)) // before the cut: it takes long
+                foreach (var end in await ends.MeasureAsync(cancellationToken).ConfigureAwait(false)) // before the cut: it takes long
                     await ForClosedAsync(end.Manifest, copy, cancellationToken).ConfigureAwait(false);
-                return await CutAsync(copy, cancellationToken).ConfigureAwait(false);
+                return await CutAsync(cancellationToken).ConfigureAwait(false);
             }
             catch (DaybookException e) when (e.Code is ErrorCode.NoSuchLedger or ErrorCode.Truncated && attempt < Attempts)
             {
@@ -61,7 +35,7 @@ internal sealed class ImageCapture
 
     /// <summary>A book that only 0.1.0-preview has opened has no id, so one is derived from its oldest entry, which holds command ids and
     /// times. Its backups then share ledgers with each other, and never with those of another book.</summary>
-    private static async ValueTask<Guid> IdOfAsync(StoredBook book, CancellationToken cancellationToken)
+    public static async ValueTask<Guid> IdOfAsync(StoredBook book, CancellationToken cancellationToken)
     {
         if (await book.Coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is not { } record)
             return new Guid(SHA256.HashData((await OldestEntryAsync(book, cancellationToken).ConfigureAwait(false)).Span).AsSpan(0, 16));
@@ -84,15 +58,15 @@ internal sealed class ImageCapture
         return default;
     }
 
-    private async ValueTask<BookImage> CutAsync(Func<LedgerId, LedgerEnd, ValueTask<byte[]>> copy, CancellationToken cancellationToken)
+    private async ValueTask<BookImage> CutAsync(CancellationToken cancellationToken)
     {
         // What a recovery point shows was durable before a manifest named it, and so before the cut.
-        var before = await _ends.MeasureAsync(cancellationToken).ConfigureAwait(false);
+        var before = await ends.MeasureAsync(cancellationToken).ConfigureAwait(false);
         var records = new Dictionary<string, JsonElement>();
         foreach (var (ledger, _) in before.Select(end => end.Manifest.RecoveryPoint).OfType<RecoveryPoint>())
-            await AddAsync(ledger, await _ends.OfAsync(ledger, null, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
+            await AddAsync(ledger, await ends.OfAsync(ledger, null, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
         await CarryAsync(CopyKind.BeforeCut).ConfigureAwait(false);
-        var (moment, cut) = await BookCut.TakeAsync(_ends, before, cancellationToken).ConfigureAwait(false);
+        var (moment, cut) = await BookCut.TakeAsync(ends, before, cancellationToken).ConfigureAwait(false);
         await CarryAsync(CopyKind.AfterCut).ConfigureAwait(false);
         foreach (var (partition, journal) in cut.Journals)
         {
@@ -101,14 +75,14 @@ internal sealed class ImageCapture
             records[BookKeys.Manifest(partition)] = JsonElement.Parse(journal.ToBytes());
         }
         long[] split = [.. cut.Cuts.Where(each => !each.Value.Rest.IsEmpty).Select(each => each.Key.Value)];
-        return new BookImage { Book = Book, Taken = moment, Ends = cut.Ends, CutLedgers = split, Records = records };
+        return new BookImage { Book = book.Id, Taken = moment, Ends = cut.Ends, CutLedgers = split, Records = records };
 
         async ValueTask<JsonElement> AddAsync(LedgerId ledger, LedgerEnd end) =>
             records[BookKeys.OffloadedLedger(ledger)] = JsonElement.Parse(await copy(ledger, end).ConfigureAwait(false));
 
         async ValueTask CarryAsync(CopyKind kind)
         {
-            foreach (var record in await BookKeys.ReadCarriedAsync(_book.Coordinator, kind, cancellationToken).ConfigureAwait(false))
+            foreach (var record in await BookKeys.ReadCarriedAsync(book.Coordinator, kind, cancellationToken).ConfigureAwait(false))
                 records[record.Key] = JsonElement.Parse(record.Value.Span);
         }
     }
@@ -119,7 +93,7 @@ internal sealed class ImageCapture
     {
         foreach (var (link, next) in journal.Ledgers.Zip(journal.Ledgers.Skip(1)))
         {
-            var end = await _ends.OfAsync(link.Stored, next.First, cancellationToken).ConfigureAwait(false);
+            var end = await ends.OfAsync(link.Stored, next.First, cancellationToken).ConfigureAwait(false);
             await visit(link.Stored, end).ConfigureAwait(false);
         }
     }

@@ -64,17 +64,6 @@ internal sealed class IncomingLedgers
         }
     }
 
-    /// <summary>Copies a ledger up to an end, and closes the copy.</summary>
-    public async ValueTask CopyAsync(ILedgerReader from, LedgerEnd end, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
-    {
-        var writer = await CreateAsync(from.Id, metadata, cancellationToken).ConfigureAwait(false);
-        await using var closing = writer.ConfigureAwait(false);
-        await writer.AppendAllAsync(from.ReadAsync(new EntryId(0), new EntryId(end.Entries - 1), cancellationToken)).ConfigureAwait(false);
-        if (!end.Rest.IsEmpty)
-            await writer.AppendAsync(end.Rest).ConfigureAwait(false);
-        await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
-    }
-
     public ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken) =>
         _store.DeleteAsync(InStore(ledger), cancellationToken);
 
@@ -98,7 +87,7 @@ internal sealed class IncomingLedgers
     public async ValueTask RecordAsync(int partitions, CancellationToken cancellationToken)
     {
         var record = new PartitionsRecord(partitions, _start > 0 && _last is { } last ? new LedgerRelocation(last, _start) : null);
-        await SettledWrite.WriteAsync(_coordinator, PartitionsRecord.Key, record.ToBytes(), null, cancellationToken).ConfigureAwait(false);
+        await SettledWrite.WriteAsync(_coordinator, BookKeys.Partitions, record.ToBytes(), null, cancellationToken).ConfigureAwait(false);
     }
 
     private LedgerId InStore(LedgerId ledger) => new(_start + ledger.Value);
@@ -107,7 +96,7 @@ internal sealed class IncomingLedgers
     private async ValueTask WithdrawAsync()
     {
         if ((await _coordinator.ListAsync(BookKeys.Offloaded).ConfigureAwait(false)).Count == 0
-            && await _coordinator.ReadAsync(BookIdentity.Key).ConfigureAwait(false) is { } mark)
+            && await _coordinator.ReadAsync(BookKeys.Id).ConfigureAwait(false) is { } mark)
             await _coordinator.DeleteAsync(mark.Key, mark.Version).ConfigureAwait(false);
     }
 }

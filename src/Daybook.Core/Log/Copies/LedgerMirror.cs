@@ -7,7 +7,7 @@ namespace Daybook.Core.Log;
 /// <param name="to">The other store.</param>
 internal sealed class LedgerMirror(ILedgerStore from, IncomingLedgers to) : IAsyncDisposable
 {
-    private readonly Dictionary<LedgerId, MirroredLedger> _ledgers = [];
+    private readonly Dictionary<LedgerId, LedgerCopier> _ledgers = [];
 
     /// <summary>Copies what has come since the last time, and deletes what is gone.</summary>
     /// <param name="isLast">Nothing is written any more: closes the ledgers whose writers have left them open.</param>

@@ -45,7 +45,7 @@ internal sealed class LedgerFeed : IEventFeed
         PartitionId partition, ILedgerStore ledgers, ICoordinator coordinator, Scheduler scheduler, TimeProvider time,
         CancellationToken cancellationToken)
     {
-        var manifest = new FollowedManifest(coordinator, JournalIdentity.KeyOf(partition));
+        var manifest = new FollowedManifest(coordinator, BookKeys.Manifest(partition));
         for (var attempt = 1; !await manifest.RefreshAsync(cancellationToken).ConfigureAwait(false); attempt++)
             await scheduler.DelayAsync(s_backoff.After(attempt), time, cancellationToken).ConfigureAwait(false);
         return new LedgerFeed(partition, manifest, ledgers, scheduler, time);

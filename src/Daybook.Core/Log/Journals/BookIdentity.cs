@@ -9,9 +9,6 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal static class BookIdentity
 {
-    /// <summary>Under which the coordinator keeps the id.</summary>
-    internal const string Key = "book/id";
-
     /// <summary>Stands in the place of the id of a book that goes on elsewhere.</summary>
     internal const string Promoted = "promoted";
 
@@ -25,12 +22,13 @@ internal static class BookIdentity
     {
         var bytes = new byte[16];
         random.NextBytes(bytes);
-        var record = await ReadOrCreateAsync(coordinator, Key, new Guid(bytes).ToString("D"), cancellationToken).ConfigureAwait(false);
+        var record = await ReadOrCreateAsync(coordinator, BookKeys.Id, new Guid(bytes).ToString("D"), cancellationToken)
+            .ConfigureAwait(false);
         ExpectHere(record);
         return Guid.TryParseExact(record, "D", out var id)
             ? id
             : throw new DaybookException(ErrorCode.Corrupted,
-                $"The coordination record '{Key}' holds '{record}', which is not the id of a book.");
+                $"The coordination record '{BookKeys.Id}' holds '{record}', which is not the id of a book.");
     }
 
     /// <summary>Refuses a book that goes on elsewhere.</summary>

@@ -15,7 +15,6 @@ namespace Daybook.Core.Log;
 /// </remarks>
 internal sealed class BookSuccession : IAsyncDisposable
 {
-    private const string Lease = "succession";
     private const int IdLength = 36;
 
     private readonly ICoordinator _from;
@@ -30,7 +29,7 @@ internal sealed class BookSuccession : IAsyncDisposable
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: that process has ended the book.</exception>
     public static async ValueTask<BookSuccession> PrepareAsync(ICoordinator from, CancellationToken cancellationToken)
     {
-        var lease = await from.AcquireAsync(Lease, cancellationToken).ConfigureAwait(false);
+        var lease = await from.AcquireAsync(BookKeys.SuccessionLease, cancellationToken).ConfigureAwait(false);
         try
         {
             return new BookSuccession(from, lease, (await ReadHereAsync(from, cancellationToken).ConfigureAwait(false)).Version);
@@ -46,11 +45,11 @@ internal sealed class BookSuccession : IAsyncDisposable
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it has ended.</exception>
     public static async ValueTask SettleAsync(ICoordinator coordinator, CancellationToken cancellationToken)
     {
-        var lease = await coordinator.AcquireAsync(Lease, cancellationToken).ConfigureAwait(false);
+        var lease = await coordinator.AcquireAsync(BookKeys.SuccessionLease, cancellationToken).ConfigureAwait(false);
         await using var releasing = lease.ConfigureAwait(false);
         var id = await ReadHereAsync(coordinator, cancellationToken).ConfigureAwait(false);
         LeaseCheck.ThrowIfInvalid(lease); // the write would fail the next holder's succession
-        await coordinator.UpdateAsync(BookIdentity.Key, id.Value, id.Version, cancellationToken).ConfigureAwait(false);
+        await coordinator.UpdateAsync(BookKeys.Id, id.Value, id.Version, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="LeaseCheck.ThrowIfInvalid"/>
@@ -65,7 +64,7 @@ internal sealed class BookSuccession : IAsyncDisposable
     {
         try
         {
-            await SettledWrite.WriteAsync(_from, BookIdentity.Key, Encoding.ASCII.GetBytes(BookIdentity.PromotedTo(book)), _version,
+            await SettledWrite.WriteAsync(_from, BookKeys.Id, Encoding.ASCII.GetBytes(BookIdentity.PromotedTo(book)), _version,
                 CancellationToken.None).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
@@ -84,8 +83,8 @@ internal sealed class BookSuccession : IAsyncDisposable
     /// <returns>False when there is none.</returns>
     public static async ValueTask<bool> TryFinishAsync(ICoordinator from, ICoordinator to, CancellationToken cancellationToken)
     {
-        if (await from.ReadAsync(BookIdentity.Key, cancellationToken).ConfigureAwait(false) is not { } left
-            || await to.ReadAsync(BookIdentity.Key, cancellationToken).ConfigureAwait(false) is not { } made
+        if (await from.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is not { } left
+            || await to.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is not { } made
             || Text(made) is not { Length: > IdLength } mark || mark.StartsWith(BookIdentity.Promoted, StringComparison.Ordinal)
             || !Guid.TryParseExact(mark[^IdLength..], "D", out var id) || Text(left) != BookIdentity.PromotedTo(id))
             return false;
@@ -97,9 +96,9 @@ internal sealed class BookSuccession : IAsyncDisposable
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it has.</exception>
     public static async ValueTask<CoordinationRecord> ReadHereAsync(ICoordinator coordinator, CancellationToken cancellationToken)
     {
-        var id = await coordinator.ReadAsync(BookIdentity.Key, cancellationToken).ConfigureAwait(false)
+        var id = await coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false)
             ?? throw new DaybookException(ErrorCode.Corrupted,
-                $"The coordination record '{BookIdentity.Key}' is gone. Run 'daybook doctor'.");
+                $"The coordination record '{BookKeys.Id}' is gone. Run 'daybook doctor'.");
         BookIdentity.ExpectHere(Text(id));
         return id;
     }
@@ -108,7 +107,7 @@ internal sealed class BookSuccession : IAsyncDisposable
     public ValueTask DisposeAsync() => _lease.DisposeAsync();
 
     private static async ValueTask BeginAsync(ICoordinator to, Guid book, long mark, CancellationToken cancellationToken) =>
-        await SettledWrite.WriteAsync(to, BookIdentity.Key, Encoding.ASCII.GetBytes(book.ToString("D")), mark,
+        await SettledWrite.WriteAsync(to, BookKeys.Id, Encoding.ASCII.GetBytes(book.ToString("D")), mark,
             cancellationToken).ConfigureAwait(false);
 
     private static string Text(CoordinationRecord record) => Encoding.ASCII.GetString(record.Value.Span);

@@ -13,12 +13,9 @@ namespace Daybook.Core.Log;
 /// <param name="manifestKey">The key of the journal's manifest.</param>
 internal sealed class ChainPages(ICoordinator coordinator, string manifestKey)
 {
-    /// <summary>Under which the coordinator keeps the pages of all journals.</summary>
-    public const string Prefix = "chains";
-
     private const int MostCached = 1024;
 
-    private readonly string _stem = $"{Prefix}/{manifestKey[(manifestKey.LastIndexOf('/') + 1)..]}-";
+    private readonly string _stem = $"{BookKeys.ChainPages}/{manifestKey[(manifestKey.LastIndexOf('/') + 1)..]}-";
     private readonly ConcurrentDictionary<ChainPart, ChainPage> _cached = new(concurrencyLevel: 1, capacity: 0);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/> when the page is gone: as with a ledger that is gone, a
@@ -66,7 +63,7 @@ internal sealed class ChainPages(ICoordinator coordinator, string manifestKey)
         {
             var used = new HashSet<string>(StringComparer.Ordinal);
             await AddKeysAsync(written.Earlier ?? [], used, cancellationToken).ConfigureAwait(false);
-            foreach (var key in await coordinator.ListAsync(Prefix, cancellationToken).ConfigureAwait(false))
+            foreach (var key in await coordinator.ListAsync(BookKeys.ChainPages, cancellationToken).ConfigureAwait(false))
             {
                 if (!used.Contains(key) && EpochOf(key) <= written.Epoch.Value
                     && await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)

@@ -10,7 +10,7 @@ namespace Daybook.Core.Log;
 internal static class CoordinatorRehearsal
 {
     /// <summary>The name of the lease and the key of the record.</summary>
-    public const string Name = "rehearsal";
+    public const string Name = BookKeys.Rehearsal;
 
     /// <exception cref="DaybookException">The coordinator refused something.</exception>
     public static async Task RunAsync(ICoordinator coordinator, CancellationToken cancellationToken)

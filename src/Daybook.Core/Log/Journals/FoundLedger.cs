@@ -25,18 +25,10 @@ internal sealed record FoundLedger(LedgerId Id, LedgerOrigin? Origin, EntryId La
     }
 
     /// <summary>Null for a ledger that does not exist.</summary>
-    public static async ValueTask<FoundLedger?> FindAsync(ILedgerStore ledgers, LedgerId id, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var reader = await ledgers.OpenAsync(id, cancellationToken).ConfigureAwait(false);
-            return new FoundLedger(id, LedgerOrigin.TryRead(reader.Metadata.Span), reader.LastAddConfirmed);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
-        {
-            return null;
-        }
-    }
+    public static async ValueTask<FoundLedger?> FindAsync(ILedgerStore ledgers, LedgerId id, CancellationToken cancellationToken) =>
+        await ledgers.TryOpenAsync(id, cancellationToken).ConfigureAwait(false) is { } reader
+            ? new FoundLedger(id, LedgerOrigin.TryRead(reader.Metadata.Span), reader.LastAddConfirmed)
+            : null;
 
     /// <summary>Whether it holds records of a journal, which only a chain may. A first entry that cannot be read may be one.</summary>
     public async ValueTask<bool> HoldsRecordsAsync(ILedgerStore ledgers, CancellationToken cancellationToken)

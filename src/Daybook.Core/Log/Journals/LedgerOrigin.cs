@@ -77,17 +77,11 @@ internal sealed record LedgerOrigin
 /// <param name="Partition">Whose journal it is.</param>
 internal sealed record JournalIdentity(Guid Book, int Partitions, PartitionId Partition)
 {
-    /// <summary>Under which the coordinator keeps the manifests.</summary>
-    public const string Prefix = "journals";
-
     /// <inheritdoc cref="LedgerOrigin.PreviewNames"/>
     public bool PreviewNames { get; init; }
 
     /// <summary>The key of the manifest.</summary>
-    public string Key => KeyOf(Partition);
-
-    /// <summary>The key of a partition's manifest.</summary>
-    public static string KeyOf(PartitionId partition) => $"{Prefix}/{partition}";
+    public string Key => BookKeys.Manifest(Partition);
 
     public LedgerOrigin Link(Epoch epoch, JournalOffset first, LedgerId? previous) =>
         Origin(LedgerPurpose.Journal, epoch) with { First = first, Previous = previous };

@@ -11,12 +11,11 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation = null)
 {
-    public const string Key = "book/partitions";
     private const int MostPartitions = 4096;
 
     /// <summary>Null when there is no book.</summary>
     public static async ValueTask<PartitionsRecord?> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
-        await coordinator.ReadAsync(Key, cancellationToken).ConfigureAwait(false) is { } record
+        await coordinator.ReadAsync(BookKeys.Partitions, cancellationToken).ConfigureAwait(false) is { } record
             ? Parse(Encoding.ASCII.GetString(record.Value.Span)) : null;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
@@ -27,13 +26,14 @@ internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation 
             && Number(last) is { } highest && Number(start) is { } first && first > highest =>
             new((int)partitions, new LedgerRelocation(new LedgerId(highest), first)),
         _ => throw new DaybookException(ErrorCode.Corrupted,
-            $"The coordination record '{Key}' holds '{text}', which is not a number of partitions."),
+            $"The coordination record '{BookKeys.Partitions}' holds '{text}', which is not a number of partitions."),
     };
 
     /// <summary>Creates the record, or checks that the stored one is the same.</summary>
     public async ValueTask EstablishAsync(ICoordinator coordinator, CancellationToken cancellationToken)
     {
-        var made = Parse(await BookIdentity.ReadOrCreateAsync(coordinator, Key, ToString(), cancellationToken).ConfigureAwait(false));
+        var made = Parse(
+            await BookIdentity.ReadOrCreateAsync(coordinator, BookKeys.Partitions, ToString(), cancellationToken).ConfigureAwait(false));
         if (made.Relocation != Relocation)
             throw new DaybookException(ErrorCode.Unavailable, "The book was moved here while it was being opened. Open it again.");
         if (made.Count != Count)

@@ -5,6 +5,13 @@ namespace Daybook.Core.Log;
 /// <summary>Writes coordination records, and settles writes of unknown outcome by content (invariants C2, L11).</summary>
 internal static class SettledWrite
 {
+    /// <summary>Replaces a version of a record, or creates it if the version is null. Does not settle an unknown outcome.</summary>
+    public static ValueTask<CoordinationRecord> PutAsync(
+        this ICoordinator coordinator, string key, ReadOnlyMemory<byte> value, long? version, CancellationToken cancellationToken) =>
+        version is { } known
+            ? coordinator.UpdateAsync(key, value, known, cancellationToken)
+            : coordinator.CreateAsync(key, value, cancellationToken);
+
     /// <param name="coordinator">Where the record is.</param>
     /// <param name="key">Its key.</param>
     /// <param name="value">No other writer writes the same.</param>
@@ -16,10 +23,7 @@ internal static class SettledWrite
     {
         try
         {
-            var written = expectedVersion is { } version
-                ? await coordinator.UpdateAsync(key, value, version, cancellationToken).ConfigureAwait(false)
-                : await coordinator.CreateAsync(key, value, cancellationToken).ConfigureAwait(false);
-            return written.Version;
+            return (await coordinator.PutAsync(key, value, expectedVersion, cancellationToken).ConfigureAwait(false)).Version;
         }
         catch (InDoubtException)
         {

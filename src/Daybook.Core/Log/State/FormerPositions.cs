@@ -12,7 +12,7 @@ namespace Daybook.Core.Log;
 internal sealed record FormerPositions
 {
     /// <summary>Under which the coordinator keeps them.</summary>
-    public const string Key = "book/former";
+    public const string Key = BookKeys.Former;
 
     /// <summary>The most bytes that marks may take: the rest of the record has room beside them.</summary>
     private const int MostBytes = CoordinationKey.MaxValueBytes - 1024;

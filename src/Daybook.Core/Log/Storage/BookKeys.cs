@@ -36,6 +36,9 @@ internal static class BookKeys
     public const string SuccessionLease = "succession";
     public const string PromotionLease = "promotion";
 
+    /// <summary>The lease and the record with which a process warms up. Neither belongs to the book.</summary>
+    public const string Rehearsal = "rehearsal";
+
     /// <summary>
     /// What each kind of copy does with each record. A rebuilt record is written from the copy's own ledgers and id. A record that is not
     /// listed stays behind: <see cref="UnderStore"/>, <see cref="Offloaded"/>, <see cref="Placements"/>, and the checks, which must run

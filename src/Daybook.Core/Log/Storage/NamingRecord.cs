@@ -16,14 +16,11 @@ namespace Daybook;
 /// <param name="Mixed">See <see cref="BookNaming.IsMixed"/>.</param>
 internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
 {
-    /// <summary>Under which the coordinator keeps it.</summary>
-    public const string Key = "book/naming";
-
     private const int NewestFormat = 1;
 
     /// <summary>The naming of a book, from its record or from its ledgers. Writes nothing.</summary>
     public static async ValueTask<BookNaming> FindAsync(ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken)
-        => await coordinator.ReadAsync(Key, cancellationToken).ConfigureAwait(false) is { } record
+        => await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is { } record
             ? Parse(record.Value.Span)
             : await RecognizeAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
 
@@ -33,7 +30,7 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
     {
         while (true)
         {
-            var record = await coordinator.ReadAsync(Key, cancellationToken).ConfigureAwait(false);
+            var record = await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false);
             var found = record is null
                 ? await RecognizeAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false)
                 : Parse(record.Value.Span);
@@ -41,7 +38,7 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
             try
             {
                 if (record is null || naming != found)
-                    await SettledWrite.WriteAsync(coordinator, Key, ToBytes(naming), record?.Version, cancellationToken)
+                    await SettledWrite.WriteAsync(coordinator, BookKeys.Naming, ToBytes(naming), record?.Version, cancellationToken)
                         .ConfigureAwait(false);
                 return naming;
             }
@@ -57,10 +54,10 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
 
     /// <exception cref="DaybookException">The record is damaged, or of a later format.</exception>
     public static BookNaming Parse(ReadOnlySpan<byte> bytes) =>
-        VersionedRecord.Parse(Key, bytes, NewestFormat, NamingRecordJson.Default.NamingRecord) is
+        VersionedRecord.Parse(BookKeys.Naming, bytes, NewestFormat, NamingRecordJson.Default.NamingRecord) is
             { Format: NewestFormat } record and ({ Naming: KeyNaming.Exact or KeyNaming.Preview } or { Naming: null, Mixed: true })
             ? new(record.Naming, record.Mixed)
-            : throw VersionedRecord.Damaged(Key, "It names no naming.");
+            : throw VersionedRecord.Damaged(BookKeys.Naming, "It names no naming.");
 
     private static async ValueTask<BookNaming> RecognizeAsync(
         ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken)
@@ -72,7 +69,9 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
                 return BookNaming.Mixed; // the record was lost, and with it the choice: the existing streams decide
             foreach (var (link, next) in manifest.Ledgers.Zip(manifest.Ledgers.Skip(1).Append(null)))
             {
-                if (next?.First == link.First || await OpenAsync(ledgers, link, cancellationToken).ConfigureAwait(false) is not { } ledger)
+                // A missing ledger was truncated meanwhile, or is lost: the takeover of its partition reports that.
+                if (next?.First == link.First
+                    || await ledgers.TryOpenAsync(link.Stored, cancellationToken).ConfigureAwait(false) is not { } ledger)
                     continue;
                 if (next is null && IsEmpty(ledger, ledgers))
                     continue;
@@ -91,25 +90,13 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
 
     private static async ValueTask<bool> RecordsPreviewNamesAsync(
         ILedgerStore ledgers, JournalManifest manifest, CancellationToken cancellationToken) =>
-        manifest.Ledgers is [.., var last] && await OpenAsync(ledgers, last, cancellationToken).ConfigureAwait(false) is { } ledger
+        manifest.Ledgers is [.., var last]
+        && await ledgers.TryOpenAsync(last.Stored, cancellationToken).ConfigureAwait(false) is { } ledger
         && LedgerOrigin.TryRead(ledger.Metadata.Span) is { PreviewNames: true };
 
     /// <summary>On a cluster, an open ledger may have an entry that its readers do not know of yet.</summary>
     private static bool IsEmpty(ILedgerReader ledger, ILedgerStore ledgers) =>
         ledger.LastAddConfirmed == EntryId.None && (ledger.IsClosed || ledgers.ListsLocally);
-
-    /// <summary>Null for a ledger that was truncated meanwhile, or is lost: the takeover of its partition reports that.</summary>
-    private static async ValueTask<ILedgerReader?> OpenAsync(ILedgerStore ledgers, JournalLedger link, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await ledgers.OpenAsync(link.Stored, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
-        {
-            return null;
-        }
-    }
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]

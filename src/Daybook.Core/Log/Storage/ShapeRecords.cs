@@ -14,8 +14,6 @@ namespace Daybook;
 /// <param name="Count">The number of records.</param>
 internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Count)
 {
-    public const string Prefix = "shapes";
-
     private const int NewestFormat = 1;
 
     // JSON writes a character as up to six bytes, and a record has at most 64 KiB.
@@ -59,7 +57,7 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
         }
     }
 
-    private static string KeyOf(int number) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}/{number}");
+    private static string KeyOf(int number) => string.Create(CultureInfo.InvariantCulture, $"{BookKeys.Shapes}/{number}");
 
     private static IEnumerable<RecordedShape> Split(RecordedShape shape) => shape.Text.Chunk(PartChars).Select(
         (text, part) => shape with { Text = new string(text), Part = part, Continues = (part + 1) * PartChars < shape.Text.Length });
@@ -75,7 +73,7 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
                 begun[(part.Id, part.Part + 1)] = text;
             else
                 yield return TypeShape.IdOf(text) == part.Id ? part with { Text = text, Part = 0 }
-                    : throw VersionedRecord.Damaged(Prefix, $"The shape of '{part.Name}' does not match its id.");
+                    : throw VersionedRecord.Damaged(BookKeys.Shapes, $"The shape of '{part.Name}' does not match its id.");
         }
     }
 

@@ -124,19 +124,11 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
 
     /// <summary>Replaces a version of that record, or creates it if the version is null.</summary>
     public ValueTask<CoordinationRecord> WritePluginsAsync(byte[] value, long? version, CancellationToken cancellationToken) =>
-        WriteAsync(BookKeys.Plugins, value, version, cancellationToken);
+        Coordinator.PutAsync(BookKeys.Plugins, value, version, cancellationToken);
 
     /// <summary>Creates a ledger for the files of a plugin. It belongs to no partition, so no owner deletes it.</summary>
     public ValueTask<ILedgerWriter> CreatePluginLedgerAsync(CancellationToken cancellationToken) =>
         Ledgers.CreateAsync(new LedgerOrigin { Purpose = LedgerPurpose.Plugin, Book = Id, Partition = -1 }.ToBytes(), cancellationToken);
-
-    /// <summary>The record of the partitions that operators have moved; null if there is none.</summary>
-    public ValueTask<CoordinationRecord?> ReadPlacementsAsync(CancellationToken cancellationToken) =>
-        Coordinator.ReadAsync(BookKeys.Placements, cancellationToken);
-
-    /// <inheritdoc cref="WritePluginsAsync"/>
-    public ValueTask<CoordinationRecord> WritePlacementsAsync(byte[] value, long? version, CancellationToken cancellationToken) =>
-        WriteAsync(BookKeys.Placements, value, version, cancellationToken);
 
     /// <summary>The book with its <see cref="Id"/>. One that 0.1.0-preview has left without an id gets one.</summary>
     public async ValueTask<StoredBook> IdentifyAsync(Scheduler scheduler, CancellationToken cancellationToken) =>
@@ -154,11 +146,6 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
         new BookPromotion(this, to).RunAsync(prepare, stop, cancellationToken);
 
     public ValueTask DisposeAsync() => Parts.DisposeAsync();
-
-    private ValueTask<CoordinationRecord> WriteAsync(string key, byte[] value, long? version, CancellationToken cancellationToken) =>
-        version is { } known
-            ? Coordinator.UpdateAsync(key, value, known, cancellationToken)
-            : Coordinator.CreateAsync(key, value, cancellationToken);
 
     private async ValueTask<IReadOnlyList<FoundLedger>> AuditAsync(bool hasTiers, CancellationToken cancellationToken)
     {

@@ -48,7 +48,7 @@ internal readonly record struct OwnedBook(StoredBook Storage, ILease? Lease)
 internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness readiness, Scheduler scheduler, TimeProvider time)
     : IBookOwnership
 {
-    private const string First = "partitions/0";
+    private static readonly string s_firstLease = BookKeys.PartitionLease(new PartitionId(0));
     private static readonly TimeSpan s_askAfter = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan s_askAgainAfter = TimeSpan.FromSeconds(5);
 
@@ -92,7 +92,7 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
     {
         // Later, a holder with the name of this process may be this very request, or another book in the process.
         var wasHeld = await HolderAsync(coordinator, cancellationToken).ConfigureAwait(false) is not null;
-        var acquiring = coordinator.AcquireAsync(First, cancellationToken).AsTask();
+        var acquiring = coordinator.AcquireAsync(s_firstLease, cancellationToken).AsTask();
         for (var patience = s_askAfter; ; patience = s_askAgainAfter)
         {
             await ((Task)acquiring).WaitAsync(patience, time, CancellationToken.None)
@@ -113,7 +113,7 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
     {
         try
         {
-            return await coordinator.HolderOfAsync(First, cancellationToken).ConfigureAwait(false);
+            return await coordinator.HolderOfAsync(s_firstLease, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is DaybookException or OperationCanceledException)
         {

@@ -1,9 +1,6 @@
-using Daybook.Scheduling;
+namespace Daybook.Scheduling;
 
-namespace Daybook;
-
-/// <summary>Leaves most of the disk, the network and a processor to others, for work in the background that is done piece by
-/// piece.</summary>
+/// <summary>Throttles background work, so that most of the disk, the network and a processor are left to others.</summary>
 internal sealed class BackgroundPace(Scheduler scheduler, TimeProvider time)
 {
     private static readonly TimeSpan s_longestRest = TimeSpan.FromMinutes(1);

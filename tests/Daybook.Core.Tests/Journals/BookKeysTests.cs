@@ -1,0 +1,66 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Memory;
+
+namespace Daybook.Core.Tests.Journals;
+
+public sealed class BookKeysTests
+{
+    private static readonly string[] s_all =
+    [
+        "book/id", "book/partitions", "book/naming", "book/former", "book/former/0", "plugins", "under-store", "places",
+        "checks/subject-keys", "checks/unique-values", "journals/0", "chains/0-1-ab", "shapes/0", "subscriptions/mail", "offloaded/7",
+    ];
+
+    [Theory]
+    [InlineData("BeforeCut", "subscriptions/mail book/naming")]
+    [InlineData("AfterCut", "shapes/0")]
+    [InlineData("Backup", "subscriptions/mail book/naming shapes/0")]
+    [InlineData("Promotion", "subscriptions/mail book/naming shapes/0 plugins")]
+    [InlineData("Repartition", "subscriptions/mail shapes/0 plugins")]
+    public async Task Each_kind_of_copy_carries_its_records(string name, string expected)
+    {
+        var kind = Enum.Parse<CopyKind>(name);
+        var carried = await BookKeys.ReadCarriedAsync(await WithAllKeysAsync(), kind, default);
+        Assert.Equal(expected.Split(' '), carried.Select(record => record.Key));
+        Assert.Equal(expected.Split(' ').Order(), s_all.Where(key => BookKeys.IsCarried(key, kind)).Order());
+    }
+
+    [Fact]
+    public async Task Retry_removes_every_record_that_a_copy_can_have_written()
+    {
+        var coordinator = await WithAllKeysAsync();
+        var id = (await coordinator.ReadAsync(BookKeys.Id))!;
+        await coordinator.DeleteAsync(id.Key, id.Version);
+        var stores = new StoredBook(new MemoryLedgerStore(), coordinator);
+        await new NewBook(stores, Guid.NewGuid(), CopyKind.Repartition).ClaimAsync(earlier: null, default);
+
+        var retry = new NewBook(stores, Guid.NewGuid(), CopyKind.Repartition);
+        await retry.ClaimAsync(await retry.FindEarlierAsync(default), default);
+
+        var left = await s_all.ToAsyncEnumerable().Where(async (key, token) => await coordinator.ReadAsync(key, token) is not null)
+            .ToListAsync();
+        Assert.Equal(["book/id", "under-store", "places", "checks/subject-keys", "checks/unique-values", "offloaded/7"], left);
+    }
+
+    [Theory]
+    [InlineData("Backup")]
+    [InlineData("Promotion")]
+    public async Task Unfinished_copy_of_another_kind_is_not_replaced(string name)
+    {
+        var stores = new StoredBook(new MemoryLedgerStore(), new MemoryCoordinator());
+        await new NewBook(stores, Guid.NewGuid(), Enum.Parse<CopyKind>(name)).ClaimAsync(earlier: null, default);
+
+        var other = new NewBook(stores, Guid.NewGuid(), CopyKind.Repartition);
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await other.FindEarlierAsync(default));
+        Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+    }
+
+    private static async Task<ICoordinator> WithAllKeysAsync()
+    {
+        var coordinator = new MemoryCoordinator();
+        foreach (var key in s_all)
+            await coordinator.CreateAsync(key, "{}"u8.ToArray());
+        return coordinator;
+    }
+}
