@@ -1,10 +1,8 @@
 using System.Runtime.CompilerServices;
-using Daybook.Core.Consumers;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
-using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -20,21 +18,10 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     private static readonly TimeSpan s_drain = TimeSpan.FromSeconds(1);
 
     private readonly Lock _adopting = new();
+    private readonly BookEngine _engine;
     private readonly BookClient _client;
-    private readonly PartitionRouter _router;
-    private readonly LocalPartitionClient _partitions;
-    private readonly BookProjections _projections;
-    private readonly BookFeeds _feeds;
-    private readonly OwnedParts _parts;
-    private readonly DaybookOptions _options;
 
-    internal Book(
-        BookClient client, LocalPartitionClient partitions, BookNode node, PartitionRouter router,
-        BookProjections projections, BookFeeds feeds, OwnedParts parts, DaybookOptions options)
-    {
-        (_client, _partitions, Node, _router) = (client, partitions, node, router);
-        (_projections, _feeds, _parts, _options) = (projections, feeds, parts, options);
-    }
+    internal Book(BookEngine engine) => (_engine, _client) = (engine, engine.Client);
 
     /// <inheritdoc/>
     public IEventStore Streams => _client.Streams;
@@ -43,7 +30,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     internal BookClient Client => _client;
 
     /// <summary>What a cluster does with it.</summary>
-    internal BookNode Node { get; }
+    internal BookNode Node => _engine.Node;
 
     /// <summary>What was registered.</summary>
     internal BookModel Model => _client.Models.Now;
@@ -55,13 +42,20 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     public IPersonalData PersonalData { get; internal set; } = null!;
 
     /// <inheritdoc/>
-    public IReadOnlyList<PartitionStatus> Partitions => _router.Status();
+    public IReadOnlyList<PartitionStatus> Partitions => _engine.Router.Status();
 
     /// <inheritdoc/>
-    public string? ReadModelsError => _projections.Error;
+    public string? ReadModelsError => _engine.Projections.Error;
 
     /// <summary>Deletes what has expired; null in a book that keeps everything.</summary>
-    internal ExpiryWorker? Expiry { get; init; }
+    internal ExpiryWorker? Expiry { get; set; }
+
+    /// <summary>What its checks of keys and unique values have found.</summary>
+    internal CheckFindings Findings { get; } = new();
+
+    /// <summary>The book as its features read it.</summary>
+    internal CheckedBook Checked => new(Client.Models, Client.Partitions,
+        async token => (await Storage.OpenedAsync(token).ConfigureAwait(false)).Coordinator, Scheduler, Time) { Findings = Findings };
 
     /// <summary>How far its start is.</summary>
     internal BookStart Beginning { get; private set; } = null!;
@@ -100,7 +94,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
 
     /// <inheritdoc/>
     ValueTask<Outcome> IReactingBook.RecordAsync(PartitionId partition, object @event, CommandId id, CancellationToken cancellationToken) =>
-        Streams.AppendAsync(_router.Map.OwnStreamOf(partition), ExpectedVersion.Any, new[] { Model.Codec.Encode(@event) }, id,
+        Streams.AppendAsync(_engine.Router.Map.OwnStreamOf(partition), ExpectedVersion.Any, new[] { Model.Codec.Encode(@event) }, id,
             null, cancellationToken);
 
     /// <summary>
@@ -113,7 +107,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such partition.
     /// <see cref="ErrorCode.Closed"/>.</exception>
     public ValueTask<IEventFeed> OpenFeedAsync(PartitionId partition, CancellationToken cancellationToken = default) =>
-        _feeds.OpenAsync(partition, cancellationToken);
+        _engine.Feeds.OpenAsync(partition, cancellationToken);
 
     /// <summary>All events that are there, partition by partition. What was truncated is left out.</summary>
     internal async IAsyncEnumerable<RecordedEvent> StoredEventsAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -133,28 +127,28 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         where TDocument : class => ReadModels.Of<TDocument>();
 
     /// <summary>The documents of all projections.</summary>
-    internal ReadModels ReadModels => _projections.Models;
+    internal ReadModels ReadModels => _engine.Projections.Models;
 
     /// <summary>Its projections, to which others can be added.</summary>
-    internal BookProjections Running => _projections;
+    internal BookProjections Running => _engine.Projections;
 
     /// <summary>Makes projections to be added.</summary>
-    internal Func<ReadModelPlan, ProjectionSet> NewProjections { get; init; } = null!;
+    internal ProjectionSet NewProjections(ReadModelPlan plan) => _engine.NewProjections(plan);
 
     /// <summary>Its ledgers and records.</summary>
-    internal Opening<StoredBook> Storage { get; init; } = null!;
+    internal Opening<StoredBook> Storage => _engine.Storage;
 
     /// <summary>Its options.</summary>
-    internal DaybookOptions Options => _options;
+    internal DaybookOptions Options => _engine.Plan.Options;
 
     /// <summary>Its threads.</summary>
-    internal Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
+    internal Scheduler Scheduler => _engine.Plan.Scheduler;
 
     /// <summary>Its clock.</summary>
-    internal TimeProvider Time { get; init; } = TimeProvider.System;
+    internal TimeProvider Time => _engine.Plan.Time;
 
     /// <summary>The end of a journal that is written here, up to which it is durable; null for one that is not.</summary>
-    internal JournalOffset? HeadOf(PartitionId partition) => _router.HeadOf(partition);
+    internal JournalOffset? HeadOf(PartitionId partition) => _engine.Router.HeadOf(partition);
 
     /// <summary>
     /// Stops all partitions, then the projections; requests under way are answered or refused. A handler, projection or reaction that does
@@ -162,8 +156,8 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        await _partitions.CloseAsync(s_drain).ConfigureAwait(false);
-        await _parts.DisposeAsync().ConfigureAwait(false);
+        await _engine.Local.CloseAsync(s_drain).ConfigureAwait(false);
+        await _engine.Parts.DisposeAsync().ConfigureAwait(false);
         if (Extension is not null)
             await Extension.DisposeAsync().ConfigureAwait(false);
     }
@@ -172,10 +166,10 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     internal IBookExtension? Extension { get; set; }
 
     /// <inheritdoc cref="PartitionRouter.StepDown"/>
-    internal void StepDown(DaybookException why) => _router.StepDown(why);
+    internal void StepDown(DaybookException why) => _engine.Router.StepDown(why);
 
     /// <summary>Is cancelled when it is closed.</summary>
-    internal CancellationToken Closing => _router.Closing.Token;
+    internal CancellationToken Closing => _engine.Router.Closing.Token;
 
     /// <summary>
     /// Goes on with another model: commands that come from now on are decided by it, those under way end on the one that they began with.
@@ -187,7 +181,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         lock (_adopting)
         {
             _client.Models.Now = model ?? _client.Models.Now;
-            _router.Adopt(_client.Models.Now);
+            _engine.Router.Adopt(_client.Models.Now);
         }
     }
 
@@ -201,11 +195,11 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
 
     ValueTask<BookClient> IBookHost.ConnectedAsync(CancellationToken cancellationToken) => new(_client);
 
-    StreamId IReactingBook.OwnStreamIn(PartitionId partition) => _router.Map.OwnStreamOf(partition);
+    StreamId IReactingBook.OwnStreamIn(PartitionId partition) => _engine.Router.Map.OwnStreamOf(partition);
 
     internal void Start(BookStart start)
     {
         Beginning = start;
-        start.Begin(this, _options.Partitions);
+        start.Begin(this, _engine.Plan.Options.Partitions);
     }
 }

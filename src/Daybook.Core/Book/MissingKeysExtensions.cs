@@ -18,7 +18,7 @@ public static class MissingKeysExtensions
         this IDaybook book, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(book);
-        var opened = book as Book ?? (book as IOpenedBook)?.Opened ?? throw new DaybookException(
+        var opened = IBookHost.Of(book)?.Local ?? throw new DaybookException(
             ErrorCode.InvalidArgument, "A client cannot check the keys. Make the call in a process that opens the book, such as a silo.");
         return await KeyAudit.FindLostAsync(opened.Checked, cancellationToken).ConfigureAwait(false);
     }

@@ -19,7 +19,7 @@ public static class UniqueValuesExtensions
         this IDaybook book, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(book);
-        var opened = book as Book ?? (book as IOpenedBook)?.Opened ?? throw new DaybookException(ErrorCode.InvalidArgument,
+        var opened = IBookHost.Of(book)?.Local ?? throw new DaybookException(ErrorCode.InvalidArgument,
             "Unique values cannot be backfilled from a client. Make the call in a process that opens the book, such as a silo.");
         return await new ClaimBackfill(opened.Checked).RunAsync(cancellationToken).ConfigureAwait(false);
     }

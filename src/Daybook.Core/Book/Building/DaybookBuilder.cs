@@ -314,15 +314,16 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             Models = models,
             Options = _options,
             Scheduler = Scheduler,
+            Time = time ?? TimeProvider.System,
+            Logging = logging ?? NullLoggerFactory.Instance,
             Seams = seams,
             Agree = Setup.Extension is null ? null : Setup.Extension.AgreeAsync,
-            Made = book =>
-            {
-                if (services is not null)
-                    models.Objects.MakeAll(models.First.Injected);
-                Setup.Extension?.Attach(book);
-            },
         };
-        return BookFactory.Start(plan, time ?? TimeProvider.System, logging ?? NullLoggerFactory.Instance);
+        return BookFactory.Start(plan, book =>
+        {
+            if (services is not null)
+                models.Objects.MakeAll(models.First.Injected);
+            Setup.Extension?.Attach(book);
+        });
     }
 }

@@ -6,7 +6,7 @@ namespace Daybook;
 /// The <see cref="IDaybook"/> that a container injects. It exists before the book does, so each call first waits for
 /// <see cref="ConnectedAsync"/>.
 /// </summary>
-internal abstract class BookHost : IDaybook, IBookHost, IReadModelSource, IConnectedBook
+internal abstract class BookHost : IDaybook, IBookHost, IReadModelSource
 {
     private volatile BookClient? _client;
 

@@ -9,7 +9,7 @@ namespace Daybook;
 /// </summary>
 internal sealed partial class LocalBookHost(
     DaybookBuilder builder, IServiceProvider services, TimeProvider time, ILoggerFactory logging, ILogger logger)
-    : BookHost, IBookStatus, IPersonalData, IOpenedBook, IAsyncDisposable
+    : BookHost, IBookStatus, IPersonalData, IAsyncDisposable
 {
     private static readonly TimeSpan s_startTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(5);
@@ -23,8 +23,6 @@ internal sealed partial class LocalBookHost(
 
     public override Book Local => Volatile.Read(ref _book)
         ?? throw new DaybookException(ErrorCode.Closed, "The book is not open: the host has not started yet, or is stopping.");
-
-    public Book Opened => Local;
 
     public override IPartitionNetwork? Network => Volatile.Read(ref _book)?.Node.Network;
 

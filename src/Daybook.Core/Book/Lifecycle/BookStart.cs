@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Reactions;
 using Daybook.Scheduling;
 
 namespace Daybook;
@@ -30,7 +31,7 @@ internal sealed class BookStart(
     /// <summary>Whether there is a reason that waiting does not cure. <see cref="ReadyAsync"/> then ends with it.</summary>
     public bool HasFailed => readiness.HasFailed;
 
-    public void Begin(Book book, int partitions)
+    public void Begin(IReactingBook book, int partitions)
     {
         storage.Start();
         sink.Start();
@@ -88,7 +89,7 @@ internal sealed class BookStart(
     }
 
     /// <summary>Reactions that start now have recorded that by then: what is sent afterwards must not fall before it.</summary>
-    private async Task BecomeReadyAsync(Book book, int partitions)
+    private async Task BecomeReadyAsync(IReactingBook book, int partitions)
     {
         try
         {

@@ -1,0 +1,105 @@
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+
+namespace Daybook;
+
+/// <summary>The parts that every book has, wired together: storage, projections, partitions and RPC.</summary>
+internal sealed class BookEngine
+{
+    private readonly BookReadiness _readiness;
+    private readonly BookClosing _closing = new();
+    private readonly BookAgreement _agreement;
+    private readonly MessageCodec _codec;
+
+    /// <param name="plan">What the book is started with.</param>
+    /// <param name="open">One attempt to open its stores.</param>
+    public BookEngine(BookPlan plan, Func<CancellationToken, ValueTask<StoredBook>> open)
+    {
+        var (options, scheduler, time) = (plan.Options, plan.Scheduler, plan.Time);
+        (Plan, _readiness, _codec) = (plan, new BookReadiness(scheduler), new MessageCodec(plan.Models, BookId));
+        Storage = Parts.Own(new Opening<StoredBook>("store of the book", open, _readiness, scheduler, time, plan.Logger));
+        _agreement = new BookAgreement(plan.Agree, Storage);
+        var readModels = Parts.Own(new ReadModels(plan.ReadModels, _readiness, _closing, time, plan.Logging));
+        Projections = Parts.Own(new BookProjections(new ProjectionSet(readModels, Storage), options.Partitions, _closing));
+        Services = NewServices();
+        Router = Parts.Own(new PartitionRouter(Services, Projections.Attach));
+        Local = new LocalPartitionClient(
+            Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
+            new JournalTruncation(Router, Services, Projections.SettleAsync), _agreement,
+            new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time)));
+        Feeds = new BookFeeds(Storage, _closing, options.Partitions, Router.HeadOf, scheduler, time);
+        var remote = Network is null ? null
+            : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
+        var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
+        Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs);
+        Node = NewNode(remote);
+    }
+
+    public BookPlan Plan { get; }
+
+    /// <summary>What is disposed with the book, in reverse order.</summary>
+    public OwnedParts Parts { get; } = new();
+
+    public Opening<StoredBook> Storage { get; }
+
+    public BookProjections Projections { get; }
+
+    public PartitionServices Services { get; }
+
+    public PartitionRouter Router { get; }
+
+    /// <summary>Reaches the partitions that this process owns.</summary>
+    public LocalPartitionClient Local { get; }
+
+    public BookFeeds Feeds { get; }
+
+    public BookClient Client { get; }
+
+    public BookNode Node { get; }
+
+    private IPartitionNetwork? Network => Plan.Seams.Network;
+
+    private Action<PartitionId, byte[]>? Send => Network is null ? null : Network.Send;
+
+    /// <summary>Makes projections that are added while the book runs.</summary>
+    public ProjectionSet NewProjections(ReadModelPlan added) =>
+        new(new ReadModels(added, new BookReadiness(Plan.Scheduler), _closing, Plan.Time, Plan.Logging), Storage);
+
+    /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
+    public BookStart NewStart(Func<Task> checkedAsync) =>
+        new(Storage, Projections.Models.Opening, Router, Services.Ownership, Projections, _readiness, _agreement)
+        {
+            CheckedAsync = checkedAsync,
+        };
+
+    private PartitionServices NewServices() => new()
+    {
+        Ownership = Parts.Own<IBookOwnership>(Network is null
+            ? new BookOwnership(Storage, _readiness, Plan.Scheduler, Plan.Time)
+            : new SpreadOwnership(Storage, _agreement)),
+        Readiness = _readiness,
+        Closing = _closing,
+        Models = Plan.Models,
+        Map = new PartitionMap(Plan.Options.Partitions),
+        Limits = Plan.Limits,
+        CommandWindow = Plan.Options.CommandWindow,
+        Time = Plan.Time,
+        Scheduler = Plan.Scheduler,
+        Transport = Plan.Seams.Transport(new NetworkTransport(_codec, Send, Plan.Seams.Carry)),
+        Logging = Plan.Logging,
+    };
+
+    private BookNode NewNode(RemotePartitions? remote)
+    {
+        var log = new RemoteLog(Plan.Logging.CreateLogger(LogCategories.Rpc), Plan.Time);
+        var server = new PartitionServer(Plan.Models, BookId, Local, Router.ArrivedAsync, Plan.Time, log);
+        var inbox = new MessageInbox(Router, _codec, log, Send, remote?.Folds);
+        var moved = new MovedPartitions(() => Storage.Value?.Coordinator);
+        return new BookNode(Router, server, inbox, moved, Plan.Models, BookId) { Network = Network };
+    }
+
+    private Guid BookId() => Storage.Value?.Id
+        ?? throw new DaybookException(ErrorCode.Unavailable, $"The store of the book is not open: {Storage.Why?.Message}", Storage.Why);
+}

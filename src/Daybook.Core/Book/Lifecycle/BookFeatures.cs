@@ -1,0 +1,50 @@
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+
+namespace Daybook;
+
+/// <summary>The four points at which features attach to a book that starts.</summary>
+internal static class BookFeatures
+{
+    private static readonly TimeSpan s_longestChecks = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>The engine is built, and nothing runs yet.</summary>
+    public static void Attach(Book book, BookEngine engine)
+    {
+        if (!engine.Plan.ReadModels.SendsTimers)
+            engine.Projections.Unsent = new UnsentTimers(engine.Services, engine.Plan.Logger);
+        if (engine.Plan.Retention is { } rules)
+            book.Expiry = engine.Parts.Own(new ExpiryWorker(engine.Router, engine.Services, rules, engine.Projections.SettleAsync));
+        book.PersonalData = new BookPersonalData(book.Checked, book.Streams, book, engine.Router);
+        if (ForgottenSubjects.Following(book.Checked, engine.Router) is { } following)
+            engine.Parts.Own(following).Start();
+    }
+
+    /// <summary>The book is about to start. Its checks run once it owns partitions.</summary>
+    /// <returns>What a process that owns all partitions waits for before it is ready.</returns>
+    public static Func<Task> StartChecks(Book book, BookEngine engine)
+    {
+        var plan = engine.Plan;
+        if (!plan.Seams.IsChecked)
+            return () => Task.CompletedTask;
+        var checks = engine.Parts.Own(OpeningChecks.For(book.Checked, plan.AllowsMissingKeys, plan.Logger, book.Closing));
+        checks.Start(token => plan.Seams.Network is null ? engine.Router.Owned.WaitAsync(token) : FirstOwnedAsync(book, token));
+        return () => checks.WaitAsync(TimeSpan.FromTicks(Math.Min(s_longestChecks.Ticks, plan.Options.OwnershipTimeout.Ticks / 4)));
+    }
+
+    /// <summary>The book has begun to open its stores.</summary>
+    public static void Started(Book book) => book.Expiry?.Start();
+
+    /// <summary>The stores are open, and no partition is owned yet. An exception closes them again.</summary>
+    public static async ValueTask AdmitAsync(StoredBook storage, BookPlan plan, CancellationToken cancellationToken) =>
+        await new ShapeCheck(storage, plan.Models.Now.Shapes) { SendsCommands = plan.Seams.Network is not null }
+            .AdmitAsync(plan.Logger, records: true, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>A silo has joined its cluster by then, so it can reach the other partitions.</summary>
+    private static async Task FirstOwnedAsync(Book book, CancellationToken cancellationToken)
+    {
+        while (!book.Partitions.Any(partition => partition.IsOwned))
+            await book.Scheduler.DelayAsync(s_pollInterval, book.Time, cancellationToken).ConfigureAwait(false);
+    }
+}

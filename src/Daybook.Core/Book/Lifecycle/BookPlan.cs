@@ -1,0 +1,59 @@
+using Daybook.Coordination;
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Ledgers;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook;
+
+/// <summary>What a book is started with.</summary>
+internal sealed record BookPlan
+{
+    public required Func<CancellationToken, ValueTask<ILedgerStore>> Ledgers { get; init; }
+
+    public required Func<CancellationToken, ValueTask<ICoordinator>> Coordinator { get; init; }
+
+    public TierFactory? Tiers { get; init; }
+
+    public RetentionRules? Retention { get; init; }
+
+    /// <summary>The naming that the application has chosen; null to leave it to the book.</summary>
+    public KeyNaming? KeyNaming { get; init; }
+
+    public bool AllowsMissingKeys { get; init; }
+
+    public required ReadModelPlan ReadModels { get; init; }
+
+    public required CurrentModel Models { get; init; }
+
+    public required DaybookOptions Options { get; init; }
+
+    public required Scheduler Scheduler { get; init; }
+
+    public required TimeProvider Time { get; init; }
+
+    public required ILoggerFactory Logging { get; init; }
+
+    public required BookSeams Seams { get; init; }
+
+    /// <summary>Has this process serve what the processes of the book have agreed on; null when there is nothing to agree on.</summary>
+    public Func<StoredBook, bool, CancellationToken, ValueTask>? Agree { get; init; }
+
+    /// <summary>The sizes that partitions keep to.</summary>
+    public PartitionLimits Limits => field ??= Seams.Limits(new()
+    {
+        MaxRecordBytes = Options.MaxRecordBytes,
+        SnapshotEvery = Options.SnapshotEvery,
+        CachedStates = Options.CachedStates,
+        RecoveryPointEvery = Options.RecoveryPointEvery,
+        MaxStreams = Options.MaxStreamsPerTransaction,
+        LedgerBytes = Options.LedgerBytes,
+        HandlerTimeout = Options.HandlerTimeout,
+    });
+
+    /// <summary>The log of the book as a whole.</summary>
+    public ILogger Logger => field ??= Logging.CreateLogger(LogCategories.Book);
+}
