@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 using Daybook.Tiering.Copies;
@@ -28,24 +27,26 @@ internal sealed class BackupCopies(
 
     /// <summary>Copies a ledger. One that has grown since the earlier backup shares the objects that were full by then.</summary>
     /// <param name="ledger">The ledger.</param>
-    /// <param name="end">Where the copy ends.</param>
+    /// <param name="entries">How many whole entries the copy has.</param>
+    /// <param name="rest">The part of the next entry that it also has; empty for none.</param>
     /// <param name="cancellationToken">Stops between two objects.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/>: it was deleted.</exception>
-    public async ValueTask<LedgerCopy> CopyAsync(LedgerId ledger, LedgerEnd end, CancellationToken cancellationToken)
+    public async ValueTask<LedgerCopy> CopyAsync(
+        LedgerId ledger, long entries, ReadOnlyMemory<byte> rest, CancellationToken cancellationToken)
     {
-        if (_copies.TryGetValue(ledger, out var copy) && copy.Entries == end.Entries && end.Rest.IsEmpty)
+        if (_copies.TryGetValue(ledger, out var copy) && copy.Entries == entries && rest.IsEmpty)
             return copy;
         copy ??= earlier.GetValueOrDefault(ledger);
         var shared = copy is null ? 0 : await SharedAsync(copy, cancellationToken).ConfigureAwait(false);
-        if (copy?.Entries == end.Entries && shared is not null && end.Rest.IsEmpty && !cut.Contains(ledger.Value))
+        if (copy?.Entries == entries && shared is not null && rest.IsEmpty && !cut.Contains(ledger.Value))
             return _copies[ledger] = copy;
         var reader = await ledgers.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
         var objects = $"{prefix}/{ledger}/{scheduler.NewId():N}";
         var begun = shared > 0 ? copy!.Grown(objects, shared.Value) : new LedgerCopy { State = CopyState.Begun, Objects = objects };
-        copy = await _objects.StoreAsync(reader, new EntryId(end.Entries - 1), end.Rest, begun, cancellationToken).ConfigureAwait(false);
+        copy = await _objects.StoreAsync(reader, new EntryId(entries - 1), rest, begun, cancellationToken).ConfigureAwait(false);
         Bytes += (await _objects.ReadIndexAsync(copy,
             cancellationToken).ConfigureAwait(false)).Bytes - ((long)(shared ?? 0) * PageIndex.ObjectBytes);
-        return end.Rest.IsEmpty ? _copies[ledger] = copy : copy;
+        return rest.IsEmpty ? _copies[ledger] = copy : copy;
     }
 
     /// <summary>How many objects of an earlier copy a longer one can share: those that end before its last entry,

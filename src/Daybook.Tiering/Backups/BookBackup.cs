@@ -29,7 +29,7 @@ internal sealed class BookBackup(
         image = await place.ReadAsync(name, cancellationToken).ConfigureAwait(false);
         return new Backup(name, image.Taken, image.Position) { CopiedBytes = copies.Bytes };
 
-        async ValueTask<byte[]> CopyAsync(LedgerId ledger, LedgerEnd end) =>
-            (await copies.CopyAsync(ledger, end, cancellationToken).ConfigureAwait(false)).ToBytes();
+        async ValueTask<byte[]> CopyAsync(LedgerId ledger, long entries, ReadOnlyMemory<byte> rest) =>
+            (await copies.CopyAsync(ledger, entries, rest, cancellationToken).ConfigureAwait(false)).ToBytes();
     }
 }

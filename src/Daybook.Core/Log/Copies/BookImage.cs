@@ -44,14 +44,21 @@ internal sealed record BookImage
                 "There is no book to back up: no process has opened one here yet. Check the folder or the address.");
     }
 
-    /// <summary>Takes the image of a book. See <see cref="ImageCapture"/> and <see cref="JournalEnds"/> for the parameters.</summary>
+    /// <summary>Takes the image of a book, which may be running.</summary>
+    /// <param name="book">The book, with the id from <see cref="IdOfAsync"/>.</param>
+    /// <param name="copy">Copies a number of a ledger's entries and a part of the next, and returns the offload record of the copy.</param>
+    /// <param name="owned">The end of a journal that this process writes; null for others.</param>
+    /// <param name="scheduler">Runs the pauses.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="cancellationToken">Stops it.</param>
     public static async ValueTask<BookImage> CaptureAsync(
-        StoredBook book, Func<LedgerId, LedgerEnd, ValueTask<byte[]>> copy, Func<PartitionId, JournalOffset?> owned, Scheduler scheduler,
-        TimeProvider time, CancellationToken cancellationToken)
+        StoredBook book, Func<LedgerId, long, ReadOnlyMemory<byte>, ValueTask<byte[]>> copy, Func<PartitionId, JournalOffset?> owned,
+        Scheduler scheduler, TimeProvider time, CancellationToken cancellationToken)
     {
         var partitions = await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
         var ends = new JournalEnds(book.Ledgers, book.Coordinator, partitions, owned, scheduler, time);
-        return await new ImageCapture(book, ends, copy).RunAsync(cancellationToken).ConfigureAwait(false);
+        return await new ImageCapture(book, ends, (ledger, end) => copy(ledger, end.Entries, end.Rest)).RunAsync(cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Null unless partitions and journals match, and every ledger has a copy.</summary>

@@ -45,9 +45,7 @@ internal sealed class MovedPartitions(Func<ICoordinator?> coordinator)
             var bytes = JsonSerializer.SerializeToUtf8Bytes(moved, MovedJson.Default.Addresses);
             try
             {
-                Take(record is null
-                    ? await opened.CreateAsync(Key, bytes).ConfigureAwait(false)
-                    : await opened.UpdateAsync(Key, bytes, record.Version).ConfigureAwait(false));
+                Take(await opened.PutAsync(Key, bytes, record?.Version, CancellationToken.None).ConfigureAwait(false));
                 return;
             }
             catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)

@@ -40,9 +40,7 @@ internal sealed class SubscriptionRecords(Opening<StoredBook> storage, BookClosi
         try
         {
             if (change is not null)
-                return change.Version is { } version
-                    ? await coordinator.UpdateAsync(key, change.Value, version, cancellationToken).ConfigureAwait(false)
-                    : await coordinator.CreateAsync(key, change.Value, cancellationToken).ConfigureAwait(false);
+                return await coordinator.PutAsync(key, change.Value, change.Version, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e is InDoubtException || e.Code == ErrorCode.VersionMismatch)
         {
