@@ -26,9 +26,6 @@ internal sealed class BookModel(
     /// <summary>What looks wrong in it, but does not keep the book from opening.</summary>
     public ModelWarnings Warnings { get; init; } = new();
 
-    /// <summary>The features that have contributed to it.</summary>
-    public required IReadOnlyList<IModelFeature> Features { get; init; }
-
     public IEnumerable<CommandBinding> Commands => _commands.Values;
 
     /// <summary>How many commands are on their way that use its behaviours and preparations.</summary>
@@ -57,9 +54,6 @@ internal sealed class BookModel(
     public bool ChecksFolds { get; } = checksFolds;
 
     public IEnumerable<AggregateModel> Aggregates => _aggregates.Values;
-
-    public T Feature<T>()
-        where T : IModelFeature => Features.OfType<T>().First();
 
     public void CommandBegins() => Interlocked.Increment(ref _commandsUnderWay);
 

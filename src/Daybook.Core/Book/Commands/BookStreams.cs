@@ -115,21 +115,7 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var prefix = EventSelection.Prefix(category);
-        for (var partition = new PartitionId(0); partition.Value < partitions.Map.Count; partition = new PartitionId(partition.Value + 1))
-        {
-            var page = await partitions.ListStreamsAsync(partition, prefix, 0, cancellationToken).ConfigureAwait(false);
-            for (var owner = page.Epoch; ; page = await partitions.ListStreamsAsync(partition, prefix, page.Next,
-                cancellationToken).ConfigureAwait(false))
-            {
-                if (page.Epoch != owner)
-                    throw new DaybookException(ErrorCode.NotOwner,
-                        $"Partition {partition} got another owner while its streams were listed; list them again.");
-                foreach (var stream in page.Streams)
-                    yield return stream;
-                if (page.Next == 0)
-                    break;
-            }
-        }
+        await foreach (var stream in partitions.StreamsAsync(EventSelection.Prefix(category), cancellationToken).ConfigureAwait(false))
+            yield return stream;
     }
 }

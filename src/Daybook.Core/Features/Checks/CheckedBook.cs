@@ -24,23 +24,8 @@ internal sealed record CheckedBook(
     public IEnumerable<PartitionId> All => Enumerable.Range(0, Partitions.Map.Count).Select(number => new PartitionId(number));
 
     /// <summary>The streams of a category.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: an owner has changed meanwhile.</exception>
-    public async IAsyncEnumerable<StreamId> StreamsAsync(string category, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        foreach (var partition in All)
-        {
-            for (StreamPage? page = null; page?.Next != 0;)
-            {
-                var owner = page?.Epoch;
-                page = await Partitions.ListStreamsAsync(partition, $"{category}/", page?.Next ?? 0, cancellationToken)
-                    .ConfigureAwait(false);
-                if (owner is not null && page.Epoch != owner)
-                    throw new DaybookException(ErrorCode.NotOwner, $"Partition {partition} changed its owner during the read; try again.");
-                foreach (var stream in page.Streams)
-                    yield return stream.Stream;
-            }
-        }
-    }
+    public IAsyncEnumerable<StreamId> StreamsAsync(string category, CancellationToken cancellationToken) =>
+        Partitions.StreamsAsync($"{category}/", cancellationToken).Select(summary => summary.Stream);
 
     /// <summary>Every committed event that is stored, partition by partition.</summary>
     public async IAsyncEnumerable<RecordedEvent> EventsAsync([EnumeratorCancellation] CancellationToken cancellationToken)

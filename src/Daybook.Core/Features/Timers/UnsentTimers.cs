@@ -56,17 +56,18 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
     /// <summary>Reads the journal, and follows it until no timer is pending: handlers may still cancel them.</summary>
     private async Task FollowAsync(PartitionOwner owner, CancellationToken closing)
     {
-        var (pending, next) = (new Dictionary<Guid, Pending>(), owner.Journal.Manifest.Start);
-        for (var hasChanged = true; pending.Count > 0 || next < owner.Feed.TakenOverAt;)
+        var (pending, next) = (new PendingTimers(), owner.Journal.Manifest.Start);
+        for (var hasChanged = true; pending.All.Count > 0 || next < owner.Feed.TakenOverAt;)
         {
             var batch = await owner.Feed.ReadAsync(next, Records, closing).ConfigureAwait(false);
             foreach (var recorded in batch.Events.Where(EventAudience.Timers.Gets))
             {
-                Fold(pending, recorded);
+                var body = Codec.Read(recorded.Type, recorded.Data.Span);
+                pending.Apply(recorded, body is CommandScheduled timer ? timer with { Body = [] } : body); // there may be millions
                 hasChanged = true;
             }
             next = batch.Next;
-            if (hasChanged && pending.Count > 0 && next >= owner.Feed.TakenOverAt)
+            if (hasChanged && pending.All.Count > 0 && next >= owner.Feed.TakenOverAt)
             {
                 Report(owner, pending, next);
                 hasChanged = false;
@@ -74,28 +75,11 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
         }
     }
 
-    private void Fold(Dictionary<Guid, Pending> pending, RecordedEvent recorded)
+    private void Report(PartitionOwner owner, PendingTimers pending, JournalOffset next)
     {
-        switch (Codec.Read(recorded.Type, recorded.Data.Span))
-        {
-            case CommandScheduled e:
-                pending[TimerTable.TimerOf(recorded, e.Name)] = new Pending(recorded with { Data = default }, e.Name, e.At);
-                break;
-            case CancelledCommand e:
-                pending.Remove(TimerTable.TimerOf(recorded, e.Name));
-                break;
-            case TimersEnded e:
-                foreach (var ended in e.Timers.Where(one => pending.GetValueOrDefault(one.Timer)?.SetBy.Version.Value == one.Version))
-                    pending.Remove(ended.Timer);
-                break;
-        }
-    }
-
-    private void Report(PartitionOwner owner, Dictionary<Guid, Pending> pending, JournalOffset next)
-    {
-        var first = pending.Values.MinBy(timer => timer.At)!;
-        var reason = $"AddTimers() was not called on the builder of the book. Pending timers: {pending.Count}; the first is " +
-            $"'{first.Name}' of '{first.SetBy.Stream}', due at {first.At:u}. Call AddTimers(), or cancel them.";
+        var (setBy, first) = pending.All.MinBy(each => each.Timer.At);
+        var reason = $"AddTimers() was not called on the builder of the book. Pending timers: {pending.All.Count}; the first is " +
+            $"'{first.Name}' of '{setBy.Stream}', due at {first.At:u}. Call AddTimers(), or cancel them.";
         if (!_found.ContainsKey(owner))
             logger.TimersUnsent(owner.Id, reason);
         _found[owner] = new ProjectionStatus
@@ -108,9 +92,7 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
             Head = next,
             Error = reason,
             Code = ErrorCode.InvalidArgument,
-            ParkedAt = first.SetBy,
+            ParkedAt = setBy,
         };
     }
-
-    private sealed record Pending(RecordedEvent SetBy, string Name, DateTimeOffset At);
 }

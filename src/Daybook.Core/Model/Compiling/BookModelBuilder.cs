@@ -229,7 +229,7 @@ internal sealed class BookModelBuilder
             with { HasTimers = HasTimers, IsTrial = IsTrial };
         return new(_commands, _aggregates, _engineAggregates, codec, shapes, ChecksFolds)
         {
-            Behaviors = [.. _behaviors], Warnings = Warnings, Features = _features,
+            Behaviors = [.. _behaviors], Warnings = Warnings,
         };
     }
 

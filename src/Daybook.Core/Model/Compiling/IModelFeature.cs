@@ -3,8 +3,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Daybook.Core.Model;
 
 /// <summary>
-/// The point at which a feature contributes to a model. Each builder has its own instance, which holds the feature's settings and stays
-/// available through <see cref="BookModel.Feature{T}"/>.
+/// The point at which a feature contributes to a model. Each builder has its own instance, which holds the feature's settings:
+/// <see cref="BookModelBuilder.Feature{T}"/>.
 /// </summary>
 internal interface IModelFeature
 {

@@ -50,10 +50,8 @@ internal static class ContentInspector
     /// <summary>Sequences in their order; sets and dictionaries in none.</summary>
     private static Func<T, int, ulong> OfElements<T>(Type element, bool isLazy)
     {
-        var isOrdered = !typeof(T).GetInterfaces().Append(typeof(T)).Any(i => i.IsGenericType
-            && (i.GetGenericTypeDefinition() == typeof(IReadOnlySet<>) || i.GetGenericTypeDefinition() == typeof(ISet<>)
-                || i.GetGenericTypeDefinition() == typeof(IReadOnlyDictionary<,>)
-                    || i.GetGenericTypeDefinition() == typeof(IDictionary<,>)));
+        var isOrdered = InterfaceOf(
+            typeof(T), typeof(IReadOnlySet<>), typeof(ISet<>), typeof(IReadOnlyDictionary<,>), typeof(IDictionary<,>)) is null;
         return (Func<T, int, ulong>)Make(typeof(ContentHash), nameof(ContentHash.OfElements), [typeof(T), element], isOrdered, isLazy);
     }
 
@@ -68,20 +66,18 @@ internal static class ContentInspector
     private static Type? LazyElementOf<T>() =>
         ElementOf(typeof(T)) is null && typeof(T) is { IsInterface: false, IsAbstract: false } type && type != typeof(string)
         && !type.IsAssignableTo(typeof(JsonNode)) && HoldsOnlyElements<T>()
-            ? type.GetInterfaces().FirstOrDefault(i => i.IsGenericType
-                && i.GetGenericTypeDefinition() == typeof(IEnumerable<>))?.GenericTypeArguments[0]
+            ? InterfaceOf(type, typeof(IEnumerable<>))?.GenericTypeArguments[0]
             : null;
 
     /// <summary>Whether a sequence has no content beside its elements.</summary>
     private static bool HoldsOnlyElements<T>() => typeof(T).IsArray || IsOfRuntime(typeof(T)) || ContentMembers.Of<T>().Length == 0;
 
     /// <summary>What a collection that is all there holds; null for anything else, lazy sequences included.</summary>
-    private static Type? ElementOf(Type type)
-    {
-        var interfaces = type.GetInterfaces().Append(type).Where(i => i.IsGenericType).ToArray();
-        return type.IsAssignableTo(typeof(ICollection)) || interfaces.Any(i => i.GetGenericTypeDefinition() == typeof(IReadOnlyCollection<>)
-                || i.GetGenericTypeDefinition() == typeof(ICollection<>))
-            ? interfaces.FirstOrDefault(i => i.GetGenericTypeDefinition() == typeof(IEnumerable<>))?.GenericTypeArguments[0]
+    private static Type? ElementOf(Type type) =>
+        type.IsAssignableTo(typeof(ICollection)) || InterfaceOf(type, typeof(IReadOnlyCollection<>), typeof(ICollection<>)) is not null
+            ? InterfaceOf(type, typeof(IEnumerable<>))?.GenericTypeArguments[0]
             : null;
-    }
+
+    private static Type? InterfaceOf(Type type, params Type[] definitions) =>
+        type.GetInterfaces().Append(type).FirstOrDefault(i => i.IsGenericType && definitions.Contains(i.GetGenericTypeDefinition()));
 }

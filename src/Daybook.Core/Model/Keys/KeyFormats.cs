@@ -64,7 +64,7 @@ internal static class KeyFormats
     private static KeyFormat<T> Format<T>(Func<T, string> format) => new(format);
 
     private static KeyFormat<T> Plain<T>()
-        where T : IFormattable => new(static value => value.ToString(null, CultureInfo.InvariantCulture));
+        where T : IFormattable => new(Invariant);
 
     /// <summary>For types whose invariant text drops a part of the value, or differs between equal values.</summary>
     private static KeyFormat<T> Normalized<T>(Func<T, string> exact)

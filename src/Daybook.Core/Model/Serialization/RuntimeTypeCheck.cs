@@ -57,7 +57,7 @@ internal sealed class RuntimeTypeCheck(JsonSerializerOptions options)
     }
 
     private static string Where(JsonPropertyInfo? holder) => holder is null ? "The value"
-        : $"A value in '{holder.DeclaringType.Name}.{(holder.AttributeProvider as MemberInfo)?.Name ?? holder.Name}'";
+        : $"A value in '{holder.DeclaringType.Name}.{holder.ClrName()}'";
 
     private Visit? VisitOf(Type type) => _visits.TryGetValue(type, out var visit) ? visit : _visits[type] = Plan(type);
 
@@ -81,9 +81,7 @@ internal sealed class RuntimeTypeCheck(JsonSerializerOptions options)
     /// <summary>A computed property is not read back, and what a converter writes is up to the application.</summary>
     private static IEnumerable<JsonPropertyInfo> MembersOf(JsonTypeInfo contract) => contract.Kind != JsonTypeInfoKind.Object ? []
         : contract.Properties.Where(member => member is { Get: not null, CustomConverter: null, IsExtensionData: false }
-            && (member.Set is not null || member.AssociatedParameter is not null
-                || (member.ObjectCreationHandling ?? contract.PreferredPropertyObjectCreationHandling)
-                    == JsonObjectCreationHandling.Populate));
+            && contract.Reads(member));
 
     private static string? FieldOf(JsonTypeInfo contract) =>
         TypeReflection.IsSupported && contract.Kind == JsonTypeInfoKind.Object ? UnwrittenField(contract) : null;
@@ -91,20 +89,9 @@ internal sealed class RuntimeTypeCheck(JsonSerializerOptions options)
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     private static string? UnwrittenField(JsonTypeInfo contract) => contract.Type.GetFields(BindingFlags.Public | BindingFlags.Instance)
         .FirstOrDefault(field => !field.IsDefined(typeof(JsonIgnoreAttribute)) && !contract.Properties.Any(
-            member => ((member.AttributeProvider as MemberInfo)?.Name ?? member.Name)
-                .Equals(field.Name.Trim('_'), StringComparison.OrdinalIgnoreCase)))?.Name;
+            member => member.ClrName().Equals(field.Name.Trim('_'), StringComparison.OrdinalIgnoreCase)))?.Name;
 
-    private JsonTypeInfo? ContractOf(Type type)
-    {
-        try
-        {
-            return options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
-        }
-        catch (Exception e) when (e is NotSupportedException or InvalidOperationException or ArgumentException)
-        {
-            return null; // writing such a value fails
-        }
-    }
+    private JsonTypeInfo? ContractOf(Type type) => options.ContractOf(Nullable.GetUnderlyingType(type) ?? type);
 
     /// <summary>What to look at in the values of one type.</summary>
     /// <param name="Contract">How they are written.</param>

@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Daybook.Core.Model;
@@ -54,18 +53,13 @@ internal static class StoredContent
             var property = contract?.Kind == JsonTypeInfoKind.Object
                 ? contract.Properties.FirstOrDefault(known => known.Name == member.Name)
                 : null;
-            var isComputed = property is not null && IsComputed(contract!, property);
+            var isComputed = property is not null && !contract!.Reads(property);
             if (isComputed && skipsComputed)
                 continue;
             var inner = property is null ? ElementOf(contract) : isComputed ? null : ContractOf(property.PropertyType, property.Options);
             yield return $"{member.Name.Length}:{member.Name}{Canonical(member.Value, inner, skipsComputed)}";
         }
     }
-
-    /// <summary>Whether a property is written but never read.</summary>
-    private static bool IsComputed(JsonTypeInfo contract, JsonPropertyInfo property) =>
-        property is { Set: null, AssociatedParameter: null }
-        && (property.ObjectCreationHandling ?? contract.PreferredPropertyObjectCreationHandling) != JsonObjectCreationHandling.Populate;
 
     private static JsonTypeInfo? DerivedOf(JsonTypeInfo? contract, JsonElement value) =>
         contract?.PolymorphismOptions is { } options && value.TryGetProperty(options.TypeDiscriminatorPropertyName, out var name)

@@ -1,4 +1,5 @@
 using Daybook.Core.Features;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
 
@@ -32,11 +33,25 @@ internal static class ReleaseCheck
             timers.Add(recorded);
         }
         await fold.ReadIncompleteAsync(book, cancellationToken).ConfigureAwait(false);
-        var unique = await UniqueFailures.FindAsync(book, cancellationToken).ConfigureAwait(false);
+        var unique = await UniqueFailuresAsync(book, cancellationToken).ConfigureAwait(false);
         var unsendable = await timers.FailuresAsync(cancellationToken).ConfigureAwait(false);
         List<ReleaseFailure> failures = [.. fold.Failures, .. unsendable, .. shapes.WithoutEvents, .. unique];
         if (await RenamedStates.FindAsync(book.Checked, cancellationToken).ConfigureAwait(false) is var (taken, message))
             failures.Add(new(taken.Type, taken.Stream, taken.Version, message));
+        return failures;
+    }
+
+    /// <summary>The last event of each aggregate that breaks a <see cref="UniqueAttribute"/>. The fold reports unreadable ones.</summary>
+    private static async Task<List<ReleaseFailure>> UniqueFailuresAsync(Book book, CancellationToken cancellationToken)
+    {
+        var failures = new List<ReleaseFailure>();
+        var backfill = await book.BackfillUniqueValuesAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var conflict in backfill.Conflicts.Where(conflict => conflict.Kind != UniqueConflictKind.Unreadable))
+        {
+            var last = await book.Streams.ReadAsync(conflict.Aggregate, null, ReadDirection.Backwards, cancellationToken).UntilTruncated()
+                .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+            failures.Add(new(last?.Type ?? "", conflict.Aggregate, last?.Version ?? default, conflict.Message));
+        }
         return failures;
     }
 }

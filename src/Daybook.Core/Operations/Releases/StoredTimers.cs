@@ -8,13 +8,13 @@ namespace Daybook.Core.Operations;
 /// <param name="model">The program's types.</param>
 internal sealed class StoredTimers(BookModel model)
 {
-    private readonly Dictionary<Guid, Pending> _pending = [];
+    private readonly PendingTimers _pending = new();
 
     /// <summary>Call it after all events were added.</summary>
     public async Task<List<ReleaseFailure>> FailuresAsync(CancellationToken cancellationToken)
     {
         var failures = new List<ReleaseFailure>();
-        foreach (var (type, stream, version, timer) in _pending.Values.OrderBy(each => each.Stream).ThenBy(each => each.Version.Value))
+        foreach (var (setBy, timer) in _pending.All.OrderBy(each => each.SetBy.Stream).ThenBy(each => each.SetBy.Version.Value))
         {
             try
             {
@@ -25,7 +25,7 @@ internal sealed class StoredTimers(BookModel model)
             }
             catch (DaybookException e)
             {
-                failures.Add(new(type, stream, version,
+                failures.Add(new(setBy.Type, setBy.Stream, setBy.Version,
                     $"The pending timer '{timer.Name}' cannot send its command '{timer.Command}'. {e.Message}"));
             }
         }
@@ -34,35 +34,17 @@ internal sealed class StoredTimers(BookModel model)
 
     public void Add(RecordedEvent recorded)
     {
-        var type = model.Codec.TypeOf(new EventData(recorded.Type, recorded.Data));
-        if (type != typeof(CommandScheduled) && type != typeof(CancelledCommand) && type != typeof(TimersEnded))
+        // A timer in a stream of no known aggregate may belong to a plugin.
+        if (!EngineEvents.OfTimers.Contains(recorded.Type)
+            || (recorded.Type == EngineEvents.Scheduled && model.AggregateOf(recorded.Stream) is null))
             return;
-        switch (TryRead(recorded))
-        {
-            case CommandScheduled scheduled when model.AggregateOf(recorded.Stream) is not null: // else it may belong to a plugin
-                _pending[TimerTable.TimerOf(recorded, scheduled.Name)] = new(recorded.Type, recorded.Stream, recorded.Version, scheduled);
-                break;
-            case CancelledCommand cancelled:
-                _pending.Remove(TimerTable.TimerOf(recorded, cancelled.Name));
-                break;
-            case TimersEnded ended:
-                foreach (var timer in ended.Timers.Where(timer => _pending.GetValueOrDefault(timer.Timer)?.Version.Value == timer.Version))
-                    _pending.Remove(timer.Timer);
-                break;
-        }
-    }
-
-    private object? TryRead(RecordedEvent recorded)
-    {
         try
         {
-            return model.Codec.Read(recorded.Type, recorded.Data.Span);
+            _pending.Apply(recorded, model.Codec.Read(recorded.Type, recorded.Data.Span));
         }
         catch (DaybookException)
         {
-            return null; // the fold reports it
+            // The fold reports it.
         }
     }
-
-    private sealed record Pending(string EventType, StreamId Stream, StreamVersion Version, CommandScheduled Timer);
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
+using Daybook.Core.Rpc;
 using Daybook.Subjects;
 
 namespace Daybook.Core.Operations;
@@ -72,18 +73,11 @@ internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, Ke
         foreach (var erased in CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses)?.Erased ?? [])
             erasures[erased.Subject] = erased.At;
         var own = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).OwnStreamOf(partition!.Id);
-        try
+        await foreach (var e in partition.ReadBackwardsAsync(own, cancellationToken).UntilTruncated().ConfigureAwait(false))
         {
-            await foreach (var e in partition.ReadBackwardsAsync(own, cancellationToken).ConfigureAwait(false))
-            {
-                if (e.Type == DataSubjectForgotten.Type
-                    && JsonSerializer.Deserialize(e.Data.Span, ErasureJson.Default.DataSubjectForgotten) is { } forgotten)
-                    erasures[forgotten.Subject] = forgotten.At;
-            }
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-        {
-            // The events about those subjects were truncated too.
+            if (e.Type == DataSubjectForgotten.Type
+                && JsonSerializer.Deserialize(e.Data.Span, ErasureJson.Default.DataSubjectForgotten) is { } forgotten)
+                erasures[forgotten.Subject] = forgotten.At;
         }
         return erasures;
     }

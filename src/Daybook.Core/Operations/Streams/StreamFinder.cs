@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
 
@@ -43,24 +44,11 @@ internal sealed class StreamFinder(BookClient book, TimeProvider time)
             return found;
         foreach (var aggregate in book.Models.Now.Aggregates)
         {
-            if (await LastAsync(new StreamId($"{aggregate.Category}/{key}"), cancellationToken).ConfigureAwait(false) is { } last)
+            var events = book.Partitions.KeptEventsAsync(new StreamId($"{aggregate.Category}/{key}"), cancellationToken);
+            if (await events.FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false) is { } last)
                 found.Add(new StreamRow(last.Stream.Value, last.Version.Value, last.Metadata.Time));
         }
         return found;
-    }
-
-    /// <summary>The last event of a stream; null when it has none, or none that is kept.</summary>
-    private async Task<RecordedEvent?> LastAsync(StreamId stream, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await book.Partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken)
-                .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-        {
-            return null;
-        }
     }
 
     private static (int Partition, int Place) PlaceOf(string? from) =>

@@ -1,3 +1,4 @@
+using Daybook.Core.Rpc;
 using Daybook.Subjects;
 
 namespace Daybook.Core.Features;
@@ -30,20 +31,11 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
         var forgotten = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
         foreach (var partition in book.All)
         {
-            try
+            var own = book.Partitions.Map.OwnStreamOf(partition);
+            await foreach (var e in book.Partitions.KeptEventsAsync(own, cancellationToken).ConfigureAwait(false))
             {
-                var own = book.Partitions.Map.OwnStreamOf(partition);
-                await foreach (var e in book.Partitions.ReadEventsAsync(own, null, ReadDirection.Backwards, cancellationToken)
-                    .ConfigureAwait(false))
-                {
-                    if (e.Type == DataSubjectForgotten.Type
-                        && book.Models.Now.Codec.Read(e.Type, e.Data.Span) is DataSubjectForgotten found)
-                        forgotten[found.Subject] = found.At;
-                }
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-            {
-                // The rest of the stream is gone.
+                if (e.Type == DataSubjectForgotten.Type && book.Models.Now.Codec.Read(e.Type, e.Data.Span) is DataSubjectForgotten found)
+                    forgotten[found.Subject] = found.At;
             }
         }
         return forgotten;

@@ -47,24 +47,11 @@ internal static class NestedMarks
     {
         if (Nullable.GetUnderlyingType(type) is { } underlying)
             return [underlying];
-        if (json is null || InfoOf(type, json) is not { } info)
+        if (json?.ContractOf(type) is not { } info)
             return [];
         return info.Kind == JsonTypeInfoKind.Object
             ? info.Properties.Select(property => property.PropertyType)
                 .Concat(info.PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? [])
             : new[] { info.ElementType, info.KeyType }.OfType<Type>();
-    }
-
-    /// <summary>How JSON stores a type; null if it cannot.</summary>
-    public static JsonTypeInfo? InfoOf(Type type, JsonSerializerOptions json)
-    {
-        try
-        {
-            return json.GetTypeInfo(type);
-        }
-        catch (Exception e) when (e is NotSupportedException or InvalidOperationException or ArgumentException)
-        {
-            return null; // it is refused elsewhere
-        }
     }
 }

@@ -37,9 +37,10 @@ internal sealed class PersonalCompiler(EventCodec codec, SubjectKeyRing? keys)
     }
 
     /// <summary>The name of a property in JSON; null if JSON leaves it out.</summary>
-    public static string? NameOf(PropertyInfo property, JsonTypeInfo info) => info.Properties.FirstOrDefault(stored =>
-        string.Equals((stored.AttributeProvider as MemberInfo)?.Name ?? stored.Name, property.Name, StringComparison.OrdinalIgnoreCase))
-        is { Get: not null } found ? found.Name : null;
+    public static string? NameOf(PropertyInfo property, JsonTypeInfo info) => info.Properties.FirstOrDefault(
+        stored => stored.ClrName().Equals(property.Name, StringComparison.OrdinalIgnoreCase)) is { Get: not null } found
+        ? found.Name
+        : null;
 
     /// <returns>Null for a book that has no personal data.</returns>
     private PersonalValues? ValuesOf(IReadOnlyCollection<CommandBinding> commands, bool hasPersonalEvents)
@@ -56,7 +57,7 @@ internal sealed class PersonalCompiler(EventCodec codec, SubjectKeyRing? keys)
         return new PersonalValues(types, prepared, codec.Serializer, keys!) { Wholes = wholes, Commands = timers };
     }
 
-    private PersonalType? ValueOf(Type type) => PersonalIn(type).Any() && NestedMarks.InfoOf(type, Json) is not null
+    private PersonalType? ValueOf(Type type) => PersonalIn(type).Any() && Json.ContractOf(type) is not null
         && TypeOf(type, PersonalValues.Name) is { Members.Length: > 0 } personal ? personal : null;
 
     private PersonalType TypeOf(Type type, string name)
@@ -82,14 +83,14 @@ internal sealed class PersonalCompiler(EventCodec codec, SubjectKeyRing? keys)
     }
 
     private bool IsWhole(Type type) =>
-        NestedMarks.InfoOf(type, Json) is { Kind: not JsonTypeInfoKind.Object } or { PolymorphismOptions: not null }
+        Json.ContractOf(type) is { Kind: not JsonTypeInfoKind.Object } or { PolymorphismOptions: not null }
         && NestedMarks.AreIn(type, Json);
 
     /// <summary>Adds the unmarked text members of a command, except those that name an aggregate or a subject.</summary>
     private PersonalType WithTexts(CommandBinding command, PersonalType? marked)
     {
         var type = marked ?? new PersonalType(command.CommandType, PersonalValues.Name, [], [null]);
-        if (NestedMarks.InfoOf(type.Type, Json) is not { Kind: JsonTypeInfoKind.Object } info)
+        if (Json.ContractOf(type.Type) is not { Kind: JsonTypeInfoKind.Object } info)
             return type;
         var names = PropertyMarks.In<DataSubjectAttribute>(type.Type).Select(mark => mark.Property.Name).Concat(command.KeyProperties)
             .ToHashSet(StringComparer.Ordinal);
@@ -114,7 +115,7 @@ internal sealed class PersonalCompiler(EventCodec codec, SubjectKeyRing? keys)
             return "null";
         if (type == typeof(string))
             return "\"\"";
-        if (NestedMarks.InfoOf(type, Json)?.Kind == JsonTypeInfoKind.Enumerable)
+        if (Json.ContractOf(type)?.Kind == JsonTypeInfoKind.Enumerable)
             return "[]";
         try
         {

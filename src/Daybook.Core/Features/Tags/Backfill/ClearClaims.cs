@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Features;
 
@@ -15,30 +16,13 @@ internal static class ClearClaims
             .SelectMany(aggregate => aggregate!.Unique?.Rules ?? []);
         foreach (var rule in rules)
         {
-            await foreach (var claim in book.StreamsAsync(rule.Claims.Category, cancellationToken).ConfigureAwait(false))
+            var clear = book.StreamsAsync(rule.Claims.Category, cancellationToken).Where(claim => !rule.IsHashed(claim));
+            await foreach (var e in clear.SelectMany(claim => book.Partitions.KeptEventsAsync(claim, cancellationToken))
+                .ConfigureAwait(false))
             {
-                foreach (var e in rule.IsHashed(claim) ? [] : await EventsAsync(book, claim, cancellationToken).ConfigureAwait(false))
-                {
-                    if (model.Codec.Read(e.Type, e.Data.Span) is ValueTaken taken && owners.Contains(new StreamId(taken.Owner)))
-                        yield return e;
-                }
+                if (model.Codec.Read(e.Type, e.Data.Span) is ValueTaken taken && owners.Contains(new StreamId(taken.Owner)))
+                    yield return e;
             }
         }
-    }
-
-    private static async Task<List<RecordedEvent>> EventsAsync(CheckedBook book, StreamId claim, CancellationToken cancellationToken)
-    {
-        var events = new List<RecordedEvent>();
-        try
-        {
-            await foreach (var e in book.Partitions.ReadEventsAsync(claim, null, ReadDirection.Backwards, cancellationToken)
-                .ConfigureAwait(false))
-                events.Add(e);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-        {
-            // The rest of the stream is gone.
-        }
-        return events;
     }
 }

@@ -1,8 +1,6 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Daybook.Core.Model;
@@ -18,24 +16,21 @@ internal static class InitialValues
     /// <summary>The members that come back with another value, each as a sentence.</summary>
     public static IEnumerable<string> Losses(JsonTypeInfo info)
     {
-        var members = info.Properties.Where(p => p.Get is not null && (p.ShouldSerialize is not null || IsPopulated(info, p))).ToArray();
+        var members = info.Properties.Where(p => p.Get is not null && (p.ShouldSerialize is not null || info.Populates(p))).ToArray();
         if (members.Length == 0 || NewObject(info) is not { } made)
             yield break;
         foreach (var member in members)
         {
-            var name = $"{info.Type}.{(member.AttributeProvider as MemberInfo)?.Name ?? member.Name}";
+            var name = $"{info.Type}.{member.ClrName()}";
             var (value, none) = (member.Get!(made), NoneOf(member.PropertyType));
             if (member.ShouldSerialize is { } isWritten && !Equals(value, none) && !isWritten(made, none))
                 yield return $"JSON leaves out '{name}' when it is {none ?? "null"}, and a new object holds {value} there; remove " +
                     "[JsonIgnore] or the initial value.";
-            else if (IsPopulated(info, member) && value is IEnumerable elements && elements.Cast<object?>().Any())
+            else if (info.Populates(member) && value is IEnumerable elements && elements.Cast<object?>().Any())
                 yield return $"JSON adds the elements of '{name}' to those that a new object holds; let it begin empty, or give it a " +
                     "setter.";
         }
     }
-
-    private static bool IsPopulated(JsonTypeInfo info, JsonPropertyInfo member) =>
-        (member.ObjectCreationHandling ?? info.PreferredPropertyObjectCreationHandling) == JsonObjectCreationHandling.Populate;
 
     private static object? NoneOf(Type type) => type.IsValueType ? Activator.CreateInstance(type) : null;
 

@@ -79,7 +79,7 @@ internal sealed class ObjectVisit(RoundTripVisit visit, JsonTypeInfo info, strin
 
     private void Member(JsonPropertyInfo member)
     {
-        var name = $"{info.Type}.{(member.AttributeProvider as MemberInfo)?.Name ?? member.Name}";
+        var name = $"{info.Type}.{member.ClrName()}";
         if (member.ShouldSerialize is not null || member.IsExtensionData || member.NumberHandling is not null)
             visit.MayChange();
         if (member.CustomConverter is { } converter)

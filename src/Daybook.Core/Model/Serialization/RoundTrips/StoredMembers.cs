@@ -18,8 +18,8 @@ internal sealed class StoredMembers
     public StoredMembers(JsonTypeInfo info)
     {
         foreach (var property in info.Properties.Where(
-            p => p.Get is not null && IsRestored(info, p) && !KnownOptions.LeaveOut(info.Options, p)))
-            _restored[ClrName(property)] = property;
+            p => p.Get is not null && (info.Reads(p) || p.IsExtensionData) && !KnownOptions.LeaveOut(info.Options, p)))
+            _restored[property.ClrName()] = property;
         foreach (var (name, property) in _restored.ToArray())
             _restored.TryAdd(name.Trim('_'), property); // a field without its prefix may be that of a property with one
     }
@@ -71,10 +71,4 @@ internal sealed class StoredMembers
 
     private static bool IsIgnored(MemberInfo member) =>
         member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always or JsonIgnoreCondition.WhenWriting };
-
-    private static bool IsRestored(JsonTypeInfo info, JsonPropertyInfo property) =>
-        property.Set is not null || property.AssociatedParameter is not null || property.IsExtensionData
-        || (property.ObjectCreationHandling ?? info.PreferredPropertyObjectCreationHandling) == JsonObjectCreationHandling.Populate;
-
-    private static string ClrName(JsonPropertyInfo property) => (property.AttributeProvider as MemberInfo)?.Name ?? property.Name;
 }

@@ -33,7 +33,7 @@ internal sealed class ContractShapes(JsonSerializerOptions options)
     {
         var underlying = Nullable.GetUnderlyingType(type);
         var shape = (underlying ?? type).IsEnum ? OfEnum(type, underlying ?? type, converter)
-            : converter is null && ContractOf(underlying ?? type, options) is { } contract ? Of(contract)
+            : converter is null && options.ContractOf(underlying ?? type) is { } contract ? Of(contract)
             : Shape.Named(Shape.Any);
         return underlying is null ? shape : Shape.Of(ShapeKind.Nullable, shape);
     }
@@ -94,7 +94,7 @@ internal sealed class ContractShapes(JsonSerializerOptions options)
     /// <summary>Writes each member, because a converter may store it under any name or number.</summary>
     private Shape OfEnum(Type declared, Type type, JsonConverter? converter)
     {
-        var contract = ContractOf(declared, converter is null ? options : WithConverter(converter));
+        var contract = (converter is null ? options : WithConverter(converter)).ContractOf(declared);
         var shape = new Shape(ShapeKind.Enum) { Name = type.Name };
         foreach (var (name, value, number) in ConstantsOf(type))
         {
@@ -142,25 +142,11 @@ internal sealed class ContractShapes(JsonSerializerOptions options)
     }
 
     private static bool IsRead(JsonTypeInfo contract, JsonPropertyInfo property) =>
-        property.Set is not null || (property.Get is not null && (property.AssociatedParameter is not null
-            || (property.ObjectCreationHandling ?? contract.PreferredPropertyObjectCreationHandling)
-                == JsonObjectCreationHandling.Populate));
+        property.Set is not null || (property.Get is not null && contract.Reads(property));
 
     private static bool HoldsValue(JsonPropertyInfo property) => DeclarationOf(property) is PropertyInfo declared
         && (declared.SetMethod is not null || declared.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false) == true);
 
     private static MemberInfo? DeclarationOf(JsonPropertyInfo property) =>
         TypeReflection.IsSupported ? property.AttributeProvider as MemberInfo : null;
-
-    private static JsonTypeInfo? ContractOf(Type type, JsonSerializerOptions options)
-    {
-        try
-        {
-            return options.GetTypeInfo(type);
-        }
-        catch (Exception e) when (e is NotSupportedException or InvalidOperationException or ArgumentException)
-        {
-            return null; // such values are never stored
-        }
-    }
 }

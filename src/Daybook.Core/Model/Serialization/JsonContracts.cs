@@ -1,0 +1,34 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Daybook.Core.Model;
+
+/// <summary>What the contracts of System.Text.Json say about types and their members.</summary>
+internal static class JsonContracts
+{
+    /// <summary>How a type is serialized; null if it cannot be, which is reported elsewhere.</summary>
+    public static JsonTypeInfo? ContractOf(this JsonSerializerOptions options, Type type)
+    {
+        try
+        {
+            return options.GetTypeInfo(type);
+        }
+        catch (Exception e) when (e is NotSupportedException or InvalidOperationException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The name of a member in the source code, if that is known.</summary>
+    public static string ClrName(this JsonPropertyInfo member) => (member.AttributeProvider as MemberInfo)?.Name ?? member.Name;
+
+    /// <summary>Whether deserializing adds to the value that a member has, instead of replacing it.</summary>
+    public static bool Populates(this JsonTypeInfo contract, JsonPropertyInfo member) =>
+        (member.ObjectCreationHandling ?? contract.PreferredPropertyObjectCreationHandling) == JsonObjectCreationHandling.Populate;
+
+    /// <summary>Whether a member is deserialized, as opposed to computed.</summary>
+    public static bool Reads(this JsonTypeInfo contract, JsonPropertyInfo member) =>
+        member.Set is not null || member.AssociatedParameter is not null || contract.Populates(member);
+}

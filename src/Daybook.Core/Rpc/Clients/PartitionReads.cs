@@ -1,0 +1,51 @@
+using System.Runtime.CompilerServices;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>Reads that are composed of several requests.</summary>
+internal static class PartitionReads
+{
+    /// <summary>The streams whose names have a prefix, partition by partition.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: an owner has changed meanwhile.</exception>
+    public static async IAsyncEnumerable<StreamSummary> StreamsAsync(
+        this IPartitionClient partitions, string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        for (var partition = new PartitionId(0); partition.Value < partitions.Map.Count; partition = new PartitionId(partition.Value + 1))
+        {
+            for (StreamPage? page = null; page?.Next != 0;)
+            {
+                var owner = page?.Epoch;
+                page = await partitions.ListStreamsAsync(partition, prefix, page?.Next ?? 0, cancellationToken).ConfigureAwait(false);
+                if (owner is not null && page.Epoch != owner)
+                    throw new DaybookException(ErrorCode.NotOwner,
+                        $"Partition {partition} got another owner while its streams were listed; list them again.");
+                foreach (var stream in page.Streams)
+                    yield return stream;
+            }
+        }
+    }
+
+    /// <summary>The events of a stream that were not truncated, newest first.</summary>
+    public static IAsyncEnumerable<RecordedEvent> KeptEventsAsync(
+        this IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken) =>
+        partitions.ReadEventsAsync(stream, null, ReadDirection.Backwards, cancellationToken).UntilTruncated();
+
+    /// <summary>Ends a backward read at the first event that was truncated.</summary>
+    public static async IAsyncEnumerable<RecordedEvent> UntilTruncated(this IAsyncEnumerable<RecordedEvent> events)
+    {
+        await using var reading = events.ConfigureAwait(false).GetAsyncEnumerator();
+        while (true)
+        {
+            try
+            {
+                if (!await reading.MoveNextAsync())
+                    break;
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+            {
+                break;
+            }
+            yield return reading.Current;
+        }
+    }
+}
