@@ -28,8 +28,7 @@ internal sealed class ViewedPlace(Func<string, string?> variable)
         {
             var book = await _place.OpenAsync(words, cancellationToken, readsAll).ConfigureAwait(false);
             var keys = book.Folder is { } folder ? Path.Combine(folder, ReadOnlyFolder.KeysFile) : null;
-            return BookOperations.Of(book.Stored, keys, ReadOnlyFolder.OpenKeys,
-                book.ExpectReadableAsync);
+            return BookOperations.Of(book.Stored, keys, ReadOnlyFolder.OpenKeys, book.ExpectReadableAsync);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.AlreadyInUse)
         {

@@ -4,7 +4,10 @@ using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
 
-/// <summary>Lists every query of an operator. The dashboard serves each at its route, and the tool finds it by its report type.</summary>
+/// <summary>
+/// Lists every query of an operator. The dashboard serves each at its route, and the tool finds it by its report type. A new query takes
+/// three files: its own, with its report and any <see cref="OwnerQuery{TResponse}"/> it needs; this one; and a command of the tool.
+/// </summary>
 internal static class Catalog
 {
     public static IReadOnlyList<Query> Queries => field ??=

@@ -6,7 +6,7 @@ using Daybook.Projections;
 namespace Daybook.Core.Rpc;
 
 /// <summary>
-/// All that a book asks of its partitions, wherever their owners are. A request is refused with a transient <see cref="DaybookException"/>
+/// All that a book asks of its partitions, wherever their owners are. A request fails with a transient <see cref="DaybookException"/>
 /// when its partition has no owner; it may be sent again then, a command under the same id.
 /// Waits end with the book (<see cref="ErrorCode.Closed"/>).
 /// </summary>

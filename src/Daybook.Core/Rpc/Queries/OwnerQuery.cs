@@ -6,16 +6,10 @@ namespace Daybook.Core.Rpc;
 /// An operator's query or action that only the owner of a partition can run. It carries its own work and its wire format, so all of them
 /// share <see cref="IPartitionClient.QueryAsync"/>.
 /// </summary>
-internal abstract class OwnerQuery<TResponse>(RpcKind kind, PartitionId partition) : RpcRequest<TResponse>
+internal abstract class OwnerQuery<TResponse>(RpcKind kind, PartitionId partition) : RpcRequest<TResponse>(kind, partition)
 {
-    public sealed override RpcKind Kind => kind;
-
-    public sealed override PartitionId Partition => partition;
-
     /// <summary>Whether the query is sent on to the next owner when the partition leaves this process while it runs.</summary>
     public virtual bool FollowsOwner => true;
-
-    public override void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
 }
 
 /// <summary>Decodes the owner queries that areas above this one declare.</summary>

@@ -39,7 +39,7 @@ internal sealed class RpcSender(
         }
         catch (InDoubtException e)
         {
-            return command.InDoubt(e);
+            return new Outcome.InDoubt(command.Id, e.Message);
         }
         catch (DaybookException e)
         {
@@ -69,10 +69,6 @@ internal sealed class RpcSender(
                     return answer!;
                 cancellationToken.ThrowIfCancellationRequested();
             }
-        }
-        catch (InDoubtException e)
-        {
-            return request.InDoubt(e);
         }
         finally
         {

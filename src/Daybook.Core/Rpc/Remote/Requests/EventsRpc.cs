@@ -9,13 +9,9 @@ namespace Daybook.Core.Rpc;
 /// <param name="direction">Whether older or newer ones follow.</param>
 /// <param name="most">How many are wanted. Fewer may come when they are large, but one if there is any.</param>
 internal sealed class EventsRpc(PartitionId partition, StreamId stream, StreamVersion? from, ReadDirection direction, int most)
-    : RpcRequest<List<RecordedEvent>>
+    : RpcRequest<List<RecordedEvent>>(RpcKind.Events, partition)
 {
     private const int EnoughBytes = 256 * 1024;
-
-    public override RpcKind Kind => RpcKind.Events;
-
-    public override PartitionId Partition => partition;
 
     public override bool MayBeSlow => true;
 
@@ -28,7 +24,7 @@ internal sealed class EventsRpc(PartitionId partition, StreamId stream, StreamVe
 
     public override void Write(RecordEncoder encoder)
     {
-        encoder.WriteVarint(partition.Value);
+        base.Write(encoder);
         encoder.WriteText(stream.Value);
         encoder.WriteVarint(from is { } version ? version.Value + 1 : 0);
         encoder.WriteByte((byte)direction);
@@ -48,7 +44,7 @@ internal sealed class EventsRpc(PartitionId partition, StreamId stream, StreamVe
         return events;
     }
 
-    public override List<RecordedEvent> ReadResponse(ref RecordDecoder decoder) => ReadPage(ref decoder, partition, stream);
+    public override List<RecordedEvent> ReadResponse(ref RecordDecoder decoder) => ReadPage(ref decoder, Partition, stream);
 
     public static List<RecordedEvent> ReadPage(ref RecordDecoder decoder, PartitionId partition, StreamId stream)
     {

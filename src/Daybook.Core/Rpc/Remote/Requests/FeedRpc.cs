@@ -8,14 +8,10 @@ namespace Daybook.Core.Rpc;
 /// <param name="partition">The partition.</param>
 /// <param name="from">The first record wanted.</param>
 /// <param name="most">About how many records are wanted. Fewer come when they are large.</param>
-internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int most) : RpcRequest<FeedBatch>
+internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int most) : RpcRequest<FeedBatch>(RpcKind.Feed, partition)
 {
     private const int MostRecords = 1000;
     private const int EnoughBytes = 1 << 20;
-
-    public override RpcKind Kind => RpcKind.Feed;
-
-    public override PartitionId Partition => partition;
 
     public override bool MayBeSlow => true;
 
@@ -26,7 +22,7 @@ internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int mos
 
     public override void Write(RecordEncoder encoder)
     {
-        encoder.WriteVarint(partition.Value);
+        base.Write(encoder);
         encoder.WriteVarint(from.Value);
         encoder.WriteVarint(most);
     }
@@ -36,11 +32,11 @@ internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int mos
 
     /// <summary>Reads a batch that fits in one response.</summary>
     public async ValueTask<FeedBatch> ReadAsync(IPartitionClient partitions, CancellationToken cancellationToken) =>
-        Enough(await partitions.ReadFeedAsync(partition, from, Math.Min(most, MostRecords), cancellationToken).ConfigureAwait(false));
+        Enough(await partitions.ReadFeedAsync(Partition, from, Math.Min(most, MostRecords), cancellationToken).ConfigureAwait(false));
 
     public override async ValueTask PollAsync(LocalPartitionClient owner, RecordEncoder response, CancellationToken waitLimit) =>
         WriteResponse(response,
-            Enough(await owner.PollFeedAsync(partition, from, Math.Min(most, MostRecords), waitLimit).ConfigureAwait(false)));
+            Enough(await owner.PollFeedAsync(Partition, from, Math.Min(most, MostRecords), waitLimit).ConfigureAwait(false)));
 
     public override FeedBatch ReadResponse(ref RecordDecoder decoder)
     {
@@ -49,9 +45,9 @@ internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int mos
         for (var i = 0; i < events.Length; i++)
         {
             var stream = decoder.ReadStream();
-            events[i] = SentEvent.Read(ref decoder, partition, stream);
+            events[i] = SentEvent.Read(ref decoder, Partition, stream);
         }
-        return SentCopies.Read(ref decoder, partition, new FeedBatch(from, next, events));
+        return SentCopies.Read(ref decoder, Partition, new FeedBatch(from, next, events));
     }
 
     protected override void WriteResponse(RecordEncoder encoder, FeedBatch response)

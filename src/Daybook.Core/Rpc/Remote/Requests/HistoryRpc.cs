@@ -3,12 +3,9 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Rpc;
 
 /// <inheritdoc cref="IPartitionClient.ReadHistoryAsync"/>
-internal sealed class HistoryRpc(PartitionId partition, StreamId stream, long from, long to) : RpcRequest<List<RecordedEvent>>
+internal sealed class HistoryRpc(PartitionId partition, StreamId stream, long from, long to)
+    : RpcRequest<List<RecordedEvent>>(RpcKind.History, partition)
 {
-    public override RpcKind Kind => RpcKind.History;
-
-    public override PartitionId Partition => partition;
-
     public override bool MayBeSlow => true;
 
     public static HistoryRpc Read(ref RecordDecoder decoder) =>
@@ -16,7 +13,7 @@ internal sealed class HistoryRpc(PartitionId partition, StreamId stream, long fr
 
     public override void Write(RecordEncoder encoder)
     {
-        encoder.WriteVarint(partition.Value);
+        base.Write(encoder);
         encoder.WriteText(stream.Value);
         encoder.WriteVarint(from);
         encoder.WriteVarint(to);
@@ -25,7 +22,7 @@ internal sealed class HistoryRpc(PartitionId partition, StreamId stream, long fr
     public override ValueTask<List<RecordedEvent>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.ReadHistoryAsync(stream, from, to, cancellationToken);
 
-    public override List<RecordedEvent> ReadResponse(ref RecordDecoder decoder) => EventsRpc.ReadPage(ref decoder, partition, stream);
+    public override List<RecordedEvent> ReadResponse(ref RecordDecoder decoder) => EventsRpc.ReadPage(ref decoder, Partition, stream);
 
     protected override void WriteResponse(RecordEncoder encoder, List<RecordedEvent> response) => EventsRpc.WritePage(encoder, response);
 }

@@ -4,20 +4,14 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Rpc;
 
 /// <inheritdoc cref="IPartitionClient.NamingAsync"/>
-internal sealed class NamingRpc(PartitionId partition) : RpcRequest<BookNaming>
+internal sealed class NamingRpc(PartitionId partition) : RpcRequest<BookNaming>(RpcKind.Naming, partition)
 {
     private const byte NotChosen = byte.MaxValue;
 
-    public override RpcKind Kind => RpcKind.Naming;
-
-    public override PartitionId Partition => partition;
-
     public static NamingRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
-    public override void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
-
     public override ValueTask<BookNaming> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.NamingAsync(partition, cancellationToken);
+        owner.NamingAsync(Partition, cancellationToken);
 
     public override BookNaming ReadResponse(ref RecordDecoder decoder) =>
         new(decoder.ReadByte() is var chosen and not NotChosen ? (KeyNaming)chosen : null, decoder.ReadByte() != 0);

@@ -3,23 +3,19 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Rpc;
 
 /// <summary>What became of a command.</summary>
-internal sealed class OutcomeRpc(PartitionId partition, CommandId id) : RpcRequest<Outcome?>
+internal sealed class OutcomeRpc(PartitionId partition, CommandId id) : RpcRequest<Outcome?>(RpcKind.Outcome, partition)
 {
-    public override RpcKind Kind => RpcKind.Outcome;
-
-    public override PartitionId Partition => partition;
-
     public static OutcomeRpc Read(ref RecordDecoder decoder) =>
         new(new PartitionId(decoder.ReadCount()), new CommandId(decoder.ReadGuid()));
 
     public override void Write(RecordEncoder encoder)
     {
-        encoder.WriteVarint(partition.Value);
+        base.Write(encoder);
         encoder.WriteGuid(id.Value);
     }
 
     public override ValueTask<Outcome?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.OutcomeOfAsync(partition, id, cancellationToken);
+        owner.OutcomeOfAsync(Partition, id, cancellationToken);
 
     public override Outcome? ReadResponse(ref RecordDecoder decoder) => SentOutcome.Read(ref decoder, id);
 

@@ -4,18 +4,12 @@ using Daybook.Core.Log;
 namespace Daybook.Core.Rpc;
 
 /// <summary>Which records a partition has.</summary>
-internal sealed class RangeRpc(PartitionId partition) : RpcRequest<FeedRange>
+internal sealed class RangeRpc(PartitionId partition) : RpcRequest<FeedRange>(RpcKind.Range, partition)
 {
-    public override RpcKind Kind => RpcKind.Range;
-
-    public override PartitionId Partition => partition;
-
     public static RangeRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
-    public override void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
-
     public override ValueTask<FeedRange> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.RangeAsync(partition, cancellationToken);
+        owner.RangeAsync(Partition, cancellationToken);
 
     public override FeedRange ReadResponse(ref RecordDecoder decoder) =>
         new(new JournalOffset(decoder.ReadVarint()), new JournalOffset(decoder.ReadVarint()));

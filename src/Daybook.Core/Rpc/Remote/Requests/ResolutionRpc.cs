@@ -3,12 +3,9 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Rpc;
 
 /// <summary>How far a participant's journal must be read to see its part of a transaction.</summary>
-internal sealed class ResolutionRpc(PartitionId participant, TransactionId transaction) : RpcRequest<JournalOffset>
+internal sealed class ResolutionRpc(PartitionId participant, TransactionId transaction)
+    : RpcRequest<JournalOffset>(RpcKind.Resolution, participant)
 {
-    public override RpcKind Kind => RpcKind.Resolution;
-
-    public override PartitionId Partition => participant;
-
     public override bool Waits => true;
 
     public static ResolutionRpc Read(ref RecordDecoder decoder) =>
@@ -16,12 +13,12 @@ internal sealed class ResolutionRpc(PartitionId participant, TransactionId trans
 
     public override void Write(RecordEncoder encoder)
     {
-        encoder.WriteVarint(participant.Value);
+        base.Write(encoder);
         encoder.WriteTransaction(transaction);
     }
 
     public override ValueTask<JournalOffset> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.ResolvedAsync(participant, transaction, cancellationToken);
+        owner.ResolvedAsync(Partition, transaction, cancellationToken);
 
     public override JournalOffset ReadResponse(ref RecordDecoder decoder) => new(decoder.ReadVarint());
 

@@ -24,14 +24,13 @@ internal enum RpcKind : byte
     History = 19,
 }
 
-/// <summary>What one process asks of the owner of a partition in another. Each kind has its bytes and those of its response in one
-/// place.</summary>
-internal abstract class RpcRequest
+/// <summary>A request to the owner of a partition in another process. Each kind defines its wire format and that of its response.</summary>
+internal abstract class RpcRequest(RpcKind kind, PartitionId partition)
 {
-    public abstract RpcKind Kind { get; }
+    public RpcKind Kind => kind;
 
     /// <summary>The partition whose owner can respond.</summary>
-    public abstract PartitionId Partition { get; }
+    public PartitionId Partition => partition;
 
     /// <summary>Whether the response comes only after something has happened, however long that takes:
     /// it is asked again until then.</summary>
@@ -41,7 +40,8 @@ internal abstract class RpcRequest
     /// working between attempts (<see cref="SlowResponses"/>).</summary>
     public virtual bool MayBeSlow => false;
 
-    public abstract void Write(RecordEncoder encoder);
+    /// <summary>Writes the arguments. Most requests begin with the partition.</summary>
+    public virtual void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
 
     /// <summary>Runs the request on the owner and writes the response.</summary>
     public abstract ValueTask AnswerAsync(LocalPartitionClient owner, RecordEncoder response, CancellationToken cancellationToken);
@@ -53,14 +53,11 @@ internal abstract class RpcRequest
 }
 
 /// <summary>A request with the type of its response.</summary>
-internal abstract class RpcRequest<TResponse> : RpcRequest
+internal abstract class RpcRequest<TResponse>(RpcKind kind, PartitionId partition) : RpcRequest(kind, partition)
 {
     public abstract ValueTask<TResponse> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken);
 
     public abstract TResponse ReadResponse(ref RecordDecoder decoder);
-
-    /// <summary>The response when no attempt brought one, but some may have had their effect: the error, unless it can be stated.</summary>
-    public virtual TResponse InDoubt(InDoubtException why) => throw why;
 
     public sealed override async ValueTask AnswerAsync(
         LocalPartitionClient owner, RecordEncoder response, CancellationToken cancellationToken) =>

@@ -6,12 +6,8 @@ namespace Daybook.Core.Rpc;
 
 /// <summary>The state of an aggregate. It travels in its stored form, and may arrive as a <see cref="ForeignState"/>.</summary>
 internal sealed class StateRpc(PartitionId partition, StreamId stream, AggregateModel model, StreamVersion? at)
-    : RpcRequest<(StreamVersion Version, object? State)>
+    : RpcRequest<(StreamVersion Version, object? State)>(RpcKind.State, partition)
 {
-    public override RpcKind Kind => RpcKind.State;
-
-    public override PartitionId Partition => partition;
-
     /// <summary>The owner caches the present state, so a repeated read finds it. An earlier one is folded for each read.</summary>
     public override bool MayBeSlow => at is not null;
 
@@ -24,7 +20,7 @@ internal sealed class StateRpc(PartitionId partition, StreamId stream, Aggregate
 
     public override void Write(RecordEncoder encoder)
     {
-        encoder.WriteVarint(partition.Value);
+        base.Write(encoder);
         encoder.WriteText(stream.Value);
         encoder.WriteVarint(at is { } version ? version.Value + 1 : 0);
     }

@@ -6,13 +6,9 @@ namespace Daybook.Core.Rpc;
 /// <param name="partition">The partition.</param>
 /// <param name="prefix">What their names begin with.</param>
 /// <param name="from">0, or what the page before has named.</param>
-internal sealed class StreamsRpc(PartitionId partition, string prefix, int from) : RpcRequest<StreamPage>
+internal sealed class StreamsRpc(PartitionId partition, string prefix, int from) : RpcRequest<StreamPage>(RpcKind.Streams, partition)
 {
     private const int LeastStreamBytes = 11;
-
-    public override RpcKind Kind => RpcKind.Streams;
-
-    public override PartitionId Partition => partition;
 
     public override bool MayBeSlow => true;
 
@@ -21,13 +17,13 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, int from)
 
     public override void Write(RecordEncoder encoder)
     {
-        encoder.WriteVarint(partition.Value);
+        base.Write(encoder);
         encoder.WriteText(prefix);
         encoder.WriteVarint(from);
     }
 
     public override ValueTask<StreamPage> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.ListStreamsAsync(partition, prefix, from, cancellationToken);
+        owner.ListStreamsAsync(Partition, prefix, from, cancellationToken);
 
     public override StreamPage ReadResponse(ref RecordDecoder decoder)
     {

@@ -4,12 +4,9 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Rpc;
 
 /// <summary>The record of a subscription. Any process with access to the records can respond; that of some partition is asked.</summary>
-internal sealed class SubscriptionRpc(PartitionId partition, string name, RecordChange? change) : RpcRequest<CoordinationRecord?>
+internal sealed class SubscriptionRpc(PartitionId partition, string name, RecordChange? change)
+    : RpcRequest<CoordinationRecord?>(RpcKind.Subscription, partition)
 {
-    public override RpcKind Kind => RpcKind.Subscription;
-
-    public override PartitionId Partition => partition;
-
     public static SubscriptionRpc Read(ref RecordDecoder decoder)
     {
         var (partition, name) = (new PartitionId(decoder.ReadCount()), decoder.ReadText());
@@ -23,7 +20,7 @@ internal sealed class SubscriptionRpc(PartitionId partition, string name, Record
 
     public override void Write(RecordEncoder encoder)
     {
-        encoder.WriteVarint(partition.Value);
+        base.Write(encoder);
         encoder.WriteText(name);
         encoder.WriteByte(change switch { null => 0, { Version: null } => 1, _ => 2 });
         if (change is not null)

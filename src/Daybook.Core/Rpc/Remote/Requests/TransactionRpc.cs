@@ -3,12 +3,8 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Rpc;
 
 /// <summary>The transaction that was decided at a position.</summary>
-internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTransaction?>
+internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTransaction?>(RpcKind.Transaction, position.Partition)
 {
-    public override RpcKind Kind => RpcKind.Transaction;
-
-    public override PartitionId Partition => position.Partition;
-
     public static TransactionRpc Read(ref RecordDecoder decoder) => new(SentOutcome.ReadPosition(ref decoder));
 
     public override void Write(RecordEncoder encoder)

@@ -6,11 +6,9 @@ using Daybook.Core.Partition;
 namespace Daybook.Core.Rpc;
 
 /// <summary>A command or an append: the command travels by name and stored form, and is decided where its first aggregate is.</summary>
-internal sealed class WriteRpc(PartitionId partition, WriteRequest request, BookModel model) : RpcRequest<Outcome>
+internal sealed class WriteRpc(PartitionId partition, WriteRequest request, BookModel model) : RpcRequest<Outcome>(RpcKind.Write, partition)
 {
-    public override RpcKind Kind => RpcKind.Write;
-
-    public override PartitionId Partition => partition;
+    public CommandId Id => request.Id;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: no handler is registered here for the command.</exception>
     public static WriteRpc Read(ref RecordDecoder decoder, BookModel model)
@@ -33,7 +31,7 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
 
     public override void Write(RecordEncoder encoder)
     {
-        encoder.WriteVarint(partition.Value);
+        base.Write(encoder);
         encoder.WriteVarint(request.Expected.Named is { } version ? version.Value + 1 : 0);
         VersionConditions.Pack(request.Header(0) with { Options = request.Options, Result = null }, request.Expected).Write(encoder);
         request.Write(encoder, model.Codec);
@@ -51,8 +49,6 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
         request.IsRetry = !decoder.AtEnd && decoder.ReadByte() == 1;
         return outcome;
     }
-
-    public override Outcome InDoubt(InDoubtException why) => new Outcome.InDoubt(request.Id, why.Message);
 
     protected override void WriteResponse(RecordEncoder encoder, Outcome response)
     {
