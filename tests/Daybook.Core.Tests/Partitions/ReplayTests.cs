@@ -19,7 +19,7 @@ public sealed class ReplayTests
     [Fact]
     public void Entry_with_fewer_records_than_its_frame_states_is_damage()
     {
-        var entry = EntryOf(RecordKind.End, new EndRecord(new TransactionId(default, new Epoch(1), 1)).Write);
+        var entry = EntryOf(RecordKind.End, encoder => RecordBodies.WriteEnd(encoder, new TransactionId(default, new Epoch(1), 1)));
         entry = entry with { Frame = entry.Frame with { Count = 2 } };
         AssertDamage("holds 1 records; its frame states 2", () => new Replay(_state).Apply(entry, default));
     }

@@ -23,8 +23,8 @@ internal static class FormatFour
         EventsRecord.Write(entry.Encoder, Header, 2, groups: 0);
         entry.Complete();
         entry.Begin(RecordKind.Decision);
-        DecisionRecord.Write(entry.Encoder, FormatThree.Transaction, [new PartitionId(1)],
-            FormatThree.WithParticipants(Header), 2, groups: 0);
+        RecordBodies.BeginDecision(entry.Encoder, FormatThree.Transaction, [new PartitionId(1)]);
+        EventsRecord.Write(entry.Encoder, FormatThree.WithParticipants(Header), 2, groups: 0);
         entry.Complete();
         entry.Seal(new Epoch(7));
         var fixture = new JournalFixture();

@@ -18,7 +18,7 @@ public sealed class FormatFourTests
             Assert.Equal(FormatFour.Result.Data.ToArray(), result.Data.ToArray());
         }
         Assert.Equal(RecordKind.Decision, record.Kind);
-        var command = DecisionRecord.Read(record.Body).Own.Command;
+        var command = record.Read().Command;
         Assert.Equal("ada", command.Metadata().Headers!["user"]);
     }
 

@@ -26,7 +26,7 @@ internal static class FormatThree
         WriteGroup(entry.Encoder);
         entry.Complete();
         entry.Begin(RecordKind.Prepared);
-        PreparedRecord.Write(entry.Encoder, Transaction, WithParticipants(s_custom), groups: 1);
+        RecordBodies.WritePrepared(entry.Encoder, Transaction, WithParticipants(s_custom), groups: 1);
         WriteGroup(entry.Encoder);
         entry.Complete();
         entry.Begin(RecordKind.Staged);

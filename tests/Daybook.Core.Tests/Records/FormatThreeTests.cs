@@ -19,7 +19,7 @@ public sealed class FormatThreeTests
         Assert.Equal("tenant", events.Command.Metadata().Tenant);
 
         record.MoveNext();
-        var prepared = PreparedRecord.Read(record.Body);
+        var prepared = record.Read();
         Assert.Equal((FormatThree.Transaction, 0x1122334455667788ul), (prepared.Transaction, prepared.Command.Fingerprint));
         Assert.Equal(FormatThree.Custom, prepared.Command.Metadata().Headers);
         Assert.Equal(1, prepared.Groups.Left);
@@ -58,13 +58,21 @@ public sealed class FormatThreeTests
     {
         var header = new CommandHeader(default, 0, CommandOptions.None, 0);
         ExpectDamage(e => EventsRecord.Write(e, header, 1, Most), body => EventsRecord.Read(body));
-        ExpectDamage(e => PreparedRecord.Write(e, default, header, Most), body => PreparedRecord.Read(body));
-        ExpectDamage(e => WriteCount(e, default(TransactionId)), body => DecisionRecord.Read(body));
-        ExpectDamage(e => WriteCount(e, default(TransactionId)), body => RecoveryDecidedRecord.Read(body));
-        ExpectDamage(e => WriteCount(e, default(TransactionId), Location.None), body => RecoveryPreparedRecord.Read(body));
-        ExpectDamage(e => e.WriteVarint(Most), body => RecoveryCommandsRecord.Read(body));
+        ExpectDamage(e => RecordBodies.WritePrepared(e, default, header, Most), Reads(RecordKind.Prepared));
+        ExpectDamage(e => WriteCount(e, default(TransactionId)), Reads(RecordKind.Decision));
+        ExpectDamage(e => WriteCount(e, default(TransactionId)), Restores(RecordKind.RecoveryDecided));
+        ExpectDamage(e => WriteCount(e, default(TransactionId), Location.None), Restores(RecordKind.RecoveryPrepared));
+        ExpectDamage(e => e.WriteVarint(Most), Restores(RecordKind.RecoveryCommands));
         foreach (var field in new[] { HeaderFields.Custom, HeaderFields.Participants, HeaderFields.Tenant, HeaderFields.Attributes })
             ExpectDamage(e => WriteHeader(e, field), body => EventsRecord.Read(body));
+    }
+
+    private static Action<byte[]> Reads(RecordKind kind) => body => _ = new JournalRecord(kind, body);
+
+    private static Action<byte[]> Restores(RecordKind kind)
+    {
+        var restore = new RecoveryPointRestore(new PartitionState(1000));
+        return body => restore.Apply(kind, body);
     }
 
     private static void WriteCount(RecordEncoder encoder, TransactionId transaction, Location? location = null)

@@ -65,7 +65,7 @@ public sealed class JournalRecordTests
     private static List<(RecordKind, byte[])> JournalRecords()
     {
         using var aborted = new RecordEncoder();
-        new ResolvedRecord(default, Committed: false, Location.None).Write(aborted);
+        RecordBodies.WriteResolved(aborted, default, committed: false, Location.None);
         List<(RecordKind, byte[])> records = [(RecordKind.Resolved, aborted.WrittenSpan.ToArray())];
         foreach (var (_, bytes) in JournalFixture.Read(FormatOne.FileOfFormatTwo).Entries)
         {

@@ -62,34 +62,20 @@ internal static class TranscriptWords
 
     private static string Record(RecordKind kind, ReadOnlySpan<byte> body)
     {
-        switch (kind)
+        var record = new JournalRecord(kind, body);
+        return kind switch
         {
-            case RecordKind.Events:
-                var events = EventsRecord.Read(body);
-                return $"events of {Of(events.Command.Id)}:{Groups(events.Groups, body)}";
-            case RecordKind.Prepared:
-                var prepared = PreparedRecord.Read(body);
-                return $"prepared {prepared.Transaction} of {Of(prepared.Command.Id)}:{Groups(prepared.Groups, body)}";
-            case RecordKind.Decision:
-                var decision = DecisionRecord.Read(body);
-                var others = string.Join(' ', decision.Participants.ToArray().Select(Of));
-                return $"decision {decision.Transaction} with {others} of " +
-                    $"{Of(decision.Own.Command.Id)}:{Groups(decision.Own.Groups, body)}";
-            case RecordKind.Resolved:
-                var resolved = ResolvedRecord.Read(body);
-                return $"resolved {resolved.Transaction} {(resolved.Committed ? "committed" : "aborted")}";
-            case RecordKind.Snapshot:
-                var snapshot = SnapshotRecord.Read(body);
-                return $"snapshot {Of(Encoding.UTF8.GetString(snapshot.Stream))}@{snapshot.Version}";
-            case RecordKind.Rejected:
-                return $"rejected {Of(RejectedRecord.Read(body).Command.Id)}";
-            case RecordKind.Conflict:
-                return $"conflict {Of(ConflictRecord.Read(body).Command.Id)}";
-            case RecordKind.End:
-                return $"end {EndRecord.Read(body).Transaction}";
-            default:
-                throw new InvalidOperationException($"No words for a record of kind {kind}.");
-        }
+            RecordKind.Events => $"events of {Of(record.Command.Id)}:{Groups(record.Groups, body)}",
+            RecordKind.Prepared => $"prepared {record.Transaction} of {Of(record.Command.Id)}:{Groups(record.Groups, body)}",
+            RecordKind.Decision => $"decision {record.Transaction} with {string.Join(' ', record.Participants.ToArray().Select(Of))} of " +
+                $"{Of(record.Command.Id)}:{Groups(record.Groups, body)}",
+            RecordKind.Resolved => $"resolved {record.Transaction} {(record.Step == TransactionStep.Committed ? "committed" : "aborted")}",
+            RecordKind.Snapshot => $"snapshot {Of(Encoding.UTF8.GetString(record.Snapshot.Stream))}@{record.Snapshot.Version}",
+            RecordKind.Rejected => $"rejected {Of(record.Command.Id)}",
+            RecordKind.Conflict => $"conflict {Of(record.Command.Id)}",
+            RecordKind.End => $"end {record.Transaction}",
+            _ => throw new InvalidOperationException($"No words for a record of kind {kind}."),
+        };
     }
 
     private static string Groups(EventGroups groups, ReadOnlySpan<byte> body)

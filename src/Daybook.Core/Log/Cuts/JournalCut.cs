@@ -46,31 +46,24 @@ internal static class JournalCut
     private static async ValueTask<bool> HoldsAsync(JournalManifest kept, LedgerEnd last, JournalReader journal, LedgerId point,
         CancellationToken cancellationToken)
     {
-        var order = kept.Ledgers.Select((link, at) => (link.Id, at)).ToDictionary();
-        var reader = await journal.OpenAsync(point, cancellationToken).ConfigureAwait(false);
-        await foreach (var entry in reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
+        var state = PartitionState.ToFill(int.MaxValue);
+        try
         {
-            if (!Holds(entry.Data.Span))
-                return false;
+            await new RecoveryPointRestore(state).ReadAsync(journal, point, cancellationToken).ConfigureAwait(false);
         }
-        return true;
-
-        bool Holds(ReadOnlySpan<byte> entry)
+        catch (DaybookException e) when (e.Code == ErrorCode.Corrupted && kept.Start == default)
         {
-            for (var record = new RecordCursor(entry); record.MoveNext();)
-            {
-                foreach (var place in PlacesOf(record))
-                {
-                    // Those in ledgers that were truncated are before the journal.
-                    if (!place.IsNone && (order.TryGetValue(place.Ledger, out var at) ? at == order.Count - 1 && IsAfter(place)
-                        : place.Ledger.Value > kept.Ledgers[^1].Id.Value))
-                        return false;
-                }
-            }
-            return true;
+            return false; // an owner would ignore it too, and replay all records
         }
+        var (ledgers, newest) = (kept.Ledgers.Select(link => link.Id).ToHashSet(), kept.Ledgers[^1].Id);
+        return state.Commands.InOrder().All(command => IsKept(command.Value))
+            && state.Prepared.Values.All(prepared => IsKept(prepared.At))
+            && state.Streams.All.All(head => IsKept(head.Last) && IsKept(head.Snapshot));
 
-        bool IsAfter(Location place) => place.Entry > last.Entries || (place.Entry == last.Entries && place.Byte >= last.Rest.Length);
+        // A ledger that is older than the chain was truncated, so it comes before the cut.
+        bool IsKept(Location at) => at.IsNone || (at.Ledger == newest
+            ? at.Entry < last.Entries || (at.Entry == last.Entries && at.Byte < last.Rest.Length)
+            : ledgers.Contains(at.Ledger) || at.Ledger.Value < newest.Value);
     }
 
     /// <summary>The first records of an entry, as an entry.</summary>
@@ -80,25 +73,5 @@ internal static class JournalCut
         var head = entry.Data.Span[..entry.Places()[count]].ToArray();
         (entry.Frame with { Count = count }).Seal(head, head[1]);
         return head;
-    }
-
-    private static List<Location> PlacesOf(RecordCursor record)
-    {
-        var places = new List<Location>();
-        switch (record.Kind)
-        {
-            case RecordKind.RecoveryCommands:
-                foreach (var (_, at) in RecoveryCommandsRecord.Read(record.Body))
-                    places.Add(at);
-                break;
-            case RecordKind.RecoveryPrepared:
-                places.Add(RecoveryPreparedRecord.Read(record.Body).At);
-                break;
-            case RecordKind.RecoveryStreams:
-                for (var streams = RecoveryStreamsRecord.Read(record.Body); streams.MoveNext();)
-                    places.AddRange([streams.Places.Last, streams.Places.Snapshot]);
-                break;
-        }
-        return places;
     }
 }

@@ -16,40 +16,34 @@ internal readonly ref struct JournalRecord
     {
         _kind = kind;
         _body = body;
+        var decoder = new RecordDecoder(body);
         switch (kind)
         {
+            case RecordKind.Decision:
+                (Transaction, Step) = (decoder.ReadTransaction(), TransactionStep.Decided);
+                Participants = Participants.Read(ref decoder);
+                goto case RecordKind.Events;
             case RecordKind.Events:
-                var events = EventsRecord.Read(body);
+                var events = EventsRecord.Read(ref decoder);
                 Command = events.Command;
-                Groups = events.Groups;
                 ResultVersion = events.ResultVersion;
+                Groups = events.Groups;
                 break;
-            case RecordKind.Rejected:
-                Command = RejectedRecord.Read(body).Command;
-                break;
-            case RecordKind.Conflict:
-                Command = ConflictRecord.Read(body).Command;
+            case RecordKind.Rejected or RecordKind.Conflict:
+                Command = RecordedCommand.Read(ref decoder);
                 break;
             case RecordKind.Prepared:
-                var prepared = PreparedRecord.Read(body);
-                Command = prepared.Command;
-                Groups = prepared.Groups;
-                (Transaction, Step) = (prepared.Transaction, TransactionStep.Prepared);
-                break;
-            case RecordKind.Decision:
-                var decision = DecisionRecord.Read(body);
-                Command = decision.Own.Command;
-                Groups = decision.Own.Groups;
-                ResultVersion = decision.Own.ResultVersion;
-                Participants = decision.Participants;
-                (Transaction, Step) = (decision.Transaction, TransactionStep.Decided);
+                (Transaction, Step) = (decoder.ReadTransaction(), TransactionStep.Prepared);
+                Command = RecordedCommand.Read(ref decoder);
+                Groups = EventGroups.Read(ref decoder);
                 break;
             case RecordKind.Resolved:
-                (Transaction, var committed, PreparedAt) = ResolvedRecord.Read(body);
-                Step = committed ? TransactionStep.Committed : TransactionStep.Aborted;
+                Transaction = decoder.ReadTransaction();
+                Step = decoder.ReadByte() == 1 ? TransactionStep.Committed : TransactionStep.Aborted;
+                PreparedAt = decoder.ReadLocation();
                 break;
             case RecordKind.End:
-                (Transaction, Step) = (EndRecord.Read(body).Transaction, TransactionStep.Ended);
+                (Transaction, Step) = (decoder.ReadTransaction(), TransactionStep.Ended);
                 break;
         }
     }
@@ -92,13 +86,20 @@ internal readonly ref struct JournalRecord
     /// <summary>The command's outcome.</summary>
     /// <param name="position">The record's position.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the record has none.</exception>
-    public Outcome Outcome(Position position) => _kind switch
+    public Outcome Outcome(Position position)
     {
-        _ when IsAccepted => new Outcome.Accepted(Command.Id, position, new StreamVersion(ResultVersion)) { Result = Command.Result() },
-        RecordKind.Rejected => RejectedRecord.Read(_body).Outcome(),
-        RecordKind.Conflict => ConflictRecord.Read(_body).Outcome(),
-        _ => throw new DaybookException(ErrorCode.Corrupted, $"The record at {position} is of kind {_kind} and holds no outcome."),
-    };
+        if (IsAccepted)
+            return new Outcome.Accepted(Command.Id, position, new StreamVersion(ResultVersion)) { Result = Command.Result() };
+        var decoder = new RecordDecoder(_body);
+        decoder.Skip(Command.Bytes.Length);
+        return _kind switch
+        {
+            RecordKind.Rejected =>
+                new Outcome.Rejected(Command.Id, decoder.ReadText(), decoder.ReadByte() == 1 ? decoder.ReadText() : null),
+            RecordKind.Conflict => new Outcome.Conflict(Command.Id, decoder.ReadStream(), new StreamVersion(decoder.ReadVarint())),
+            _ => throw new DaybookException(ErrorCode.Corrupted, $"The record at {position} is of kind {_kind} and holds no outcome."),
+        };
+    }
 
     /// <summary>For readers that must understand every record, because they rebuild a partition from them.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/> or <see cref="ErrorCode.Corrupted"/>.</exception>

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Daybook.Core.Common;
 using Daybook.Ledgers;
 
@@ -101,7 +100,12 @@ internal sealed class RecoveryPointCapture : IDisposable
         _commands.Clear();
         _commands.AddRange(_state.Commands.InOrder(_command, before));
         _open.Begin(RecordKind.RecoveryCommands);
-        RecoveryCommandsRecord.Write(_open.Encoder, CollectionsMarshal.AsSpan(_commands));
+        _open.Encoder.WriteVarint(_commands.Count);
+        foreach (var (id, at) in _commands)
+        {
+            _open.Encoder.WriteGuid(id);
+            _open.Encoder.WriteLocation(at);
+        }
         _open.Complete();
         _command = before;
     }
@@ -121,15 +125,21 @@ internal sealed class RecoveryPointCapture : IDisposable
         foreach (var prepared in _state.Prepared.Values)
         {
             _open.Begin(RecordKind.RecoveryPrepared);
-            new RecoveryPreparedRecord(prepared.Id, prepared.At,
-                [.. prepared.Writes.Select(write => new PreparedWrite(write.Stream, write.LastVersion))]).Write(_open.Encoder);
+            _open.Encoder.WriteTransaction(prepared.Id);
+            _open.Encoder.WriteLocation(prepared.At);
+            _open.Encoder.WriteVarint(prepared.Writes.Length);
+            foreach (var write in prepared.Writes)
+            {
+                _open.Encoder.WriteText(write.Stream.Value);
+                _open.Encoder.WriteVarint(write.LastVersion);
+            }
             _open.Complete();
             TurnPageIfFull();
         }
         foreach (var (id, participants) in _state.Decided)
         {
             _open.Begin(RecordKind.RecoveryDecided);
-            new RecoveryDecidedRecord(id, participants).Write(_open.Encoder);
+            RecordBodies.BeginDecision(_open.Encoder, id, participants);
             _open.Complete();
             TurnPageIfFull();
         }
@@ -144,7 +154,11 @@ internal sealed class RecoveryPointCapture : IDisposable
         {
             if (head is not { Version: > 0 })
                 continue;
-            RecoveryStreamsRecord.Write(_open.Encoder, head.Name, new(head.Version, head.Last, head.SnapshotVersion, head.Snapshot));
+            _open.Encoder.WriteText(head.Name);
+            _open.Encoder.WriteVarint(head.Version);
+            _open.Encoder.WriteLocation(head.Last);
+            _open.Encoder.WriteVarint(head.SnapshotVersion);
+            _open.Encoder.WriteLocation(head.Snapshot);
             _streams++;
         }
         _open.Complete();
@@ -154,7 +168,7 @@ internal sealed class RecoveryPointCapture : IDisposable
     {
         _isOver = true;
         _open.Begin(RecordKind.RecoveryEnd);
-        new RecoveryEndRecord(_streams).Write(_open.Encoder);
+        _open.Encoder.WriteVarint(_streams);
         _open.Complete();
     }
 }

@@ -1,8 +1,14 @@
+using System.Runtime.CompilerServices;
+using Daybook.Core.Common;
+
 namespace Daybook.Core.Log;
 
-/// <summary>Reads a recovery point's entries back into a state.</summary>
+/// <summary>Reads the entries that <see cref="RecoveryPointCapture"/> wrote back into a state.</summary>
 internal sealed class RecoveryPointRestore(PartitionState state)
 {
+    private const int LeastCommandBytes = 17;
+    private const int LeastWriteBytes = 2;
+
     /// <summary>True once the last record was seen; before that the recovery point is not whole.</summary>
     public bool IsComplete { get; private set; }
 
@@ -30,28 +36,25 @@ internal sealed class RecoveryPointRestore(PartitionState state)
             Apply(cursor.Kind, cursor.Body);
     }
 
-    private void Apply(RecordKind kind, ReadOnlySpan<byte> body)
+    public void Apply(RecordKind kind, ReadOnlySpan<byte> body)
     {
+        var decoder = new RecordDecoder(body);
         switch (kind)
         {
             case RecordKind.RecoveryCommands:
-                foreach (var (id, at) in RecoveryCommandsRecord.Read(body))
-                    state.Commands.Add(new CommandId(id), at);
+                ReadCommands(decoder);
                 break;
             case RecordKind.RecoveryPrepared:
-                var prepared = RecoveryPreparedRecord.Read(body);
-                state.Prepared[prepared.Transaction] = new PreparedTransaction(prepared.Transaction, prepared.At,
-                    [.. prepared.Writes.Select(write => StreamWrite.Recorded(write.Stream, write.LastVersion))]);
+                ReadPrepared(decoder);
                 break;
             case RecordKind.RecoveryDecided:
-                var decided = RecoveryDecidedRecord.Read(body);
-                state.Decided[decided.Transaction] = decided.Participants;
+                state.Decided[decoder.ReadTransaction()] = Participants.Read(ref decoder).ToArray();
                 break;
             case RecordKind.RecoveryStreams:
-                ApplyStreams(RecoveryStreamsRecord.Read(body));
+                ReadStreams(decoder);
                 break;
             case RecordKind.RecoveryEnd:
-                RecoveryEndRecord.Read(body);
+                decoder.ReadCount(); // of the streams
                 IsComplete = true;
                 break;
             default:
@@ -59,12 +62,30 @@ internal sealed class RecoveryPointRestore(PartitionState state)
         }
     }
 
-    private void ApplyStreams(RecoveryStreamsRecord streams)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void ReadCommands(RecordDecoder decoder)
     {
-        while (streams.MoveNext())
+        for (var left = decoder.ReadCountOf(LeastCommandBytes); left > 0; left--)
+            state.Commands.Add(new CommandId(decoder.ReadGuid()), decoder.ReadLocation());
+    }
+
+    private void ReadPrepared(RecordDecoder decoder)
+    {
+        var (transaction, at) = (decoder.ReadTransaction(), decoder.ReadLocation());
+        var writes = new StreamWrite[decoder.ReadCountOf(LeastWriteBytes)];
+        for (var i = 0; i < writes.Length; i++)
+            writes[i] = StreamWrite.Recorded(decoder.ReadStream(), decoder.ReadVarint());
+        state.Prepared[transaction] = new PreparedTransaction(transaction, at, writes);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void ReadStreams(RecordDecoder decoder)
+    {
+        while (!decoder.AtEnd)
         {
-            var head = state.Streams.GetOrAdd(streams.Name);
-            (head.Version, head.Last, head.SnapshotVersion, head.Snapshot) = streams.Places;
+            var head = state.Streams.GetOrAdd(decoder.ReadBytes());
+            (head.Version, head.Last) = (decoder.ReadVarint(), decoder.ReadLocation());
+            (head.SnapshotVersion, head.Snapshot) = (decoder.ReadVarint(), decoder.ReadLocation());
         }
     }
 }

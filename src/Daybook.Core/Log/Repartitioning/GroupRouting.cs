@@ -88,7 +88,7 @@ internal sealed class GroupRouting(TargetJournal[] journals)
             var count = (int)Math.Min(version - head.Version, MostMissing);
             var transaction = new TransactionId(journal.Partition, default, ++_number);
             var (at, encoder) = journal.Begin(RecordKind.Prepared, EntryFrame.BaseFormat);
-            PreparedRecord.Write(encoder, transaction, new CommandHeader(new CommandId(Guid.AllBitsSet), 0, CommandOptions.None, 0),
+            RecordBodies.WritePrepared(encoder, transaction, new CommandHeader(new CommandId(Guid.AllBitsSet), 0, CommandOptions.None, 0),
                 groups: 1);
             journal.WriteGroup(head, count, new byte[count * StoredEvent.LeastBytes], hasExpired: true);
             journal.Complete();

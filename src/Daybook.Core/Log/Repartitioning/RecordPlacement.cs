@@ -56,7 +56,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         foreach (var (key, (body, format)) in _prepared)
         {
             if (_decided.Contains(key.Transaction))
-                Commit(PreparedRecord.Read(body), format);
+                Commit(body, format);
         }
         _prepared.Clear();
     }
@@ -80,7 +80,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
                 _decided.Add(record.Transaction);
                 break;
             case TransactionStep.Committed when _prepared.Remove((from.Partition, record.Transaction), out var prepared):
-                Commit(PreparedRecord.Read(prepared.Body), prepared.Format);
+                Commit(prepared.Body, prepared.Format);
                 break;
             case TransactionStep.Aborted:
                 _prepared.Remove((from.Partition, record.Transaction));
@@ -112,11 +112,9 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
             var journal = journals[partition.Value];
             var isWhole = holders.Count == 1 && participants.Length == 0;
             var (at, encoder) = journal.Begin(isWhole ? RecordKind.Events : RecordKind.Decision, format);
-            if (isWhole)
-                EventsRecord.Write(encoder, events.Command, events.ResultVersion, _routing.CountIn(partition));
-            else
-                DecisionRecord.Write(
-                    encoder, transaction, Without(partition, others), events.Command, events.ResultVersion, _routing.CountIn(partition));
+            if (!isWhole)
+                RecordBodies.BeginDecision(encoder, transaction, Without(partition, others));
+            EventsRecord.Write(encoder, events.Command, events.ResultVersion, _routing.CountIn(partition));
             _routing.Write(events.Groups, partition);
             journal.Complete();
             _routing.Advance(partition, at);
@@ -148,14 +146,15 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     }
 
     /// <summary>Places the events of a participant, once they are committed.</summary>
-    private void Commit(in PreparedRecord prepared, byte format)
+    private void Commit(byte[] body, byte format)
     {
+        var prepared = new JournalRecord(RecordKind.Prepared, body);
         _routing.Route(prepared.Groups);
         foreach (var partition in _routing.Partitions)
         {
             var journal = journals[partition.Value];
             var (at, encoder) = journal.Begin(RecordKind.Prepared, format);
-            PreparedRecord.Write(encoder, prepared.Transaction, prepared.Command, _routing.CountIn(partition));
+            RecordBodies.WritePrepared(encoder, prepared.Transaction, prepared.Command, _routing.CountIn(partition));
             _routing.Write(prepared.Groups, partition);
             journal.Complete();
             _routing.Advance(partition, journal.Resolve(prepared.Transaction, at));

@@ -94,7 +94,7 @@ internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identi
     public Location Resolve(TransactionId transaction, Location prepared)
     {
         var (at, encoder) = Begin(RecordKind.Resolved, EntryFrame.BaseFormat);
-        new ResolvedRecord(transaction, true, prepared).Write(encoder);
+        RecordBodies.WriteResolved(encoder, transaction, committed: true, prepared);
         Complete();
         return at;
     }
@@ -102,7 +102,7 @@ internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identi
     /// <summary>Notes that a transaction which was decided here has ended in all partitions.</summary>
     public void Forget(TransactionId transaction)
     {
-        new EndRecord(transaction).Write(Begin(RecordKind.End, EntryFrame.BaseFormat).Encoder);
+        RecordBodies.WriteEnd(Begin(RecordKind.End, EntryFrame.BaseFormat).Encoder, transaction);
         Complete();
     }
 

@@ -61,6 +61,6 @@ internal sealed class StoredPartition
     /// <summary>Null for a command that the partition does not remember.</summary>
     public async ValueTask<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken) =>
         _state.Commands.Find(command) is { } at
-            ? await new RecordReader(_journal).ReadOutcomeAsync(Id, at, cancellationToken).ConfigureAwait(false)
+            ? (await new RecordReader(_journal).ReadCommandAsync(Id, at, cancellationToken).ConfigureAwait(false)).Outcome
             : null;
 }

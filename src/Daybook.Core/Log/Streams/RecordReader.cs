@@ -48,10 +48,6 @@ internal sealed class RecordReader(JournalReader journal)
         return new StoredSnapshot(snapshot.Fingerprint, snapshot.State.ToArray());
     }
 
-    /// <summary>The outcome in a command's record.</summary>
-    public async ValueTask<Outcome> ReadOutcomeAsync(PartitionId partition, Location at, CancellationToken cancellationToken) =>
-        (await ReadCommandAsync(partition, at, cancellationToken).ConfigureAwait(false)).Outcome;
-
     /// <summary>The outcome of a command, and the header of its record.</summary>
     public async ValueTask<(Outcome Outcome, CommandHeader Header)> ReadCommandAsync(PartitionId partition, Location at,
         CancellationToken cancellationToken)

@@ -43,21 +43,21 @@ internal sealed class Recorder(PartitionContext context)
     public Location Rejected(WriteRequest request, string reason, string? detail)
     {
         using var record = Begin(RecordKind.Rejected);
-        RejectedRecord.Write(record.Encoder, HeaderOfFailure(request), reason, detail);
+        RecordBodies.WriteRejected(record.Encoder, HeaderOfFailure(request), reason, detail);
         return record.Commit();
     }
 
     public Location Conflict(WriteRequest request, StreamHead head)
     {
         using var record = Begin(RecordKind.Conflict);
-        ConflictRecord.Write(record.Encoder, HeaderOfFailure(request), head.Name, head.Version);
+        RecordBodies.WriteConflict(record.Encoder, HeaderOfFailure(request), head.Name, head.Version);
         return record.Commit();
     }
 
     public Location Prepared(PrepareMessage prepare, LockedWrites writes)
     {
         using var record = Begin(RecordKind.Prepared);
-        PreparedRecord.Write(record.Encoder, prepare.Transaction, prepare.Header, writes.Count);
+        RecordBodies.WritePrepared(record.Encoder, prepare.Transaction, prepare.Header, writes.Count);
         WriteGroups(record.Encoder, writes, null);
         return record.Commit();
     }
@@ -66,22 +66,23 @@ internal sealed class Recorder(PartitionContext context)
         LockedWrites writes, long resultVersion)
     {
         using var record = Begin(RecordKind.Decision);
-        DecisionRecord.Write(record.Encoder, id, participants, request.Header(context.Now, result), resultVersion, writes.Count);
+        RecordBodies.BeginDecision(record.Encoder, id, participants);
+        EventsRecord.Write(record.Encoder, request.Header(context.Now, result), resultVersion, writes.Count);
         WriteGroups(record.Encoder, writes, request);
         return record.Commit();
     }
 
-    public Location Resolved(ResolvedRecord resolved)
+    public Location Resolved(TransactionId id, bool committed, Location preparedAt)
     {
         using var record = Begin(RecordKind.Resolved);
-        resolved.Write(record.Encoder);
+        RecordBodies.WriteResolved(record.Encoder, id, committed, preparedAt);
         return record.Commit();
     }
 
     public void End(TransactionId id)
     {
         using var record = Begin(RecordKind.End);
-        new EndRecord(id).Write(record.Encoder);
+        RecordBodies.WriteEnd(record.Encoder, id);
         record.Commit();
     }
 

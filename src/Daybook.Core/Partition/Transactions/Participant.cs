@@ -205,7 +205,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
         if (branch.PreparedSince == InDoubtSince)
             InDoubtSince = 0;
         context.State.Prepared.Remove(branch.Id, out var prepared);
-        var at = recorder.Resolved(new ResolvedRecord(branch.Id, commit, prepared.At));
+        var at = recorder.Resolved(branch.Id, commit, prepared.At);
         if (!commit)
             return;
         context.Outbox.SendWhenDurable(new AppliedMessage(branch.Id, context.Id));
