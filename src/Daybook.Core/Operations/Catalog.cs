@@ -6,7 +6,7 @@ namespace Daybook.Core.Operations;
 
 /// <summary>
 /// Lists every query of an operator. The dashboard serves each at its route, and the tool finds it by its report type. A new query takes
-/// three files: its own, with its report and any <see cref="OwnerQuery{TResponse}"/> it needs; this one; and a command of the tool.
+/// three files: its own, with its report and any <see cref="RpcRequest{TResponse}"/> it needs; this one; and a command of the tool.
 /// </summary>
 internal static class Catalog
 {

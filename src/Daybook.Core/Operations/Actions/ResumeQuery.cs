@@ -8,7 +8,7 @@ namespace Daybook.Core.Operations;
 /// <param name="projection">The name of the projection.</param>
 /// <param name="partition">Where it is parked.</param>
 /// <param name="skip">The offset of the event to skip; null to retry it.</param>
-internal sealed class ResumeQuery(string projection, PartitionId partition, JournalOffset? skip) : OwnerQuery<bool>(Number, partition)
+internal sealed class ResumeQuery(string projection, PartitionId partition, JournalOffset? skip) : RpcRequest<bool>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)15;
 

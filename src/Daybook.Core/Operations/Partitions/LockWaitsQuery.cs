@@ -5,7 +5,7 @@ using Daybook.Core.Rpc;
 namespace Daybook.Core.Operations;
 
 /// <summary>The streams of a partition that most requests wait for.</summary>
-internal sealed class LockWaitsQuery(PartitionId partition) : OwnerQuery<IReadOnlyList<LockWait>>(Number, partition)
+internal sealed class LockWaitsQuery(PartitionId partition) : RpcRequest<IReadOnlyList<LockWait>>(Number, partition)
 {
     private const int LeastBytes = 4;
 

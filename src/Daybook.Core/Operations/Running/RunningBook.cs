@@ -61,7 +61,7 @@ internal sealed class RunningBook : IBookSource, IDisposable
             $"The dashboard shows the book that AddDaybook injects; '{Injected.GetType()}' has replaced it.");
 
     /// <inheritdoc cref="IPartitionClient.QueryAsync"/>
-    public async Task<TResponse> QueryAsync<TResponse>(OwnerQuery<TResponse> query, CancellationToken cancellationToken)
+    public async Task<TResponse> QueryAsync<TResponse>(RpcRequest<TResponse> query, CancellationToken cancellationToken)
     {
         var client = await ConnectedAsync(cancellationToken).ConfigureAwait(false);
         return await client.Partitions.QueryAsync(query, cancellationToken).ConfigureAwait(false);

@@ -6,7 +6,7 @@ using Daybook.Projections;
 namespace Daybook.Core.Operations;
 
 /// <summary>The status of the process that has a partition, including all its other partitions.</summary>
-internal sealed class StatusQuery(PartitionId partition) : OwnerQuery<ProcessStatus>(Number, partition)
+internal sealed class StatusQuery(PartitionId partition) : RpcRequest<ProcessStatus>(Number, partition)
 {
     public const RpcKind Number = (RpcKind)14;
 

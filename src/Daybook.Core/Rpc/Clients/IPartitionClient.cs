@@ -20,14 +20,20 @@ internal interface IPartitionClient : ISubscriptionRecords
     ValueTask<Outcome> SendAsync(WriteRequest request);
 
     /// <summary>The outcome of a command that a partition has recorded; null when it does not remember it.</summary>
-    ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken);
+    ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
+        QueryAsync(new OutcomeRpc(partition, id), cancellationToken);
 
     /// <summary>The transaction that was decided at a position; null for a command of one partition.</summary>
-    ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken);
+    ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken)
+    {
+        RequestCheck.Position(position, Map.Count);
+        return QueryAsync(new TransactionRpc(position), cancellationToken);
+    }
 
     /// <summary>How far a participant's journal must be read to see its part of a committed transaction.
     /// Waits until it has resolved it.</summary>
-    ValueTask<JournalOffset> ResolvedAsync(PartitionId participant, TransactionId transaction, CancellationToken cancellationToken);
+    ValueTask<JournalOffset> ResolvedAsync(PartitionId participant, TransactionId transaction, CancellationToken cancellationToken) =>
+        QueryAsync(new ResolutionRpc(participant, transaction), cancellationToken);
 
     /// <summary>The state of an aggregate, linearizable for its present version.</summary>
     /// <param name="stream">Its stream.</param>
@@ -39,13 +45,18 @@ internal interface IPartitionClient : ISubscriptionRecords
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken);
 
     /// <summary>Waits until a projection shows everything up to an event.</summary>
-    ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken);
+    async ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken)
+    {
+        RequestCheck.Position(position, Map.Count);
+        await QueryAsync(new ProjectedRpc(projection, position), cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>How the book spells keys in the names of streams. Every process that may own a partition knows.</summary>
     ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken);
 
     /// <summary>What a partition holds of records.</summary>
-    ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken);
+    ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        QueryAsync(new RangeRpc(partition), cancellationToken);
 
     /// <summary>Reads a partition's feed on (<see cref="IEventFeed.ReadAsync"/>). Where nothing new has come for a while,
     /// the batch may have no record.</summary>
@@ -56,11 +67,12 @@ internal interface IPartitionClient : ISubscriptionRecords
     /// <param name="prefix">What their names begin with.</param>
     /// <param name="from">0, then <see cref="StreamPage.Next"/>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken);
+    ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken) =>
+        QueryAsync(new StreamsRpc(partition, prefix, from), cancellationToken);
 
-    /// <summary>Runs an operator's query or action on the owner of its partition.</summary>
+    /// <summary>Runs a request on the owner of its partition. All queries and actions of operators share this call.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such partition.</exception>
-    ValueTask<TResponse> QueryAsync<TResponse>(OwnerQuery<TResponse> query, CancellationToken cancellationToken);
+    ValueTask<TResponse> QueryAsync<TResponse>(RpcRequest<TResponse> query, CancellationToken cancellationToken);
 
     /// <summary>The events of a stream that were durable when the read began.</summary>
     IAsyncEnumerable<RecordedEvent> ReadEventsAsync(StreamId stream, StreamVersion? from, ReadDirection direction,
@@ -68,7 +80,8 @@ internal interface IPartitionClient : ISubscriptionRecords
 
     /// <summary>The first page of a stream's events from one version to another, even while a transaction has locked it.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: this owner does not have the last of them.</exception>
-    ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken);
+    ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken) =>
+        QueryAsync(new HistoryRpc(Map.Of(stream), stream, from, to), cancellationToken);
 }
 
 /// <summary>A committed transaction, as its coordinator's journal has it.</summary>

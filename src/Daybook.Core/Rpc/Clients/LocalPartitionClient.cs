@@ -35,20 +35,6 @@ internal sealed class LocalPartitionClient(
     public ValueTask<Outcome> SendAsync(WriteRequest request) =>
         TrailingEvents.Concern(request) ? TrailingEvents.SendAsync(request, this, PostAsync) : PostAsync(request);
 
-    public ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
-        AskAsync(partition, new OutcomeRequest(id), cancellationToken);
-
-    public ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken)
-    {
-        RequestCheck.Position(position, Map.Count);
-        return router.Closing.EndsAsync((at, token) => DecisionLookup.FindAsync(router.OwnerOf(at.Partition), at, token), position,
-            cancellationToken);
-    }
-
-    public ValueTask<JournalOffset> ResolvedAsync(PartitionId participant, TransactionId transaction,
-        CancellationToken cancellationToken) =>
-        AskAsync(participant, new ResolutionRequest(transaction), cancellationToken);
-
     public async ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken)
     {
@@ -99,12 +85,6 @@ internal sealed class LocalPartitionClient(
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
         agreement.NamingAsync(cancellationToken);
 
-    public ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken)
-    {
-        var owner = router.OwnerOf(partition);
-        return new(new FeedRange(owner.Journal.Manifest.Start, owner.Feed.Head));
-    }
-
     public ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords,
         CancellationToken cancellationToken) =>
         router.Closing.EndsAsync((start, token) => router.OwnerOf(partition).Feed.ReadAsync(start, maxRecords, token), from,
@@ -147,7 +127,7 @@ internal sealed class LocalPartitionClient(
     public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
         records.RecordAsync(name, change, cancellationToken);
 
-    public ValueTask<TResponse> QueryAsync<TResponse>(OwnerQuery<TResponse> query, CancellationToken cancellationToken)
+    public ValueTask<TResponse> QueryAsync<TResponse>(RpcRequest<TResponse> query, CancellationToken cancellationToken)
     {
         RequestCheck.Partition(query.Partition, Map.Count);
         return query.ExecuteAsync(this, cancellationToken);

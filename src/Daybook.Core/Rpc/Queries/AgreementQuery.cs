@@ -6,7 +6,7 @@ namespace Daybook.Core.Rpc;
 /// <see cref="ErrorCode.InvalidArgument"/> and the reason if it cannot.</summary>
 /// <param name="partition">The partition. It may have no owner, because what was agreed on cannot be served.</param>
 /// <param name="considers">Only checks whether the process could serve what is proposed.</param>
-internal sealed class AgreementQuery(PartitionId partition, bool considers) : OwnerQuery<bool>(RpcKind.Agreement, partition)
+internal sealed class AgreementQuery(PartitionId partition, bool considers) : RpcRequest<bool>(RpcKind.Agreement, partition)
 {
     public override bool FollowsOwner => false;
 

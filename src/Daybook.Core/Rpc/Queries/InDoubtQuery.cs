@@ -6,7 +6,7 @@ namespace Daybook.Core.Rpc;
 /// <summary>The transactions that a partition has prepared, and those that it has committed as their coordinator.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="asksAgain">Whether the partition also asks their coordinators for the outcome now, instead of at its next retry.</param>
-internal sealed class InDoubtQuery(PartitionId partition, bool asksAgain) : OwnerQuery<InDoubtReport>(RpcKind.InDoubt, partition)
+internal sealed class InDoubtQuery(PartitionId partition, bool asksAgain) : RpcRequest<InDoubtReport>(RpcKind.InDoubt, partition)
 {
     private const int LeastBytes = 3;
 

@@ -4,7 +4,7 @@ namespace Daybook.Core.Rpc;
 
 /// <summary>Deletes the first records of a partition, and returns its new start; see <see cref="IDaybook.TruncateAsync"/>.</summary>
 internal sealed class TruncationQuery(PartitionId partition, JournalOffset before)
-    : OwnerQuery<JournalOffset>(RpcKind.Truncation, partition)
+    : RpcRequest<JournalOffset>(RpcKind.Truncation, partition)
 {
     public override bool MayBeSlow => true;
 

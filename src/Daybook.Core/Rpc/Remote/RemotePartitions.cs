@@ -36,58 +36,30 @@ internal sealed class RemotePartitions(
     public ValueTask<Outcome> SendAsync(WriteRequest request) =>
         _sender.SendAsync(new WriteRpc(Map.Of(request.First.Stream), request, models.Now));
 
-    public ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
-        AskAsync(new OutcomeRpc(partition, id), cancellationToken);
-
-    public ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken)
-    {
-        RequestCheck.Position(position, Map.Count);
-        return AskAsync(new TransactionRpc(position), cancellationToken);
-    }
-
-    public ValueTask<JournalOffset> ResolvedAsync(PartitionId participant, TransactionId transaction,
-        CancellationToken cancellationToken) =>
-        AskAsync(new ResolutionRpc(participant, transaction), cancellationToken);
-
     public async ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken)
     {
-        var (version, state) = await AskAsync(new StateRpc(Map.Of(stream), stream, model, at), cancellationToken)
+        var (version, state) = await QueryAsync(new StateRpc(Map.Of(stream), stream, model, at), cancellationToken)
             .ConfigureAwait(false);
         return state is ForeignState sent
             ? (version, await Folds.ReadAsync(stream, model, version.Value, sent, cancellationToken).ConfigureAwait(false))
             : (version, state);
     }
 
-    public ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken) =>
-        AskAsync(new HistoryRpc(Map.Of(stream), stream, from, to), cancellationToken);
-
-    public async ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken)
-    {
-        RequestCheck.Position(position, Map.Count);
-        await AskAsync(new ProjectedRpc(projection, position), cancellationToken).ConfigureAwait(false);
-    }
-
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(new NamingRpc(partition), cancellationToken);
-
-    public ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(new RangeRpc(partition), cancellationToken);
+        QueryAsync(new NamingRpc(partition), cancellationToken);
 
     public ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords,
         CancellationToken cancellationToken) =>
-        AskAsync(new FeedRpc(partition, from, maxRecords), cancellationToken);
-
-    public ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken) =>
-        AskAsync(new StreamsRpc(partition, prefix, from), cancellationToken);
+        QueryAsync(new FeedRpc(partition, from, maxRecords), cancellationToken);
 
     public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
-        AskAsync(new SubscriptionRpc(Map.Of(new StreamId(name)), name, change), cancellationToken);
+        QueryAsync(new SubscriptionRpc(Map.Of(new StreamId(name)), name, change), cancellationToken);
 
-    public ValueTask<TResponse> QueryAsync<TResponse>(OwnerQuery<TResponse> query, CancellationToken cancellationToken)
+    public ValueTask<TResponse> QueryAsync<TResponse>(RpcRequest<TResponse> query, CancellationToken cancellationToken)
     {
         RequestCheck.Partition(query.Partition, Map.Count);
-        return AskAsync(query, cancellationToken);
+        return closing.EndsAsync(_sender.AskAsync, query, cancellationToken);
     }
 
     /// <summary>Reads page by page. A long stream may have grown meanwhile: it is read up to where it ended after the first page.</summary>
@@ -116,8 +88,5 @@ internal sealed class RemotePartitions(
 
     private ValueTask<List<RecordedEvent>> PageAsync(
         StreamId stream, StreamVersion? from, ReadDirection direction, int most, CancellationToken cancellationToken) =>
-        AskAsync(new EventsRpc(Map.Of(stream), stream, from, direction, most), cancellationToken);
-
-    private ValueTask<TResponse> AskAsync<TResponse>(RpcRequest<TResponse> request, CancellationToken cancellationToken) =>
-        closing.EndsAsync(_sender.AskAsync, request, cancellationToken);
+        QueryAsync(new EventsRpc(Map.Of(stream), stream, from, direction, most), cancellationToken);
 }

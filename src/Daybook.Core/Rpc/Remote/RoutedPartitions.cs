@@ -39,50 +39,21 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
         }
     }
 
-    public ValueTask<Outcome?> OutcomeOfAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) =>
-        AskAsync(partition, client => client.OutcomeOfAsync(partition, id, cancellationToken));
-
-    public ValueTask<DecidedTransaction?> TransactionAtAsync(Position position, CancellationToken cancellationToken)
-    {
-        RequestCheck.Position(position, Map.Count);
-        return AskAsync(position.Partition, client => client.TransactionAtAsync(position, cancellationToken));
-    }
-
-    public ValueTask<JournalOffset> ResolvedAsync(PartitionId participant, TransactionId transaction,
-        CancellationToken cancellationToken) =>
-        AskAsync(participant, client => client.ResolvedAsync(participant, transaction, cancellationToken));
-
     public ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken) =>
         AskAsync(Map.Of(stream), client => client.ReadStateAsync(stream, model, at, cancellationToken));
 
-    public async ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken)
-    {
-        RequestCheck.Position(position, Map.Count);
-        await AskAsync(position.Partition, async client =>
-        {
-            await client.ProjectedAsync(projection, position, cancellationToken).ConfigureAwait(false);
-            return true;
-        }).ConfigureAwait(false);
-    }
-
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
         here.NamingAsync(partition, cancellationToken);
-
-    public ValueTask<FeedRange> RangeAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        AskAsync(partition, client => client.RangeAsync(partition, cancellationToken));
 
     public ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords,
         CancellationToken cancellationToken) =>
         AskAsync(partition, client => client.ReadFeedAsync(partition, from, maxRecords, cancellationToken));
 
-    public ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken) =>
-        AskAsync(partition, client => client.ListStreamsAsync(partition, prefix, from, cancellationToken));
-
     public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
         here.RecordAsync(name, change, cancellationToken);
 
-    public ValueTask<TResponse> QueryAsync<TResponse>(OwnerQuery<TResponse> query, CancellationToken cancellationToken)
+    public ValueTask<TResponse> QueryAsync<TResponse>(RpcRequest<TResponse> query, CancellationToken cancellationToken)
     {
         RequestCheck.Partition(query.Partition, Map.Count);
         return !query.FollowsOwner && router.Owns(query.Partition)
@@ -93,9 +64,6 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
     public IAsyncEnumerable<RecordedEvent> ReadEventsAsync(
         StreamId stream, StreamVersion? from, ReadDirection direction, CancellationToken cancellationToken) =>
         (router.Owns(Map.Of(stream)) ? (IPartitionClient)here : elsewhere).ReadEventsAsync(stream, from, direction, cancellationToken);
-
-    public ValueTask<List<RecordedEvent>> ReadHistoryAsync(StreamId stream, long from, long to, CancellationToken cancellationToken) =>
-        AskAsync(Map.Of(stream), client => client.ReadHistoryAsync(stream, from, to, cancellationToken));
 
     private async ValueTask<T> AskAsync<T>(PartitionId partition, Func<IPartitionClient, ValueTask<T>> ask)
     {

@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
@@ -15,7 +16,7 @@ internal sealed class OutcomeRpc(PartitionId partition, CommandId id) : RpcReque
     }
 
     public override ValueTask<Outcome?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.OutcomeOfAsync(Partition, id, cancellationToken);
+        owner.AskAsync(Partition, new OutcomeRequest(id), cancellationToken);
 
     public override Outcome? ReadResponse(ref RecordDecoder decoder) => SentOutcome.Read(ref decoder, id);
 

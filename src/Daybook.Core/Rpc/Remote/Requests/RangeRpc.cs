@@ -8,8 +8,11 @@ internal sealed class RangeRpc(PartitionId partition) : RpcRequest<FeedRange>(Rp
 {
     public static RangeRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
-    public override ValueTask<FeedRange> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.RangeAsync(Partition, cancellationToken);
+    public override ValueTask<FeedRange> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        var partition = owner.Router.OwnerOf(Partition);
+        return new(new FeedRange(partition.Journal.Manifest.Start, partition.Feed.Head));
+    }
 
     public override FeedRange ReadResponse(ref RecordDecoder decoder) =>
         new(new JournalOffset(decoder.ReadVarint()), new JournalOffset(decoder.ReadVarint()));

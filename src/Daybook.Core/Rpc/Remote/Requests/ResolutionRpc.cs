@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
@@ -18,7 +19,7 @@ internal sealed class ResolutionRpc(PartitionId participant, TransactionId trans
     }
 
     public override ValueTask<JournalOffset> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.ResolvedAsync(Partition, transaction, cancellationToken);
+        owner.AskAsync(Partition, new ResolutionRequest(transaction), cancellationToken);
 
     public override JournalOffset ReadResponse(ref RecordDecoder decoder) => new(decoder.ReadVarint());
 

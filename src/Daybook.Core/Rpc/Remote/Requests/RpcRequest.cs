@@ -40,6 +40,9 @@ internal abstract class RpcRequest(RpcKind kind, PartitionId partition)
     /// working between attempts (<see cref="SlowResponses"/>).</summary>
     public virtual bool MayBeSlow => false;
 
+    /// <summary>Whether the request is sent on to the next owner when the partition leaves this process while it runs.</summary>
+    public virtual bool FollowsOwner => true;
+
     /// <summary>Writes the arguments. Most requests begin with the partition.</summary>
     public virtual void Write(RecordEncoder encoder) => encoder.WriteVarint(partition.Value);
 

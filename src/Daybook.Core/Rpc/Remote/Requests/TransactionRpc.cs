@@ -1,8 +1,10 @@
 using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>The transaction that was decided at a position.</summary>
+/// <summary>Finds the transaction of an accepted command in its coordinator's journal, which names the participants.</summary>
 internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTransaction?>(RpcKind.Transaction, position.Partition)
 {
     public static TransactionRpc Read(ref RecordDecoder decoder) => new(SentOutcome.ReadPosition(ref decoder));
@@ -14,7 +16,8 @@ internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTran
     }
 
     public override ValueTask<DecidedTransaction?> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.TransactionAtAsync(position, cancellationToken);
+        owner.Router.Closing.EndsAsync(
+            (at, token) => FindAsync(owner.Router.OwnerOf(at.Partition), at, token), position, cancellationToken);
 
     public override DecidedTransaction? ReadResponse(ref RecordDecoder decoder)
     {
@@ -36,4 +39,18 @@ internal sealed class TransactionRpc(Position position) : RpcRequest<DecidedTran
         foreach (var participant in response.Participants)
             encoder.WriteVarint(participant.Value);
     }
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no command was accepted there.</exception>
+    private static async ValueTask<DecidedTransaction?> FindAsync(PartitionOwner owner, Position at, CancellationToken cancellationToken)
+    {
+        if (at.Offset < owner.Feed.Head)
+        {
+            await foreach (var entry in owner.Journal.ReadAsync(at.Offset, at.Offset.Plus(1), cancellationToken).ConfigureAwait(false))
+                return DecisionOf(entry.RecordAt(at.Offset));
+        }
+        throw new DaybookException(ErrorCode.InvalidArgument, $"No command of this book was accepted at position {at}.");
+    }
+
+    private static DecidedTransaction? DecisionOf(JournalRecord record) =>
+        record.Step == TransactionStep.Decided ? new(record.Transaction, record.Participants.ToArray()) : null;
 }

@@ -2,17 +2,7 @@ using Daybook.Core.Common;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>
-/// An operator's query or action that only the owner of a partition can run. It carries its own work and its wire format, so all of them
-/// share <see cref="IPartitionClient.QueryAsync"/>.
-/// </summary>
-internal abstract class OwnerQuery<TResponse>(RpcKind kind, PartitionId partition) : RpcRequest<TResponse>(kind, partition)
-{
-    /// <summary>Whether the query is sent on to the next owner when the partition leaves this process while it runs.</summary>
-    public virtual bool FollowsOwner => true;
-}
-
-/// <summary>Decodes the owner queries that areas above this one declare.</summary>
+/// <summary>Decodes the requests that areas above this one declare: operators' queries that run on the owner of a partition.</summary>
 internal static class OwnerQueries
 {
     private static readonly Dictionary<RpcKind, Reader> s_readers = [];
