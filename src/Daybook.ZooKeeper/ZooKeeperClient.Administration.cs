@@ -6,15 +6,8 @@ namespace Daybook.ZooKeeper;
 public sealed partial class ZooKeeperClient
 {
     /// <summary>A node's access list.</summary>
-    public Task<NodeAcl> GetAclAsync(string path, CancellationToken cancellationToken = default)
-    {
-        PathRules.Check(path);
-        return SendAsync(
-            () => new Request<NodeAcl>(
-                Scheduler, OpCode.GetAcl, path, new JuteWriter().Text(Server(path)).Written,
-                static (ref JuteReader r) => new NodeAcl(r.Acl(), r.Stat())),
-            cancellationToken);
-    }
+    public Task<NodeAcl> GetAclAsync(string path, CancellationToken cancellationToken = default) =>
+        SendAsync(OpCode.GetAcl, path, null, static (ref JuteReader r) => new NodeAcl(r.Acl(), r.Stat()), cancellationToken);
 
     /// <summary>Sets a node's access list.</summary>
     /// <param name="path">The node.</param>
@@ -27,11 +20,7 @@ public sealed partial class ZooKeeperClient
         PathRules.Check(path);
         ArgumentNullException.ThrowIfNull(acl);
         ZooKeeperAcl.Check(acl, path);
-        return SendAsync(
-            () => new Request<NodeStat>(
-                Scheduler, OpCode.SetAcl, path, new JuteWriter().Text(Server(path)).Acl(acl).Int(version).Written,
-                static (ref JuteReader r) => r.Stat()),
-            cancellationToken);
+        return SendAsync(OpCode.SetAcl, path, body => body.Acl(acl).Int(version), static (ref JuteReader r) => r.Stat(), cancellationToken);
     }
 
     /// <summary>
@@ -58,26 +47,13 @@ public sealed partial class ZooKeeperClient
         cancellationToken);
 
     /// <summary>This session's ephemeral nodes below a path.</summary>
-    public Task<IReadOnlyList<string>> EphemeralsAsync(string prefix = "/", CancellationToken cancellationToken = default)
-    {
-        PathRules.Check(prefix);
-        return SendAsync(
-            () => new Request<IReadOnlyList<string>>(
-                Scheduler, OpCode.GetEphemerals, prefix, new JuteWriter().Text(Server(prefix)).Written,
-                (ref JuteReader r) => Below(prefix, r.Texts())),
-            cancellationToken);
-    }
+    public Task<IReadOnlyList<string>> EphemeralsAsync(string prefix = "/", CancellationToken cancellationToken = default) =>
+        SendAsync<IReadOnlyList<string>>(
+            OpCode.GetEphemerals, prefix, null, (ref JuteReader r) => Below(prefix, r.Texts()), cancellationToken);
 
     /// <summary>How many nodes there are below a path, at all depths.</summary>
-    public Task<int> AllChildrenNumberAsync(string path, CancellationToken cancellationToken = default)
-    {
-        PathRules.Check(path);
-        return SendAsync(
-            () => new Request<int>(
-                Scheduler, OpCode.GetAllChildrenNumber, path, new JuteWriter().Text(Server(path)).Written,
-                static (ref JuteReader r) => r.Int()),
-            cancellationToken);
-    }
+    public Task<int> AllChildrenNumberAsync(string path, CancellationToken cancellationToken = default) =>
+        SendAsync(OpCode.GetAllChildrenNumber, path, null, static (ref JuteReader r) => r.Int(), cancellationToken);
 
     /// <summary>The server compares text: it also reports <c>/ab</c> when asked for <c>/a</c>.</summary>
     private string[] Below(string path, string[] found) =>

@@ -32,11 +32,8 @@ public sealed partial class ZooKeeperClient
     /// <param name="path">The node.</param>
     /// <param name="version">Only if its data have this version; −1 for any.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    public Task DeleteAsync(string path, int version = AnyVersion, CancellationToken cancellationToken = default)
-    {
-        PathRules.Check(path);
-        return SendAsync(() => Nothing(OpCode.Delete, path, new JuteWriter().Text(Server(path)).Int(version)), cancellationToken);
-    }
+    public Task DeleteAsync(string path, int version = AnyVersion, CancellationToken cancellationToken = default) =>
+        SendAsync(OpCode.Delete, path, body => body.Int(version), NoResult, cancellationToken);
 
     /// <summary>The state of a node; null when there is none.</summary>
     public Task<NodeStat?> ExistsAsync(string path, CancellationToken cancellationToken = default) =>
@@ -65,15 +62,9 @@ public sealed partial class ZooKeeperClient
     /// <param name="version">Only if the data have this version; −1 for any.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task<NodeStat> SetAsync(string path, ReadOnlyMemory<byte> data, int version = AnyVersion,
-        CancellationToken cancellationToken = default)
-    {
-        PathRules.Check(path);
-        return SendAsync(
-            () => new Request<NodeStat>(
-                Scheduler, OpCode.SetData, path, new JuteWriter().Text(Server(path)).Buffer(data.Span).Int(version).Written,
-                static (ref JuteReader r) => r.Stat()),
-            cancellationToken);
-    }
+        CancellationToken cancellationToken = default) =>
+        SendAsync(
+            OpCode.SetData, path, body => body.Buffer(data.Span).Int(version), static (ref JuteReader r) => r.Stat(), cancellationToken);
 
     /// <summary>A node's children.</summary>
     public Task<NodeChildren> ChildrenAsync(string path, CancellationToken cancellationToken = default) =>
@@ -88,11 +79,8 @@ public sealed partial class ZooKeeperClient
 
     /// <summary>Has this session's server catch up with the leader. A read that follows sees every write that was answered before this
     /// call.</summary>
-    public Task SyncAsync(string path = "/", CancellationToken cancellationToken = default)
-    {
-        PathRules.Check(path);
-        return SendAsync(() => Sync(path), cancellationToken);
-    }
+    public Task SyncAsync(string path = "/", CancellationToken cancellationToken = default) =>
+        SendAsync(OpCode.Sync, path, null, NoResult, cancellationToken);
 
     /// <summary>
     /// A read that sees every write that was answered before, to any client (invariant C8). It follows the sync without waiting for its
@@ -100,7 +88,8 @@ public sealed partial class ZooKeeperClient
     /// </summary>
     internal async Task<T> ReadFreshAsync<T>(string path, Func<Task<T>> read, CancellationToken cancellationToken)
     {
-        var syncing = SendOnceAsync(Sync(path), cancellationToken); // one that was throttled and sent again would come after the read
+        var sync = NewRequest(OpCode.Sync, path, null, NoResult);
+        var syncing = SendOnceAsync(sync, cancellationToken); // one that was throttled and sent again would come after the read
         var reading = read();
         await Task.WhenAll(syncing, reading).ConfigureAwait(false);
         return await reading.ConfigureAwait(false);
@@ -124,29 +113,23 @@ public sealed partial class ZooKeeperClient
             cancellationToken);
     }
 
-    private Task<NodeData> GetAsync(string path, OneShotWatch? watcher, CancellationToken cancellationToken)
-    {
-        PathRules.Check(path);
-        return SendAsync(
-            () => new Request<NodeData>(Scheduler, OpCode.GetData, path, Reading(path, false),
-                static (ref JuteReader r) => new NodeData(r.Buffer(), r.Stat()))
-            {
-                AtWriting = Watching(watcher, OneShotKind.Data, path),
-                Answered = Noting(watcher, path, static error => error == ZooKeeperError.None ? OneShotKind.Data : null),
-            },
-            cancellationToken);
-    }
+    private Task<NodeData> GetAsync(string path, OneShotWatch? watcher, CancellationToken cancellationToken) => ReadAsync(
+        OpCode.GetData, path, watcher, OneShotKind.Data, static (ref JuteReader r) => new NodeData(r.Buffer(), r.Stat()),
+        cancellationToken);
 
-    private Task<NodeChildren> ChildrenAsync(string path, OneShotWatch? watcher, CancellationToken cancellationToken)
+    private Task<NodeChildren> ChildrenAsync(string path, OneShotWatch? watcher, CancellationToken cancellationToken) => ReadAsync(
+        OpCode.GetChildren2, path, watcher, OneShotKind.Children, static (ref JuteReader r) => new NodeChildren(r.Texts(), r.Stat()),
+        cancellationToken);
+
+    private Task<T> ReadAsync<T>(
+        OpCode operation, string path, OneShotWatch? watcher, OneShotKind kind, ReplyReader<T> read, CancellationToken cancellationToken)
     {
         PathRules.Check(path);
         return SendAsync(
-            () => new Request<NodeChildren>(
-                Scheduler, OpCode.GetChildren2, path, Reading(path, false),
-                static (ref JuteReader r) => new NodeChildren(r.Texts(), r.Stat()))
+            () => new Request<T>(Scheduler, operation, path, Reading(path, false), read)
             {
-                AtWriting = Watching(watcher, OneShotKind.Children, path),
-                Answered = Noting(watcher, path, static error => error == ZooKeeperError.None ? OneShotKind.Children : null),
+                AtWriting = Watching(watcher, kind, path),
+                Answered = Noting(watcher, path, error => error == ZooKeeperError.None ? kind : null),
             },
             cancellationToken);
     }
@@ -172,8 +155,20 @@ public sealed partial class ZooKeeperClient
 
     private CreatedNode ReadCreated(ref JuteReader reader) => new(Client(reader.Text()), reader.Stat());
 
-    private Request<bool> Sync(string path) => Nothing(OpCode.Sync, path, new JuteWriter().Text(Server(path)));
+    private static bool NoResult(ref JuteReader _) => true;
 
-    private Request<bool> Nothing(OpCode operation, string? path, JuteWriter body) =>
-        new(Scheduler, operation, path, body.Written, static (ref JuteReader _) => true);
+    /// <summary>Sends a request whose body is a path, followed by the arguments, if any.</summary>
+    private Task<T> SendAsync<T>(
+        OpCode operation, string path, Action<JuteWriter>? arguments, ReplyReader<T> read, CancellationToken cancellationToken)
+    {
+        PathRules.Check(path);
+        return SendAsync(() => NewRequest(operation, path, arguments, read), cancellationToken);
+    }
+
+    private Request<T> NewRequest<T>(OpCode operation, string path, Action<JuteWriter>? arguments, ReplyReader<T> read)
+    {
+        var body = new JuteWriter().Text(Server(path));
+        arguments?.Invoke(body);
+        return new Request<T>(Scheduler, operation, path, body.Written, read);
+    }
 }

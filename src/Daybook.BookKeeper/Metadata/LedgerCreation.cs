@@ -1,4 +1,5 @@
 using Daybook.ZooKeeper;
+using Daybook.ZooKeeper.Recipes;
 
 namespace Daybook.BookKeeper.Metadata;
 
@@ -82,15 +83,6 @@ internal sealed class LedgerCreation(MetadataCalls calls, LedgerPaths paths)
         }
     }
 
-    private static async Task<NodeData?> ReadAsync(ZooKeeperClient client, string path, CancellationToken stop)
-    {
-        try
-        {
-            return await MetadataCalls.ReadFreshAsync(client, path, stop).ConfigureAwait(false);
-        }
-        catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-        {
-            return null;
-        }
-    }
+    private static Task<NodeData?> ReadAsync(ZooKeeperClient client, string path, CancellationToken stop) =>
+        MetadataCalls.ReadFreshAsync(client, path, stop).OrNullAsync();
 }

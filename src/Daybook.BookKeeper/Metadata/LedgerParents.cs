@@ -1,4 +1,5 @@
 using Daybook.ZooKeeper;
+using Daybook.ZooKeeper.Recipes;
 
 namespace Daybook.BookKeeper.Metadata;
 
@@ -30,15 +31,7 @@ internal static class LedgerParents
         }
     }
 
-    private static async Task MakeOneAsync(ZooKeeperClient client, string path, CancellationToken stop)
-    {
-        try
-        {
-            await client.CreateAsync(path, cancellationToken: stop).ConfigureAwait(false);
-        }
-        catch (ZooKeeperException e) when (e.Error is ZooKeeperError.NodeExists or ZooKeeperError.NoNode)
-        {
-            // It is there, or the one above was removed since: then the caller that needs it finds that out and tries again.
-        }
-    }
+    // If the node above was removed meanwhile, the caller that needs this one finds that out and tries again.
+    private static Task<bool> MakeOneAsync(ZooKeeperClient client, string path, CancellationToken stop) =>
+        client.CreateAsync(path, cancellationToken: stop).IgnoringAsync(ZooKeeperError.NodeExists, ZooKeeperError.NoNode);
 }

@@ -101,15 +101,8 @@ internal sealed class RecordStore(RecordPaths paths)
     public async Task<IReadOnlyList<string>> ListAsync(ZooKeeperClient client, string prefix, CancellationToken cancellationToken)
     {
         var shelf = paths.Shelf(prefix);
-        try
-        {
-            var children = await client.AskFreshAsync(shelf, () => client.ChildrenAsync(shelf, cancellationToken),
-                cancellationToken).ConfigureAwait(false);
-            return children.Names;
-        }
-        catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-        {
-            return [];
-        }
+        var children = await client.AskFreshAsync(shelf, () => client.ChildrenAsync(shelf, cancellationToken), cancellationToken)
+            .OrNullAsync().ConfigureAwait(false);
+        return children?.Names ?? [];
     }
 }

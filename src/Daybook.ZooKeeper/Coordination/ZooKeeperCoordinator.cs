@@ -53,14 +53,11 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IAsyncDisposable
             await client.EnsureAsync(root, CreateMode.Persistent, cancellationToken).ConfigureAwait(false);
             return new ZooKeeperCoordinator(sessions, root);
         }
-        catch (ZooKeeperException e)
+        catch (Exception e)
         {
             await sessions.DisposeAsync().ConfigureAwait(false);
-            throw CoordinatorErrors.Of(e, "a coordinator");
-        }
-        catch
-        {
-            await sessions.DisposeAsync().ConfigureAwait(false);
+            if (e is ZooKeeperException refused)
+                throw CoordinatorErrors.Of(refused, "a coordinator");
             throw;
         }
     }

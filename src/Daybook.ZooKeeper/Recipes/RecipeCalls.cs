@@ -50,20 +50,8 @@ internal static class RecipeCalls
         client.AskAsync(() => client.ReadFreshAsync(path, read, cancellationToken), cancellationToken);
 
     /// <summary>Deletes a node that nobody else makes, until that is answered or the session ends.</summary>
-    public static Task RemoveAsync(this ZooKeeperClient client, string path) => client.AskAsync(
-        async () =>
-        {
-            try
-            {
-                await client.DeleteAsync(path).ConfigureAwait(false);
-                return true;
-            }
-            catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-            {
-                return false;
-            }
-        },
-        CancellationToken.None);
+    public static Task RemoveAsync(this ZooKeeperClient client, string path) =>
+        client.AskAsync(() => client.DeleteAsync(path).IgnoringAsync(ZooKeeperError.NoNode), CancellationToken.None);
 
     public static string Parent(string path) => path.LastIndexOf('/') is var slash and > 0 ? path[..slash] : "/";
 
@@ -71,17 +59,6 @@ internal static class RecipeCalls
 
     private static Task<bool> EnsureOneAsync(ZooKeeperClient client, string path, CreateMode mode, CancellationToken cancellationToken) =>
         client.AskAsync(
-            async () =>
-            {
-                try
-                {
-                    await client.CreateAsync(path, mode: mode, cancellationToken: cancellationToken).ConfigureAwait(false);
-                    return true;
-                }
-                catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NodeExists)
-                {
-                    return false;
-                }
-            },
+            () => client.CreateAsync(path, mode: mode, cancellationToken: cancellationToken).IgnoringAsync(ZooKeeperError.NodeExists),
             cancellationToken);
 }

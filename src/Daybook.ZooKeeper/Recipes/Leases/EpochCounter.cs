@@ -56,16 +56,9 @@ internal sealed class EpochCounter(ZooKeeperClient client, string path)
     /// <summary>The record as it is; null before the first holder.</summary>
     public async Task<(EpochRecord Record, int Version)?> ReadAsync(CancellationToken cancellationToken)
     {
-        try
-        {
-            var read = await client.AskFreshAsync(path, () => client.GetAsync(path, cancellationToken),
-                cancellationToken).ConfigureAwait(false);
-            return (EpochRecord.Read(path, read.Data), read.Stat.Version);
-        }
-        catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-        {
-            return null;
-        }
+        var read = await client.AskFreshAsync(path, () => client.GetAsync(path, cancellationToken), cancellationToken)
+            .OrNullAsync().ConfigureAwait(false);
+        return read is null ? null : (EpochRecord.Read(path, read.Data), read.Stat.Version);
     }
 
     private async Task<int> WriteAsync(string node, EpochRecord next, int? version, CancellationToken cancellationToken)

@@ -111,31 +111,15 @@ internal sealed class LeaseQueue(ZooKeeperClient client, string line, Guid attem
 
     private async Task<List<string>> ListAsync(bool fresh, CancellationToken cancellationToken)
     {
-        try
-        {
-            Task<NodeChildren> List() => client.ChildrenAsync(line, cancellationToken);
-            var children = fresh
-                ? await client.AskFreshAsync(line, List, cancellationToken).ConfigureAwait(false)
-                : await client.AskAsync(List, cancellationToken).ConfigureAwait(false);
-            return InOrder(children.Names);
-        }
-        catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-        {
-            return [];
-        }
+        Task<NodeChildren> List() => client.ChildrenAsync(line, cancellationToken);
+        var listing = fresh ? client.AskFreshAsync(line, List, cancellationToken) : client.AskAsync(List, cancellationToken);
+        return InOrder((await listing.OrNullAsync().ConfigureAwait(false))?.Names ?? []);
     }
 
     private async Task GoneAsync(string path, CancellationToken cancellationToken)
     {
-        try
-        {
-            var watched = await client.AskAsync(() => client.GetAndWatchAsync(path, cancellationToken),
-                cancellationToken).ConfigureAwait(false);
+        var watching = client.AskAsync(() => client.GetAndWatchAsync(path, cancellationToken), cancellationToken);
+        if (await watching.OrNullAsync().ConfigureAwait(false) is { } watched)
             await watched.Changed.WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-        {
-            // Gone already.
-        }
     }
 }

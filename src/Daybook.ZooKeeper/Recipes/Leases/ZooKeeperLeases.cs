@@ -52,20 +52,13 @@ public sealed class ZooKeeperLeases(SessionKeeper sessions, string root)
     /// <summary>The payload of a lease's holder; null when it has none.</summary>
     internal async Task<byte[]?> HolderAsync(ZooKeeperClient client, string name, CancellationToken cancellationToken)
     {
-        try
-        {
-            var line = await client.AskAsync(() => client.ChildrenAsync(LineOf(name), cancellationToken),
-                cancellationToken).ConfigureAwait(false);
-            if (LeaseQueue.InOrder(line.Names) is not [var first, ..])
-                return null;
-            var node = await client.AskAsync(() => client.GetAsync($"{LineOf(name)}/{first}", cancellationToken),
-                cancellationToken).ConfigureAwait(false);
-            return node.Data.ToArray();
-        }
-        catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-        {
+        var line = await client.AskAsync(() => client.ChildrenAsync(LineOf(name), cancellationToken), cancellationToken)
+            .OrNullAsync().ConfigureAwait(false);
+        if (LeaseQueue.InOrder(line?.Names ?? []) is not [var first, ..])
             return null;
-        }
+        var node = await client.AskAsync(() => client.GetAsync($"{LineOf(name)}/{first}", cancellationToken), cancellationToken)
+            .OrNullAsync().ConfigureAwait(false);
+        return node?.Data;
     }
 
     /// <summary>Where the last epoch is.</summary>

@@ -46,16 +46,5 @@ internal sealed class SubtreeReader(ZooKeeperClient client, string root, Cancell
 
     private Task<NodeData?> ReadAsync(string path) => OrNullAsync(() => client.GetAsync(path, cancellationToken));
 
-    private async Task<T?> OrNullAsync<T>(Func<Task<T>> read)
-        where T : class
-    {
-        try
-        {
-            return await client.AskAsync(read, cancellationToken).ConfigureAwait(false);
-        }
-        catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-        {
-            return null;
-        }
-    }
+    private Task<T?> OrNullAsync<T>(Func<Task<T>> read) where T : class => client.AskAsync(read, cancellationToken).OrNullAsync();
 }
