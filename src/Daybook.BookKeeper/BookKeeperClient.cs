@@ -1,9 +1,12 @@
 using Daybook.BookKeeper.Clients;
+using Daybook.BookKeeper.Connections;
 using Daybook.BookKeeper.Metadata;
+using Daybook.BookKeeper.Placement;
 using Daybook.BookKeeper.Reading;
 using Daybook.BookKeeper.Recovering;
 using Daybook.BookKeeper.Replication;
 using Daybook.BookKeeper.Writing;
+using Daybook.ZooKeeper;
 
 namespace Daybook.BookKeeper;
 
@@ -17,25 +20,27 @@ namespace Daybook.BookKeeper;
 /// </remarks>
 public sealed class BookKeeperClient : IAsyncDisposable
 {
-    private readonly ClientParts _parts;
+    private readonly ClientServices _services;
+    private readonly BookieDirectory _directory;
+    private readonly Stack<IAsyncDisposable> _owned;
     private readonly OpenWriters _writers = new();
     private readonly CancellationTokenSource _closing = new();
     private readonly ReadServices _reading;
 
-    private BookKeeperClient(ClientParts parts)
+    private BookKeeperClient(ClientServices services, BookieDirectory directory, Stack<IAsyncDisposable> owned)
     {
-        _parts = parts;
-        _reading = new ReadServices(parts.Services, _writers.LastAddConfirmedOf, _closing.Token);
-        Copies = new CopyAuditor(parts.Services);
+        (_services, _directory, _owned) = (services, directory, owned);
+        _reading = new ReadServices(services, _writers.LastAddConfirmedOf, _closing.Token);
+        Copies = new CopyAuditor(services);
     }
 
     /// <summary>The largest entry that can be appended, in bytes; follows from <see cref="BookKeeperOptions.MaxFrameBytes"/>.</summary>
-    public int MaxEntryBytes => Wire.Frames.MaxPayload(_parts.Services.Options.MaxFrameBytes);
+    public int MaxEntryBytes => Wire.Frames.MaxPayload(_services.Options.MaxFrameBytes);
 
     /// <summary>The bookies that are registered now, in ordinal order of their names.</summary>
-    public IReadOnlyList<BookieInfo> Bookies => _parts.Directory.List();
+    public IReadOnlyList<BookieInfo> Bookies => _directory.List();
 
-    internal ClientConditions Conditions => _parts.Services.Conditions;
+    internal ClientConditions Conditions => _services.Conditions;
 
     internal CopyAuditor Copies { get; }
 
@@ -50,7 +55,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
     /// <param name="zooKeeper"><c>host1:2181,host2:2181/chroot</c>; the ledgers' root is <c>/ledgers</c>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public static Task<BookKeeperClient> ConnectAsync(string zooKeeper, CancellationToken cancellationToken = default) =>
-        ConnectAsync(new BookKeeperOptions(new ZooKeeper.ZooKeeperOptions(zooKeeper)), cancellationToken);
+        ConnectAsync(new BookKeeperOptions(new ZooKeeperOptions(zooKeeper)), cancellationToken);
 
     /// <summary>Connects to a cluster.</summary>
     /// <param name="options">How.</param>
@@ -61,7 +66,25 @@ public sealed class BookKeeperClient : IAsyncDisposable
         BookKeeperOptions options, Func<IBookieDirectory, IBookieDirectory>? route, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return new BookKeeperClient(await ClientParts.OpenAsync(options, route, cancellationToken).ConfigureAwait(false));
+        options.Validate();
+        var sessions = new SessionKeeper(options.ZooKeeper);
+        var owned = new Stack<IAsyncDisposable>([sessions]);
+        try
+        {
+            var metadata = await ZooKeeperMetadataStore.OpenAsync(sessions, options, cancellationToken).ConfigureAwait(false);
+            var directory = await BookieDirectory.OpenAsync(sessions, options, metadata.Cluster.Paths, cancellationToken)
+                .ConfigureAwait(false);
+            owned.Push(directory);
+            var bookies = new BookieConnections(route?.Invoke(directory) ?? directory, options);
+            owned.Push(bookies);
+            var services = new ClientServices(options, bookies, metadata, new BookieSelection(directory, options));
+            return new BookKeeperClient(services, directory, owned);
+        }
+        catch
+        {
+            await DisposeAsync(owned).ConfigureAwait(false);
+            throw;
+        }
     }
 
     /// <summary>Creates a ledger and becomes its one writer.</summary>
@@ -73,7 +96,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
     public async Task<BookKeeperWriter> CreateAsync(CreateLedgerOptions? options = null, CancellationToken cancellationToken = default)
     {
         ExpectOpen();
-        var writer = await NewLedger.CreateAsync(_parts.Services, options ?? new CreateLedgerOptions(),
+        var writer = await NewLedger.CreateAsync(_services, options ?? new CreateLedgerOptions(),
             cancellationToken).ConfigureAwait(false);
         _writers.Add(writer);
         return writer;
@@ -84,7 +107,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
     internal ValueTask<bool> PassIdsAsync(LedgerId ledger, CancellationToken cancellationToken)
     {
         ExpectOpen();
-        return _parts.Services.Metadata.PassAsync(ledger, cancellationToken);
+        return _services.Metadata.PassAsync(ledger, cancellationToken);
     }
 
     /// <summary>Opens a ledger to read it, without disturbing its writer. An open one can be followed with
@@ -99,7 +122,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
         CancellationToken cancellationToken = default)
     {
         ExpectOpen();
-        var metadata = await _parts.Services.Metadata.ReadAndWatchAsync(ledger, cancellationToken).ConfigureAwait(false);
+        var metadata = await _services.Metadata.ReadAndWatchAsync(ledger, cancellationToken).ConfigureAwait(false);
         var credentials = LedgerCredentialsCheck.Resolve(metadata.Now.Value, password, digest: null);
         return await BookKeeperReader.OpenAsync(_reading, metadata, credentials, cancellationToken).ConfigureAwait(false);
     }
@@ -118,11 +141,11 @@ public sealed class BookKeeperClient : IAsyncDisposable
         CancellationToken cancellationToken = default)
     {
         ExpectOpen();
-        var found = await _parts.Services.Metadata.ReadAndWatchAsync(ledger, cancellationToken).ConfigureAwait(false);
+        var found = await _services.Metadata.ReadAndWatchAsync(ledger, cancellationToken).ConfigureAwait(false);
         var credentials = LedgerCredentialsCheck.Resolve(found.Now.Value, password, digest: null);
         if (found.Now.Value.State == LedgerState.Closed)
             return await BookKeeperReader.OpenAsync(_reading, found, credentials, cancellationToken).ConfigureAwait(false);
-        await LedgerRecovery.RecoverAsync(_parts.Services, ledger, credentials, cancellationToken).ConfigureAwait(false);
+        await LedgerRecovery.RecoverAsync(_services, ledger, credentials, cancellationToken).ConfigureAwait(false);
         return await OpenAsync(ledger, password, cancellationToken).ConfigureAwait(false);
     }
 
@@ -131,14 +154,14 @@ public sealed class BookKeeperClient : IAsyncDisposable
     public async Task DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default)
     {
         ExpectOpen();
-        await _parts.Services.Metadata.DeleteAsync(ledger, cancellationToken).ConfigureAwait(false);
+        await _services.Metadata.DeleteAsync(ledger, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The ledgers of the cluster, in no particular order; those of other programs too.</summary>
     public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken = default)
     {
         ExpectOpen();
-        return _parts.Services.Metadata.ListAsync(cancellationToken);
+        return _services.Metadata.ListAsync(cancellationToken);
     }
 
     /// <summary>The metadata of a ledger; null when there is no such ledger.</summary>
@@ -149,7 +172,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
         ExpectOpen();
         try
         {
-            return LedgerDescription.Of((await _parts.Services.Metadata.ReadAsync(ledger, cancellationToken).ConfigureAwait(false)).Value);
+            return LedgerDescription.Of((await _services.Metadata.ReadAsync(ledger, cancellationToken).ConfigureAwait(false)).Value);
         }
         catch (BookKeeperException e) when (e.Error == BookKeeperError.NoSuchLedgerMetadata)
         {
@@ -167,7 +190,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
         CancellationToken cancellationToken = default)
     {
         ExpectOpen();
-        var replicator = new LedgerReplicator(_parts.Services, options ?? new ReplicationOptions());
+        var replicator = new LedgerReplicator(_services, options ?? new ReplicationOptions());
         return await replicator.ReplicateAsync(lost, cancellationToken).ConfigureAwait(false);
     }
 
@@ -183,13 +206,13 @@ public sealed class BookKeeperClient : IAsyncDisposable
         CancellationToken cancellationToken = default)
     {
         ExpectOpen();
-        var repair = new LedgerRepair(_parts.Services, Copies, bookie, options ?? new ReplicationOptions());
+        var repair = new LedgerRepair(_services, Copies, bookie, options ?? new ReplicationOptions());
         return await repair.RunAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Whether a bookie is registered and answers. One that was killed stays registered until its session expires.</summary>
     internal async Task<bool> IsRunningAsync(BookieId bookie) => Bookies.Any(each => each.Id == bookie)
-        && (await _parts.Services.Bookies.InfoAsync(bookie).ConfigureAwait(false)).Status >= 0;
+        && (await _services.Bookies.InfoAsync(bookie).ConfigureAwait(false)).Status >= 0;
 
     /// <summary>Ends waiting and reading, lets go of connections and session. Writers that are open fail; their ledgers stay open,
     /// to be recovered.</summary>
@@ -197,8 +220,14 @@ public sealed class BookKeeperClient : IAsyncDisposable
     {
         if (_closing.IsCancellationRequested)
             return;
-        await _parts.Services.Scheduler.CancelAsync(_closing).ConfigureAwait(false);
-        await _parts.DisposeAsync().ConfigureAwait(false);
+        await _services.Scheduler.CancelAsync(_closing).ConfigureAwait(false);
+        await DisposeAsync(_owned).ConfigureAwait(false);
+    }
+
+    private static async ValueTask DisposeAsync(Stack<IAsyncDisposable> owned)
+    {
+        while (owned.TryPop(out var part))
+            await part.DisposeAsync().ConfigureAwait(false);
     }
 
     private void ExpectOpen()

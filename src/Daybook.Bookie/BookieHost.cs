@@ -66,18 +66,9 @@ internal sealed class BookieHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await s_scheduler.CancelAsync(_stop).ConfigureAwait(false);
-        if (_upkeep is not null)
-            await _upkeep.DisposeAsync().ConfigureAwait(false);
-        if (_registration is not null)
-            await _registration.DisposeAsync().ConfigureAwait(false);
-        if (_service is not null)
-            await _service.DisposeAsync().ConfigureAwait(false);
-        if (_server is not null)
-            await _server.DisposeAsync().ConfigureAwait(false);
-        if (_store is not null)
-            await _store.DisposeAsync().ConfigureAwait(false);
-        if (_sessions is not null)
-            await _sessions.DisposeAsync().ConfigureAwait(false);
+        IAsyncDisposable?[] parts = [_upkeep, _registration, _service, _server, _store, _sessions];
+        foreach (var part in parts.OfType<IAsyncDisposable>())
+            await part.DisposeAsync().ConfigureAwait(false);
         _stop.Dispose();
     }
 

@@ -24,14 +24,6 @@ internal sealed record LedgerPaths(string Root, LedgerLayoutKind Layout)
     /// <summary>The name of the one child of <see cref="Available"/> that is no bookie.</summary>
     public const string ReadOnlyName = "readonly";
 
-    /// <summary>The node that marks a ledger for autorecovery.</summary>
-    public string UnderReplicated(LedgerId ledger)
-    {
-        var hex = ledger.Value.ToString("x16", CultureInfo.InvariantCulture);
-        return string.Create(CultureInfo.InvariantCulture,
-            $"{Root}/underreplication/ledgers/{hex[..4]}/{hex[4..8]}/{hex[8..12]}/{hex[12..]}/urL{ledger.Value:d10}");
-    }
-
     /// <summary>The node of a ledger.</summary>
     public string PathOf(LedgerId ledger)
     {

@@ -11,7 +11,7 @@ internal sealed class LedgerRepair(ClientServices services, CopyAuditor auditor,
     private readonly PatientMetadata _metadata = new(services);
     private readonly HashSet<LedgerId> _repaired = [];
     private readonly List<LedgerId> _open = [];
-    private readonly List<ReplicationFailure> _failures = [];
+    private readonly ReplicationFailures _failures = new(services.Log);
     private long _entries;
 
     /// <summary>Does it for all ledgers of the cluster. Called once.</summary>
@@ -19,8 +19,8 @@ internal sealed class LedgerRepair(ClientServices services, CopyAuditor auditor,
     public async ValueTask<RepairReport> RunAsync(CancellationToken cancellationToken)
     {
         await foreach (var ledger in services.Metadata.ListAsync(cancellationToken).ConfigureAwait(false))
-            await TryAsync(ledger, null, () => RepairAsync(ledger, cancellationToken)).ConfigureAwait(false);
-        return new RepairReport(_repaired.Count, _entries, _open, _failures);
+            await _failures.TryAsync(ledger, null, () => RepairAsync(ledger, cancellationToken)).ConfigureAwait(false);
+        return new RepairReport(_repaired.Count, _entries, _open, _failures.All);
     }
 
     private async ValueTask RepairAsync(LedgerId ledger, CancellationToken cancellationToken)
@@ -40,7 +40,8 @@ internal sealed class LedgerRepair(ClientServices services, CopyAuditor auditor,
             }
         }
         foreach (var holding in holdings.Where(each => each.IsIncomplete))
-            await TryAsync(ledger, holding.Fragment.Segment.First, () => RefillAsync(holding, cancellationToken)).ConfigureAwait(false);
+            await _failures.TryAsync(ledger, holding.Fragment.Segment.First, () => RefillAsync(holding, cancellationToken))
+                .ConfigureAwait(false);
         while (found.Value.State == LedgerState.Closed && SmallLedger.IsShort(found.Value))
             found = await WidenAsync(found, cancellationToken).ConfigureAwait(false);
     }
@@ -80,22 +81,5 @@ internal sealed class LedgerRepair(ClientServices services, CopyAuditor auditor,
         _entries += copy.Copied;
         if (copy.Copied > 0)
             _repaired.Add(fragment.Metadata.Ledger);
-    }
-
-    private async ValueTask TryAsync(LedgerId ledger, EntryId? first, Func<ValueTask> step)
-    {
-        try
-        {
-            await step().ConfigureAwait(false);
-        }
-        catch (BookKeeperException e) when (e.Error != BookKeeperError.NoSuchLedgerMetadata)
-        {
-            _failures.Add(new ReplicationFailure(ledger, first, e));
-            ReplicationLog.Failed(services.Log, ledger, e.Message);
-        }
-        catch (BookKeeperException)
-        {
-            // Deleted since it was listed.
-        }
     }
 }

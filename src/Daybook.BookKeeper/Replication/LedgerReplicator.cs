@@ -14,7 +14,7 @@ internal sealed class LedgerReplicator(ClientServices services, ReplicationOptio
 
     private readonly PatientMetadata _metadata = new(services);
     private readonly List<LedgerId> _left = [];
-    private readonly List<ReplicationFailure> _failures = [];
+    private readonly ReplicationFailures _failures = new(services.Log);
     private int _ledgers;
     private int _fragments;
     private long _entries;
@@ -27,21 +27,8 @@ internal sealed class LedgerReplicator(ClientServices services, ReplicationOptio
     public async ValueTask<ReplicationReport> ReplicateAsync(BookieId lost, CancellationToken cancellationToken)
     {
         await foreach (var ledger in services.Metadata.ListAsync(cancellationToken).ConfigureAwait(false))
-        {
-            try
-            {
-                await ReplicateAsync(ledger, lost, cancellationToken).ConfigureAwait(false);
-            }
-            catch (BookKeeperException e) when (e.Error != BookKeeperError.NoSuchLedgerMetadata)
-            {
-                Report(ledger, null, e);
-            }
-            catch (BookKeeperException)
-            {
-                // Deleted since it was listed: nothing is to be done for it.
-            }
-        }
-        return new ReplicationReport(lost, _ledgers, _fragments, _entries, _left, _failures);
+            await _failures.TryAsync(ledger, null, () => ReplicateAsync(ledger, lost, cancellationToken)).ConfigureAwait(false);
+        return new ReplicationReport(lost, _ledgers, _fragments, _entries, _left, _failures.All);
     }
 
     private async ValueTask ReplicateAsync(LedgerId ledger, BookieId lost, CancellationToken cancellationToken)
@@ -65,7 +52,7 @@ internal sealed class LedgerReplicator(ClientServices services, ReplicationOptio
             }
             catch (BookKeeperException e) when (e.Error != BookKeeperError.NoSuchLedgerMetadata)
             {
-                Report(ledger, fragment.Segment.First, e);
+                _failures.Add(ledger, fragment.Segment.First, e);
             }
         }
     }
@@ -120,11 +107,5 @@ internal sealed class LedgerReplicator(ClientServices services, ReplicationOptio
                 return true;
         }
         throw new BookKeeperException(BookKeeperError.MetadataVersion, "somebody else changes the metadata all the time", ledger);
-    }
-
-    private void Report(LedgerId ledger, EntryId? first, BookKeeperException error)
-    {
-        _failures.Add(new ReplicationFailure(ledger, first, error));
-        ReplicationLog.Failed(services.Log, ledger, error.Message);
     }
 }

@@ -122,35 +122,24 @@ public sealed partial class BookKeeperLedgerStore : ILedgerStore, IReplicatedLed
     private async ValueTask<ILedgerWriter> CreateAsync(LedgerId? ledger, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
     {
         LedgerErrors.CheckMetadata(metadata);
-        try
-        {
-            var writer = await CreateAsync(ledger, _options.Ensemble, metadata, cancellationToken).ConfigureAwait(false);
-            _client.Conditions.CreatedInFull();
-            return writer;
-        }
-        catch (BookKeeperException e) when (e.Error == BookKeeperError.NotEnoughBookies && _options.AllowSmallerEnsembles)
-        {
-            return await CreateSmallerAsync(e, ledger, metadata, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    private async ValueTask<ILedgerWriter> CreateSmallerAsync(
-        BookKeeperException why, LedgerId? ledger, ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken)
-    {
-        for (var ensemble = _options.Ensemble - 1; ensemble >= _options.AckQuorum; ensemble--)
+        var smallest = _options.AllowSmallerEnsembles ? _options.AckQuorum : _options.Ensemble;
+        string? shortage = null;
+        for (var ensemble = _options.Ensemble; ; ensemble--)
         {
             try
             {
                 var writer = await CreateAsync(ledger, ensemble, metadata, cancellationToken).ConfigureAwait(false);
-                _client.Conditions.CreatedSmaller(writer.Id, ensemble, _options.Ensemble, why.Message);
+                if (shortage is null)
+                    _client.Conditions.CreatedInFull();
+                else
+                    _client.Conditions.CreatedSmaller(writer.Id, ensemble, _options.Ensemble, shortage);
                 return writer;
             }
-            catch (BookKeeperException e) when (e.Error == BookKeeperError.NotEnoughBookies)
+            catch (BookKeeperException e) when (e.Error == BookKeeperError.NotEnoughBookies && ensemble > smallest)
             {
-                why = e;
+                shortage = e.Message;
             }
         }
-        throw why;
     }
 
     private async ValueTask<ILedgerWriter> CreateAsync(

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using Daybook.BookKeeper.Digests;
 
@@ -33,24 +32,5 @@ internal static class Frames
         return length > 0 && length <= maxFrameSize
             ? length
             : throw new MalformedFrameException($"A frame of {length} bytes is announced; the limit is {maxFrameSize} bytes.");
-    }
-
-    /// <summary>Takes the next frame off a buffer.</summary>
-    /// <returns>False, and the buffer as it was, when the frame is not complete yet.</returns>
-    /// <exception cref="MalformedFrameException">A frame is announced that is empty, negative or longer than allowed.
-    /// Nothing was allocated for it.</exception>
-    public static bool TryRead(ref ReadOnlySequence<byte> buffer, int maxFrameSize, out ReadOnlySequence<byte> frame)
-    {
-        frame = default;
-        if (buffer.Length < PrefixSize)
-            return false;
-        Span<byte> prefix = stackalloc byte[PrefixSize];
-        buffer.Slice(0, PrefixSize).CopyTo(prefix);
-        var length = ReadLength(prefix, maxFrameSize);
-        if (buffer.Length - PrefixSize < length)
-            return false;
-        frame = buffer.Slice(PrefixSize, length);
-        buffer = buffer.Slice(frame.End);
-        return true;
     }
 }

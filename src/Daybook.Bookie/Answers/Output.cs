@@ -108,11 +108,7 @@ internal sealed class Output(Stream stream, DirtyOutputs dirty, Scheduler schedu
         return _filling.AsMemory(_filled);
     }
 
-    public Span<byte> GetSpan(int sizeHint = 0)
-    {
-        Reserve(sizeHint);
-        return _filling.AsSpan(_filled);
-    }
+    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
     private void Reserve(int sizeHint)
     {

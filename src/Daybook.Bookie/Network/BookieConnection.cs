@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Net.Sockets;
 using Daybook.BookKeeper.Wire;
 using Daybook.Bookie.Answers;
@@ -102,9 +101,7 @@ internal sealed class BookieConnection(Socket socket, Stream stream, LedgerServi
         frame = default;
         if (_end - _start < Frames.PrefixSize)
             return false;
-        var length = BinaryPrimitives.ReadInt32BigEndian(_buffer.AsSpan(_start));
-        if (length <= 0 || length > maxFrame)
-            throw new MalformedFrameException($"A frame has length {length}; allowed are 1 to {maxFrame} bytes.");
+        var length = Frames.ReadLength(_buffer.AsSpan(_start), maxFrame);
         if (_end - _start - Frames.PrefixSize < length)
             return false;
         frame = _buffer.AsMemory(_start + Frames.PrefixSize, length);

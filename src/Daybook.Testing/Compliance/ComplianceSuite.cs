@@ -25,4 +25,12 @@ public abstract class ComplianceSuite
             ?? throw new ArgumentException($"{GetType().Name} has no statement '{statement}'.", nameof(statement));
         return (Task)method.Invoke(this, BindingFlags.DoNotWrapExceptions, null, null, null)!;
     }
+
+    /// <summary>Test data that depend on the seed only.</summary>
+    private protected static byte[] Bytes(long seed, int length = 100)
+    {
+        var bytes = new byte[length];
+        new Random((int)seed).NextBytes(bytes);
+        return bytes;
+    }
 }

@@ -13,13 +13,6 @@ public abstract partial class LedgerStoreCompliance : ComplianceSuite
     /// <param name="store">The store as it was opened.</param>
     protected virtual ValueTask<ILedgerStore?> RestartAsync(ILedgerStore store) => ValueTask.FromResult<ILedgerStore?>(null);
 
-    private static byte[] Bytes(long seed, int length = 100)
-    {
-        var bytes = new byte[length];
-        new Random((int)seed).NextBytes(bytes);
-        return bytes;
-    }
-
     private static async Task AppendAsync(ILedgerWriter writer, int count)
     {
         var first = writer.LastAddConfirmed.Value + 1;

@@ -35,13 +35,8 @@ public abstract partial class ProjectionCompliance : ComplianceSuite
     private static async Task ExpectNoneAsync(IReadModel<Tally> model, [CallerMemberName] string statement = "") =>
         Expect.Equal("", string.Join(",", await KeysAsync(model.QueryAsync())), "the keys of all documents", statement);
 
-    private static async Task<List<string>> KeysAsync(IAsyncEnumerable<KeyValuePair<string, Tally>> query)
-    {
-        var keys = new List<string>();
-        await foreach (var (key, _) in query)
-            keys.Add(key);
-        return keys;
-    }
+    private static ValueTask<List<string>> KeysAsync(IAsyncEnumerable<KeyValuePair<string, Tally>> query) =>
+        query.Select(pair => pair.Key).ToListAsync();
 
     private static async Task<PoisonEventException> ExpectPoisonAsync(
         IProjectionWriter writer, ProjectionBatch batch, [CallerMemberName] string statement = "")

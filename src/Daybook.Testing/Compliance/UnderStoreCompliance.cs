@@ -141,13 +141,6 @@ public abstract class UnderStoreCompliance : ComplianceSuite
         await ExpectAsync(store, new string('a', 200), Bytes(13, 10));
     }
 
-    private static byte[] Bytes(int seed, int length)
-    {
-        var bytes = new byte[length];
-        new Random(seed).NextBytes(bytes);
-        return bytes;
-    }
-
     private static async Task ExpectAsync(IUnderStore store, string name, byte[] content)
     {
         var read = new byte[content.Length + 1];

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 
@@ -13,8 +14,7 @@ namespace Daybook.Testing.Faults;
 public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? scheduler = null) : ILedgerStore
 {
     private readonly HeldAppends _held = new(scheduler ?? Scheduler.ThreadPool);
-    private readonly Lock _lock = new();
-    private readonly Dictionary<LedgerId, LedgerFaults> _faults = [];
+    private readonly ConcurrentDictionary<LedgerId, LedgerFaults> _faults = [];
     private readonly LedgerFaults _everywhere = new();
     private readonly HashSet<LedgerId> _ended = [];
     private int _losses;
@@ -167,15 +167,5 @@ public sealed partial class FaultyLedgerStore(ILedgerStore inner, Scheduler? sch
         }
     }
 
-    private LedgerFaults For(LedgerId? ledger)
-    {
-        if (ledger is not { } id)
-            return _everywhere;
-        lock (_lock)
-        {
-            if (!_faults.TryGetValue(id, out var faults))
-                _faults[id] = faults = new LedgerFaults();
-            return faults;
-        }
-    }
+    private LedgerFaults For(LedgerId? ledger) => ledger is { } id ? _faults.GetOrAdd(id, _ => new LedgerFaults()) : _everywhere;
 }

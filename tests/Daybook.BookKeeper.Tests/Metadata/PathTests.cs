@@ -52,7 +52,6 @@ public sealed class PathTests
 
         Assert.All([paths.LayoutNode, paths.InstanceId, paths.Available, paths.ReadOnly, paths.Cookies],
             node => Assert.Contains(node, Recorded.Nodes.Keys));
-        Assert.Equal("/ledgers/underreplication/ledgers/0000/0000/0001/000a/urL0000065546", paths.UnderReplicated(new LedgerId(65546)));
         Assert.Equal(
             ["/ledgers/00", "/ledgers/000"],
             Recorded.Nodes.Keys.Where(k => k.LastIndexOf('/') == 8 && LedgerPaths.IsLedgerParent(k[9..])).Order(StringComparer.Ordinal));

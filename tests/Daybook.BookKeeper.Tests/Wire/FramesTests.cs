@@ -1,4 +1,4 @@
-using System.Buffers;
+using Daybook.BookKeeper.Connections;
 using Daybook.BookKeeper.Digests;
 using Daybook.BookKeeper.Wire;
 using Daybook.BookKeeper.Wire.V2;
@@ -9,22 +9,28 @@ namespace Daybook.BookKeeper.Tests.Wire;
 public sealed class FramesTests
 {
     [Fact]
-    public void Frame_comes_once_it_is_complete_however_it_is_cut()
+    public async Task Frame_comes_once_it_is_complete_however_it_is_cut()
     {
-        byte[] stream = [0, 0, 0, 3, 1, 2, 3, 0, 0, 0, 1, 9];
-        for (var cut = 0; cut < 7; cut++)
+        byte[] bytes = [0, 0, 0, 3, 1, 2, 3, 0, 0, 0, 1, 9];
+        for (var cut = 1; cut < 7; cut++)
         {
-            var part = new ReadOnlySequence<byte>(stream, 0, cut);
-            Assert.False(Frames.TryRead(ref part, 100, out _));
-            Assert.Equal(cut, part.Length);
-        }
-        var rest = Segmented(stream);
+            using var stream = new MemoryStream();
+            stream.Write(bytes.AsSpan(0, cut));
+            stream.Position = 0;
+            var receiver = new FrameReceiver(stream, 100);
+            await receiver.ReceiveAsync(CancellationToken.None);
+            Assert.False(receiver.TryTake(out _, out _));
 
-        Assert.True(Frames.TryRead(ref rest, 100, out var first));
-        Assert.True(Frames.TryRead(ref rest, 100, out var second));
-        Assert.Equal([1, 2, 3], first.ToArray());
-        Assert.Equal([9], second.ToArray());
-        Assert.Equal(0, rest.Length);
+            stream.Write(bytes.AsSpan(cut));
+            stream.Position = cut;
+            await receiver.ReceiveAsync(CancellationToken.None);
+
+            Assert.True(receiver.TryTake(out var first, out _));
+            Assert.True(receiver.TryTake(out var second, out _));
+            Assert.Equal([1, 2, 3], first.ToArray());
+            Assert.Equal([9], second.ToArray());
+            Assert.False(receiver.TryTake(out _, out _));
+        }
     }
 
     [Theory]
@@ -33,16 +39,14 @@ public sealed class FramesTests
     [InlineData(int.MinValue)]
     [InlineData(Frames.DefaultMaxSize + 1)]
     [InlineData(6 * 1024 * 1024)]
-    public void Frame_of_a_length_that_is_not_allowed_is_malformed_before_it_arrives(int length)
+    public async Task Frame_of_a_length_that_is_not_allowed_is_malformed_before_it_arrives(int length)
     {
         var prefix = new byte[4];
         System.Buffers.Binary.BinaryPrimitives.WriteInt32BigEndian(prefix, length);
+        var receiver = new FrameReceiver(new MemoryStream(prefix), Frames.DefaultMaxSize);
+        await receiver.ReceiveAsync(CancellationToken.None);
 
-        Assert.Throws<MalformedFrameException>(() =>
-        {
-            var buffer = new ReadOnlySequence<byte>(prefix);
-            Frames.TryRead(ref buffer, Frames.DefaultMaxSize, out _);
-        });
+        Assert.Throws<MalformedFrameException>(() => receiver.TryTake(out _, out _));
     }
 
     [Fact]
@@ -63,24 +67,5 @@ public sealed class FramesTests
         var header = new V3Header(Daybook.BookKeeper.Wire.Proto.OperationType.ReadEntry, ulong.MaxValue);
         Assert.InRange(Probe.Payload(b => V3Responses.WriteRead(b, header, read)).Length, 1, Max);
         Assert.InRange(Probe.Payload(b => V2Responses.WriteRead(b, read)).Length, 1, Max);
-    }
-
-    private static ReadOnlySequence<byte> Segmented(byte[] bytes)
-    {
-        var first = new Part([bytes[0]], 0);
-        var last = bytes.Skip(1).Aggregate(first, (part, value) => part.Append(value));
-        return new ReadOnlySequence<byte>(first, 0, last, 1);
-    }
-
-    private sealed class Part : ReadOnlySequenceSegment<byte>
-    {
-        public Part(byte[] bytes, long index) => (Memory, RunningIndex) = (bytes, index);
-
-        public Part Append(byte value)
-        {
-            var next = new Part([value], RunningIndex + 1);
-            Next = next;
-            return next;
-        }
     }
 }
