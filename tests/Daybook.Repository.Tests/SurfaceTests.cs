@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis.CSharp;
 
 namespace Daybook.Repository.Tests;
@@ -34,14 +35,32 @@ public sealed class SurfaceTests
     }
 
     [Fact]
-    public void Other_packages_use_no_internal_members_of_the_book_or_its_builder()
+    public void Other_packages_reach_the_inside_of_a_book_and_its_builder_only_through_the_host_interface()
     {
         Repository.ExpectNone(
             from assembly in Assemblies.All
             from type in new[] { typeof(Book), typeof(DaybookBuilder) }
             from member in CoreInternals.MembersUsedBy(assembly, type)
+            where member != "DaybookBuilder.get_Setup"
             select $"{member}: {assembly.GetName().Name}",
             "Add what the package needs to the host interface.");
+    }
+
+    [Theory]
+    [InlineData("RecordKind", "Log Partition")]
+    [InlineData("JournalManifest", "Log")]
+    [InlineData("ManifestRecord", "Log")]
+    [InlineData("ChainPages", "Log")]
+    [InlineData("BookKeys", "Log")]
+    public void Only_the_log_knows_record_kinds_manifests_and_coordination_keys(string type, string areas)
+    {
+        var users = Repository.Files("src/Daybook.Core", ".cs")
+            .Where(file => Regex.IsMatch(Repository.Read(file), $@"\b{type}\b")).ToList();
+
+        Assert.NotEmpty(users);
+        Repository.ExpectNone(
+            users.Where(file => !areas.Split(' ').Contains(file.Split('/')[2])),
+            $"These files use {type}. Add what they need to StoredBook, StoredJournal or JournalRecord.");
     }
 
     private static string Describe(IGrouping<Type, string> users) => $"{users.Key.Name}: {string.Join(", ", users)}";
