@@ -142,12 +142,6 @@ public sealed partial class ProjectionHost(
         }
     }
 
-    /// <summary>Waits until the projections of what was attached before have been started.</summary>
-    internal async ValueTask AttachedAsync(CancellationToken cancellationToken)
-    {
-        using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
-    }
-
     private async ValueTask RemoveAsync(PartitionId partition)
     {
         AttachedPartition? attached;
