@@ -44,6 +44,10 @@ public sealed class BookKeeperClient : IAsyncDisposable
 
     internal CopyAuditor Copies { get; }
 
+    /// <summary>The services for a new operation, which a closed client refuses.</summary>
+    private ClientServices OpenServices =>
+        _closing.IsCancellationRequested ? throw new BookKeeperException(BookKeeperError.Closed, "the client was closed") : _services;
+
     /// <summary>Connects to a cluster: a session with its ZooKeeper, the list of its bookies.
     /// Connections to bookies are made when they are needed.</summary>
     /// <exception cref="BookKeeperException"><see cref="BookKeeperError.IncorrectParameter"/> for an option that makes no sense;
@@ -95,8 +99,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
     /// <see cref="BookKeeperError.MetadataUnavailable"/>: a ledger may have been created that nobody knows of.</exception>
     public async Task<BookKeeperWriter> CreateAsync(CreateLedgerOptions? options = null, CancellationToken cancellationToken = default)
     {
-        ExpectOpen();
-        var writer = await NewLedger.CreateAsync(_services, options ?? new CreateLedgerOptions(),
+        var writer = await NewLedger.CreateAsync(OpenServices, options ?? new CreateLedgerOptions(),
             cancellationToken).ConfigureAwait(false);
         _writers.Add(writer);
         return writer;
@@ -104,11 +107,8 @@ public sealed class BookKeeperClient : IAsyncDisposable
 
     /// <summary>Uses up the ids to a given one.</summary>
     /// <returns>Whether a ledger may be created under that id; false if one may have had it before.</returns>
-    internal ValueTask<bool> PassIdsAsync(LedgerId ledger, CancellationToken cancellationToken)
-    {
-        ExpectOpen();
-        return _services.Metadata.PassAsync(ledger, cancellationToken);
-    }
+    internal ValueTask<bool> PassIdsAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+        OpenServices.Metadata.PassAsync(ledger, cancellationToken);
 
     /// <summary>Opens a ledger to read it, without disturbing its writer. An open one can be followed with
     /// <see cref="BookKeeperReader.WaitAsync"/>.</summary>
@@ -121,8 +121,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
     public async Task<BookKeeperReader> OpenAsync(LedgerId ledger, ReadOnlyMemory<byte>? password = null,
         CancellationToken cancellationToken = default)
     {
-        ExpectOpen();
-        var metadata = await _services.Metadata.ReadAndWatchAsync(ledger, cancellationToken).ConfigureAwait(false);
+        var metadata = await OpenServices.Metadata.ReadAndWatchAsync(ledger, cancellationToken).ConfigureAwait(false);
         var credentials = LedgerCredentialsCheck.Resolve(metadata.Now.Value, password, digest: null);
         return await BookKeeperReader.OpenAsync(_reading, metadata, credentials, cancellationToken).ConfigureAwait(false);
     }
@@ -140,8 +139,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
     public async Task<BookKeeperReader> RecoverAsync(LedgerId ledger, ReadOnlyMemory<byte>? password = null,
         CancellationToken cancellationToken = default)
     {
-        ExpectOpen();
-        var found = await _services.Metadata.ReadAndWatchAsync(ledger, cancellationToken).ConfigureAwait(false);
+        var found = await OpenServices.Metadata.ReadAndWatchAsync(ledger, cancellationToken).ConfigureAwait(false);
         var credentials = LedgerCredentialsCheck.Resolve(found.Now.Value, password, digest: null);
         if (found.Now.Value.State == LedgerState.Closed)
             return await BookKeeperReader.OpenAsync(_reading, found, credentials, cancellationToken).ConfigureAwait(false);
@@ -151,28 +149,21 @@ public sealed class BookKeeperClient : IAsyncDisposable
 
     /// <summary>Deletes a ledger; bookies give its space back some time after. One that does not exist is a no-op.
     /// A writer that still has it fails (L22).</summary>
-    public async Task DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default)
-    {
-        ExpectOpen();
-        await _services.Metadata.DeleteAsync(ledger, cancellationToken).ConfigureAwait(false);
-    }
+    public async Task DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
+        await OpenServices.Metadata.DeleteAsync(ledger, cancellationToken).ConfigureAwait(false);
 
     /// <summary>The ledgers of the cluster, in no particular order; those of other programs too.</summary>
-    public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken = default)
-    {
-        ExpectOpen();
-        return _services.Metadata.ListAsync(cancellationToken);
-    }
+    public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken = default) =>
+        OpenServices.Metadata.ListAsync(cancellationToken);
 
     /// <summary>The metadata of a ledger; null when there is no such ledger.</summary>
     /// <exception cref="BookKeeperException"><see cref="BookKeeperError.BadMetadata"/>:
     /// they are of an unknown version or make no sense.</exception>
     public async Task<LedgerDescription?> DescribeAsync(LedgerId ledger, CancellationToken cancellationToken = default)
     {
-        ExpectOpen();
         try
         {
-            return LedgerDescription.Of((await _services.Metadata.ReadAsync(ledger, cancellationToken).ConfigureAwait(false)).Value);
+            return LedgerDescription.Of((await OpenServices.Metadata.ReadAsync(ledger, cancellationToken).ConfigureAwait(false)).Value);
         }
         catch (BookKeeperException e) when (e.Error == BookKeeperError.NoSuchLedgerMetadata)
         {
@@ -189,8 +180,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
     public async Task<ReplicationReport> ReplicateAsync(BookieId lost, ReplicationOptions? options = null,
         CancellationToken cancellationToken = default)
     {
-        ExpectOpen();
-        var replicator = new LedgerReplicator(_services, options ?? new ReplicationOptions());
+        var replicator = new LedgerReplicator(OpenServices, options ?? new ReplicationOptions());
         return await replicator.ReplicateAsync(lost, cancellationToken).ConfigureAwait(false);
     }
 
@@ -205,8 +195,7 @@ public sealed class BookKeeperClient : IAsyncDisposable
     public async Task<RepairReport> RepairAsync(BookieId? bookie = null, ReplicationOptions? options = null,
         CancellationToken cancellationToken = default)
     {
-        ExpectOpen();
-        var repair = new LedgerRepair(_services, Copies, bookie, options ?? new ReplicationOptions());
+        var repair = new LedgerRepair(OpenServices, Copies, bookie, options ?? new ReplicationOptions());
         return await repair.RunAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -228,11 +217,5 @@ public sealed class BookKeeperClient : IAsyncDisposable
     {
         while (owned.TryPop(out var part))
             await part.DisposeAsync().ConfigureAwait(false);
-    }
-
-    private void ExpectOpen()
-    {
-        if (_closing.IsCancellationRequested)
-            throw new BookKeeperException(BookKeeperError.Closed, "the client was closed");
     }
 }

@@ -1,3 +1,4 @@
+using Daybook.ZooKeeper.Recipes;
 using Daybook.ZooKeeper.Sessions;
 using Daybook.ZooKeeper.Wire;
 
@@ -67,17 +68,8 @@ public sealed partial class ZooKeeperClient
     }
 
     /// <summary>Has the server report the node and its list of children again, instead of the whole subtree.</summary>
-    private async Task NarrowAsync(string path)
-    {
-        try
-        {
-            await AddAsync(path, recursive: false, () => _session.Watches.Resync(path), CancellationToken.None).ConfigureAwait(false);
-        }
-        catch (ZooKeeperException)
-        {
-            // The connection is gone, and the next one sets only what is watched.
-        }
-    }
+    private Task<bool> NarrowAsync(string path) => // if the connection is gone, the next one sets only what is watched
+        AddAsync(path, recursive: false, () => _session.Watches.Resync(path), CancellationToken.None).IgnoringAsync();
 
     private async Task ForgetAsync(string path)
     {

@@ -44,7 +44,8 @@ internal sealed class LedgerIds(MetadataCalls calls, LedgerPaths paths, LedgerId
             path = (await client.CreateAsync(prefix, mode: CreateMode.EphemeralSequential,
                 cancellationToken: stop).ConfigureAwait(false)).Path;
         }
-        _ = ForgetAsync(client, path);
+        // Only its number matters. If deleting it fails, the node ends with the session.
+        _ = client.DeleteAsync(path, cancellationToken: CancellationToken.None).IgnoringAsync();
         return nodes.TryParse(path, out var id) ? id : null;
     }
 
@@ -58,17 +59,5 @@ internal sealed class LedgerIds(MetadataCalls calls, LedgerPaths paths, LedgerId
                 highest = Math.Max(highest, high);
         }
         return highest;
-    }
-
-    /// <summary>Removes a node whose number is taken. If that fails it goes with the session.</summary>
-    private static async Task ForgetAsync(ZooKeeperClient client, string path)
-    {
-        try
-        {
-            await client.DeleteAsync(path).ConfigureAwait(false);
-        }
-        catch (ZooKeeperException)
-        {
-        }
     }
 }

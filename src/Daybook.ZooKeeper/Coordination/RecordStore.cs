@@ -15,8 +15,6 @@ internal sealed class RecordStore(RecordPaths paths)
 
     private readonly ConcurrentDictionary<string, FoundRecord> _known = new();
 
-    public RecordPaths Paths => paths;
-
     /// <summary>A record of a version that was read or written here last, which an update need not read again: its write compares the
     /// versions. Null when it is not known. It is given out once, so that a lost race is judged by what is there.</summary>
     public FoundRecord? TakeKnown(string key, long? version) => _known.TryRemove(key, out var known) && known.Version == version ? known

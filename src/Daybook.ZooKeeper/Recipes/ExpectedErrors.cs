@@ -7,7 +7,7 @@ internal static class ExpectedErrors
     public static async Task<T?> OrNullAsync<T>(this Task<T> read) where T : class =>
         await read.IgnoringAsync(ZooKeeperError.NoNode).ConfigureAwait(false) ? await read.ConfigureAwait(false) : null;
 
-    /// <summary>Waits for a request; false if it failed with one of the given errors.</summary>
+    /// <summary>Waits for a request; false if it failed with one of the given errors or, if none is given, with any.</summary>
     public static async Task<bool> IgnoringAsync(this Task request, params ZooKeeperError[] errors)
     {
         try
@@ -15,7 +15,7 @@ internal static class ExpectedErrors
             await request.ConfigureAwait(false);
             return true;
         }
-        catch (ZooKeeperException e) when (errors.Contains(e.Error))
+        catch (ZooKeeperException e) when (errors.Length == 0 || errors.Contains(e.Error))
         {
             return false;
         }

@@ -11,8 +11,6 @@ internal sealed class JuteWriter
 
     public ReadOnlyMemory<byte> Written => _buffer.WrittenMemory;
 
-    public int Length => _buffer.WrittenCount;
-
     public JuteWriter Int(int value)
     {
         BinaryPrimitives.WriteInt32BigEndian(_buffer.GetSpan(4), value);

@@ -8,8 +8,6 @@ internal ref struct ProtoWriter(Span<byte> destination)
     private readonly Span<byte> _destination = destination;
     private int _at;
 
-    public readonly int Written => _at;
-
     public static int SizeOf(ulong value) => (63 - BitOperations.LeadingZeroCount(value | 1)) / 7 + 1;
 
     public static int SizeOfNumber(int field, long value) => SizeOf((ulong)field << 3) + SizeOf((ulong)value);

@@ -66,23 +66,11 @@ public sealed class ZooKeeperLease : ILease
         Lose();
         if (Interlocked.Exchange(ref _released, 1) != 0)
             return;
-        var removing = RemoveAsync();
+        var removing = RemoveTogetherAsync().IgnoringAsync(); // if it fails, the nodes end with the session
         await Task.WhenAny(removing, Task.Delay(s_patience, _client.Options.Time)).ConfigureAwait(false);
     }
 
     private void Lose() => _client.Options.Scheduler.CancelAsync(_lost);
-
-    private async Task RemoveAsync()
-    {
-        try
-        {
-            await RemoveTogetherAsync().ConfigureAwait(false);
-        }
-        catch (ZooKeeperException)
-        {
-            // The session is over, or the server refuses: the nodes end with the session.
-        }
-    }
 
     private async Task RemoveTogetherAsync()
     {

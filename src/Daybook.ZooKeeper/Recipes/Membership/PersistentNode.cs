@@ -75,8 +75,8 @@ public sealed class PersistentNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _keeping.DisposeAsync().ConfigureAwait(false);
-        if (Interlocked.Exchange(ref _client, null) is { } client)
-            await Task.WhenAny(RemoveAsync(client), Task.Delay(s_patience, _sessions.Options.Time)).ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _client, null) is { } client) // if removing it fails, the node ends with the session
+            await Task.WhenAny(RemoveAsync(client).IgnoringAsync(), Task.Delay(s_patience, _sessions.Options.Time)).ConfigureAwait(false);
     }
 
     private async Task DoneAsync(Update update, CancellationToken cancellationToken) => ObjectDisposedException.ThrowIf(
@@ -169,16 +169,9 @@ public sealed class PersistentNode : IAsyncDisposable
 
     private async Task RemoveAsync(ZooKeeperClient client)
     {
-        try
-        {
-            var stat = await client.AskAsync(() => client.ExistsAsync(Path), CancellationToken.None).ConfigureAwait(false);
-            if (stat?.EphemeralOwner == client.SessionId)
-                await client.RemoveAsync(Path).ConfigureAwait(false);
-        }
-        catch (ZooKeeperException)
-        {
-            // The session is over, or the server refuses: the node ends with the session.
-        }
+        var stat = await client.AskAsync(() => client.ExistsAsync(Path), CancellationToken.None).ConfigureAwait(false);
+        if (stat?.EphemeralOwner == client.SessionId)
+            await client.RemoveAsync(Path).ConfigureAwait(false);
     }
 
     /// <summary>Data that the node should have; a higher number is a later wish.</summary>
