@@ -1,4 +1,5 @@
 using Daybook.ZooKeeper;
+using Daybook.ZooKeeper.Recipes;
 
 namespace Daybook.Orleans.Membership;
 
@@ -80,14 +81,7 @@ internal sealed class TableWriter(ClusterNodes nodes)
     {
         await client.SyncAsync(nodes.Table).ConfigureAwait(false);
         var table = await client.GetAsync(nodes.Table).ConfigureAwait(false);
-        try
-        {
-            var row = await client.GetAsync(nodes.Row(silo)).ConfigureAwait(false);
-            return write.Judge(table.Stat.Version, (MembershipRow.Read(silo, row.Data), row.Stat.Version));
-        }
-        catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-        {
-            return write.Judge(table.Stat.Version, null);
-        }
+        var row = await client.GetAsync(nodes.Row(silo)).OrNullAsync().ConfigureAwait(false);
+        return write.Judge(table.Stat.Version, row is null ? null : (MembershipRow.Read(silo, row.Data), row.Stat.Version));
     }
 }

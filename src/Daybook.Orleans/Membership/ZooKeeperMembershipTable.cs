@@ -32,17 +32,11 @@ internal sealed class ZooKeeperMembershipTable(ClusterNodes nodes) : IMembership
     /// <summary>Writes the time of a silo's last sign of life. A silo whose row was deleted stays deleted.</summary>
     public Task UpdateIAmAlive(MembershipEntry entry) => nodes.AskAsync(async client =>
     {
-        try
-        {
-            var written = await client.SetAsync(nodes.Heartbeat(entry.SiloAddress), MembershipRow.Heartbeat(entry, nodes.Clock.Ahead))
-                .ConfigureAwait(false);
+        var written = await client.SetAsync(nodes.Heartbeat(entry.SiloAddress), MembershipRow.Heartbeat(entry, nodes.Clock.Ahead))
+            .OrNullAsync().ConfigureAwait(false);
+        if (written is not null)
             nodes.Clock.Set(written.Modified);
-            return true;
-        }
-        catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-        {
-            return false;
-        }
+        return written;
     });
 
     public Task CleanupDefunctSiloEntries(DateTimeOffset beforeDate) =>
@@ -51,14 +45,8 @@ internal sealed class ZooKeeperMembershipTable(ClusterNodes nodes) : IMembership
     public async Task DeleteMembershipTableEntries(string clusterId)
     {
         var cluster = nodes.Of(clusterId);
-        try
-        {
-            await new TableWriter(cluster).DeleteAsync(new TableReader(cluster), _ => true).ConfigureAwait(false);
-        }
-        catch (ZooKeeperException e) when (e.Error == ZooKeeperError.NoNode)
-        {
-            // There never was such a cluster.
-        }
+        await new TableWriter(cluster).DeleteAsync(new TableReader(cluster), _ => true)
+            .IgnoringAsync(ZooKeeperError.NoNode).ConfigureAwait(false); // there never was such a cluster
     }
 
     /// <returns>Null for what is no version of a node, and so matches none.</returns>
