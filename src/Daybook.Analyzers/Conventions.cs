@@ -61,21 +61,13 @@ internal sealed class Conventions
         type is INamedTypeSymbol { TypeKind: TypeKind.Class or TypeKind.Struct, IsAbstract: false, SpecialType: SpecialType.None,
             IsAnonymousType: false }
         && NameOf(type) is null && !SymbolEqualityComparer.Default.Equals(type, _eventData)
-        && !Symbols.In(_compilation.Assembly.GlobalNamespace).Any(other => NameOf(other) is not null && IsBase(type, other));
-
-    private static bool IsBase(ITypeSymbol type, INamedTypeSymbol other)
-    {
-        var above = other.BaseType;
-        while (above is not null && !SymbolEqualityComparer.Default.Equals(above, type))
-            above = above.BaseType;
-        return above is not null;
-    }
+        && !Symbols.In(_compilation.Assembly.GlobalNamespace).Any(other => NameOf(other) is not null && Symbols.IsBase(type, other));
 
     private static bool HasFormOfFold(IMethodSymbol method) =>
         method is { Name: "Create", IsStatic: true } or { Name: "Apply", IsStatic: false }
         && method is { DeclaredAccessibility: Accessibility.Public, IsGenericMethod: false, Parameters.Length: 1 }
         && (SymbolEqualityComparer.Default.Equals(method.ReturnType, method.ContainingType)
-            || (method.ReturnType is INamedTypeSymbol made && IsBase(method.ContainingType, made)));
+            || (method.ReturnType is INamedTypeSymbol made && Symbols.IsBase(method.ContainingType, made)));
 
     /// <summary>The state that a parameter of a handler asks for; null for one that asks for something else.</summary>
     private INamedTypeSymbol? StateOf(IParameterSymbol parameter)

@@ -17,6 +17,9 @@ internal static class Symbols
             yield return t;
     }
 
+    public static bool IsBase(ITypeSymbol type, ITypeSymbol derived) =>
+        Inherited(derived).Skip(1).Contains(type, SymbolEqualityComparer.Default);
+
     /// <summary>What a sequence gives; null for what is none.</summary>
     public static ITypeSymbol? ItemOf(ITypeSymbol type) =>
         (type.OriginalDefinition.SpecialType == SpecialType.System_Collections_Generic_IEnumerable_T ? (INamedTypeSymbol)type

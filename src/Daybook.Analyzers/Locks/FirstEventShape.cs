@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Daybook.Analyzers.Models;
 using Microsoft.CodeAnalysis;
 
 namespace Daybook.Analyzers.Locks;
@@ -17,8 +18,8 @@ internal static class FirstEventShape
 
     private static string Of(ITypeSymbol type, ImmutableStack<ITypeSymbol> outer)
     {
-        if (type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable)
-            return Of(nullable.TypeArguments[0], outer) + "?";
+        if (Symbols.UnderlyingOf(type) is { } underlying)
+            return Of(underlying, outer) + "?";
         if (type is IArrayTypeSymbol array)
             return $"[{Of(array.ElementType, outer)}]";
         if (type.SpecialType == SpecialType.System_String || type.TypeKind == TypeKind.Enum
@@ -38,7 +39,7 @@ internal static class FirstEventShape
 
     private static bool IsStored(IPropertySymbol property) =>
         property is { IsStatic: false, IsIndexer: false, DeclaredAccessibility: Accessibility.Public, GetMethod: not null }
-        && !property.GetAttributes().Any(attribute => attribute.AttributeClass?.Name == "JsonIgnoreAttribute");
+        && !property.Has("JsonIgnoreAttribute");
 
     private static string NameOf(IPropertySymbol property) =>
         property.GetAttributes().FirstOrDefault(
@@ -47,6 +48,5 @@ internal static class FirstEventShape
 
     /// <summary>Whether the members of a type are what is stored of it: not where a converter writes it,
     /// as for the types of the framework.</summary>
-    private static bool HasMembers(ITypeSymbol type) => !$"{type.ContainingNamespace}.".StartsWith("System.", StringComparison.Ordinal)
-        && !type.GetAttributes().Any(attribute => attribute.AttributeClass?.Name == "JsonConverterAttribute");
+    private static bool HasMembers(ITypeSymbol type) => !PlainTypes.IsOfFramework(type) && !type.Has("JsonConverterAttribute");
 }

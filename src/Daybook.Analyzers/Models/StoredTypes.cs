@@ -86,9 +86,8 @@ internal sealed class StoredTypes(Findings findings, Compilation compilation)
         return type.IsAbstract;
     }
 
-    private bool HasDerived(INamedTypeSymbol type) => Symbols.In(compilation.Assembly.GlobalNamespace)
-        .Any(other => !other.IsAbstract && Symbols.Inherited(other).Skip(1)
-            .Any(above => SymbolEqualityComparer.Default.Equals(above, type)));
+    private bool HasDerived(INamedTypeSymbol type) =>
+        Symbols.In(compilation.Assembly.GlobalNamespace).Any(other => !other.IsAbstract && Symbols.IsBase(type, other));
 
     private void Members(INamedTypeSymbol type)
     {

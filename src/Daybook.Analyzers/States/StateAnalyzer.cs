@@ -36,7 +36,7 @@ internal sealed class StateAnalyzer : DiagnosticAnalyzer
     /// <summary>Whether the property holds a value: one that computes it has no field, and is not stored.</summary>
     private static bool IsStored(IPropertySymbol property) =>
         property is { IsStatic: false, DeclaredAccessibility: Accessibility.Public, IsIndexer: false }
-        && !property.GetAttributes().Any(attribute => attribute.AttributeClass?.Name == "JsonIgnoreAttribute")
+        && !property.Has("JsonIgnoreAttribute")
         && property.ContainingType.GetMembers().OfType<IFieldSymbol>()
             .Any(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
 

@@ -22,7 +22,7 @@ internal sealed class SqliteReadModel<TDocument>(SqliteDatabase database, Sqlite
         ArgumentNullException.ThrowIfNull(keys);
         cancellationToken.ThrowIfCancellationRequested();
         await CreateTableAsync(cancellationToken).ConfigureAwait(false);
-        var session = Rent();
+        var session = Translated(database, static source => source.Rent());
         SqliteStatement? read = null;
         try
         {
@@ -46,12 +46,12 @@ internal sealed class SqliteReadModel<TDocument>(SqliteDatabase database, Sqlite
     {
         WellFormed.Check(from ?? "", "The first key of a query");
         await CreateTableAsync(cancellationToken).ConfigureAwait(false);
-        var session = Rent();
+        var session = Translated(database, static source => source.Rent());
         SqliteStatement? read = null;
         try
         {
-            read = Prepare(session, from, descending, limit);
-            while (Step(read))
+            read = Translated(session, reader => Prepare(reader, from, descending, limit));
+            while (Translated(read, static statement => statement.Step()))
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var key = read.Text(0);
@@ -81,35 +81,17 @@ internal sealed class SqliteReadModel<TDocument>(SqliteDatabase database, Sqlite
     private SqliteStatement Prepare(SqliteSession session, string? from, bool descending, int limit)
     {
         var where = from is null ? "" : descending ? "WHERE key <= ?1" : "WHERE key >= ?1";
-        try
-        {
-            var read = session[$"SELECT key, document, checksum FROM {_table} {where} ORDER BY " +
-                $"key {(descending ? "DESC" : "ASC")} LIMIT ?2"].Bind(2, Math.Max(0, limit));
-            return from is null ? read : read.Bind(1, from);
-        }
-        catch (SqliteException error)
-        {
-            throw SqliteErrors.From(error, database.Path);
-        }
+        var read = session[$"SELECT key, document, checksum FROM {_table} {where} ORDER BY key {(descending ? "DESC" : "ASC")} LIMIT ?2"]
+            .Bind(2, Math.Max(0, limit));
+        return from is null ? read : read.Bind(1, from);
     }
 
-    private bool Step(SqliteStatement read)
+    /// <summary>Runs a call and translates SQLite's errors; an iterator cannot catch them around its <c>yield</c>.</summary>
+    private TResult Translated<T, TResult>(T target, Func<T, TResult> call)
     {
         try
         {
-            return read.Step();
-        }
-        catch (SqliteException error)
-        {
-            throw SqliteErrors.From(error, database.Path);
-        }
-    }
-
-    private SqliteSession Rent()
-    {
-        try
-        {
-            return database.Rent();
+            return call(target);
         }
         catch (SqliteException error)
         {

@@ -5,22 +5,13 @@ namespace Daybook.Embedded.Sqlite;
 /// <summary>Something to be done in a write transaction, alone or with others. May be run again after a rollback.</summary>
 internal abstract class SqliteWork
 {
-    private int _state;
-
-    private enum State
-    {
-        Waiting,
-        Taken,
-        Cancelled,
-    }
+    private bool _hasLeftQueue;
 
     /// <summary>Its turn has come: from here on it cannot be cancelled. False when it was before.</summary>
-    internal bool TryTake() => Leave(State.Taken);
+    internal bool TryTake() => TryLeave();
 
     /// <summary>Takes it out of the queue; false when its turn has come already.</summary>
-    internal bool TryCancel() => Leave(State.Cancelled);
-
-    internal abstract bool IsDone { get; }
+    internal bool TryCancel() => TryLeave();
 
     internal abstract void Execute(SqliteTransactionScope scope);
 
@@ -28,7 +19,7 @@ internal abstract class SqliteWork
 
     internal abstract void Fail(Exception error);
 
-    private bool Leave(State state) => Interlocked.CompareExchange(ref _state, (int)state, (int)State.Waiting) == (int)State.Waiting;
+    private bool TryLeave() => !Interlocked.Exchange(ref _hasLeftQueue, true);
 }
 
 /// <summary>Work that gives a result, published after the commit.</summary>
@@ -39,7 +30,7 @@ internal sealed class SqliteWork<TResult>(Func<SqliteTransactionScope, TResult> 
 
     internal Task<TResult> Completion => _completion.Task;
 
-    internal override bool IsDone => _completion.IsSettled;
+    internal bool IsDone => _completion.IsSettled;
 
     internal override void Execute(SqliteTransactionScope scope) => _result = execute(scope);
 

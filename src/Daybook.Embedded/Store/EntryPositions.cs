@@ -12,8 +12,6 @@ internal sealed class EntryPositions
     private EntryPosition[][] _chunks = [];
     private int _count;
 
-    public int Count => _count;
-
     public EntryPosition this[int index] => Volatile.Read(ref _chunks)[index / ChunkSize][index % ChunkSize];
 
     public void Add(EntryPosition position)

@@ -14,26 +14,22 @@ namespace Daybook.Postgres.Builds;
 internal sealed record BuildRow(BuildKey Key, string Kind, BuildState State, bool SwitchesAlone, bool IsCurrent, long Shown)
 {
     /// <summary>All builds, ordered by name, version and number.</summary>
-    internal static async Task<List<BuildRow>> ReadAsync(NpgsqlConnection connection, SchemaName schema,
-        CancellationToken cancellationToken, string? projection = null)
-    {
-        await using var command = connection.Command(
+    internal static Task<List<BuildRow>> ReadAsync(NpgsqlConnection connection, SchemaName schema,
+        CancellationToken cancellationToken, string? projection = null) =>
+        connection.QueryAsync(
             $"""
             select b.projection, b.version, b.build, b.state, b.sample, b.switch_alone, b.build = p.build, b.shown, p.kind
             from {schema}.builds b join {schema}.projections p on p.name = b.projection and p.version = b.version
             where $1 = '' or b.projection = $1 order by 1, 2, 3
             """,
-            projection ?? "");
-        await using var rows = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-        var builds = new List<BuildRow>();
-        while (await rows.ReadAsync(cancellationToken).ConfigureAwait(false))
-        {
-            var state = Enum.Parse<BuildState>(rows.GetString(3), ignoreCase: true);
-            var id = new ProjectionId(rows.GetString(0), rows.GetInt32(1));
-            var key = new BuildKey(id, rows.GetInt32(2), state == BuildState.Shadow ? rows.GetInt32(4) : null);
-            builds.Add(new BuildRow(key, rows.GetString(8), state, rows.GetBoolean(5), rows.GetBoolean(6), rows.GetInt64(7)));
-        }
-        return builds;
+            Of, cancellationToken, projection ?? "");
+
+    private static BuildRow Of(NpgsqlDataReader row)
+    {
+        var state = Enum.Parse<BuildState>(row.GetString(3), ignoreCase: true);
+        var id = new ProjectionId(row.GetString(0), row.GetInt32(1));
+        var key = new BuildKey(id, row.GetInt32(2), state == BuildState.Shadow ? row.GetInt32(4) : null);
+        return new BuildRow(key, row.GetString(8), state, row.GetBoolean(5), row.GetBoolean(6), row.GetInt64(7));
     }
 }
 

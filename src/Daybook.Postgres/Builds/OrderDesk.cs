@@ -57,17 +57,9 @@ internal sealed class OrderDesk(SchemaName schema, ProjectionHost host)
         }
     }
 
-    private async Task<List<Order>> PendingAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
-    {
-        await using var command = connection.Command(
-            $"select number, verb, projection, version, build, partition, position from {schema}.orders where done_at is null order by " +
-            "number");
-        await using var rows = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-        var orders = new List<Order>();
-        while (await rows.ReadAsync(cancellationToken).ConfigureAwait(false))
-            orders.Add(new Order(rows.GetInt64(0), rows.GetString(1), new ProjectionId(rows.GetString(2), rows.GetInt32(3)),
-                rows.GetInt32(4),
-                new PartitionId(rows.GetInt32(5)), rows.IsDBNull(6) ? null : rows.GetInt64(6)));
-        return orders;
-    }
+    private Task<List<Order>> PendingAsync(NpgsqlConnection connection, CancellationToken cancellationToken) => connection.QueryAsync(
+        $"select number, verb, projection, version, build, partition, position from {schema}.orders where done_at is null order by number",
+        row => new Order(row.GetInt64(0), row.GetString(1), new ProjectionId(row.GetString(2), row.GetInt32(3)), row.GetInt32(4),
+            new PartitionId(row.GetInt32(5)), row.IsDBNull(6) ? null : row.GetInt64(6)),
+        cancellationToken);
 }

@@ -48,8 +48,6 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget
     /// <summary>The view that readers of the version read; it shows the current build.</summary>
     internal string View { get; }
 
-    internal PostgresDatabase Database => _database;
-
     public async ValueTask CreateAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
         await connection.ExecuteAsync(

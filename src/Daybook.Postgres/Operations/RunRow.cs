@@ -30,27 +30,24 @@ internal sealed record RunRow(
 
     internal Position Position => new(Partition, new JournalOffset(ParkedAt ?? Checkpoint));
 
-    internal static async Task<List<RunRow>> ReadAsync(NpgsqlConnection connection, SchemaName schema, string projection,
-        CancellationToken cancellationToken)
-    {
-        await using var command = connection.Command(
+    internal static Task<List<RunRow>> ReadAsync(NpgsqlConnection connection, SchemaName schema, string projection,
+        CancellationToken cancellationToken) =>
+        connection.QueryAsync(
             $"""
-            select c.version, c.build, c.partition, c.next_offset, coalesce(greatest(r.head, c.next_offset), c.next_offset), r.state, r.error, r.parked_at, r.parked_event,
-                (select count(*) from {schema}.skips s where s.projection = c.projection and s.version = c.version and s.build = c.build and s.partition = c.partition)::integer,
+            select c.version, c.build, c.partition, c.next_offset, coalesce(greatest(r.head, c.next_offset), c.next_offset),
+                r.state, r.error, r.parked_at, r.parked_event,
+                (select count(*) from {schema}.skips s
+                    where s.projection = c.projection and s.version = c.version and s.build = c.build
+                        and s.partition = c.partition)::integer,
                 r.node, coalesce(extract(epoch from now() - r.seen_at), 0)::double precision
             from {schema}.checkpoints c left join {schema}.runs r using (projection, version, build, partition)
             where projection = $1 order by 1, 2, 3
             """,
-            projection);
-        await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-        var runs = new List<RunRow>();
-        while (await row.ReadAsync(cancellationToken).ConfigureAwait(false))
-            runs.Add(new RunRow(
+            row => new RunRow(
                 (new ProjectionId(projection, row.GetInt32(0)), row.GetInt32(1)), new PartitionId(row.GetInt32(2)), row.GetInt64(3),
                 row.GetInt64(4), Text(row, 5), Text(row, 6),
-                row.IsDBNull(7) ? null : row.GetInt64(7), Text(row, 8), row.GetInt32(9), Text(row, 10), row.GetDouble(11)));
-        return runs;
-    }
+                row.IsDBNull(7) ? null : row.GetInt64(7), Text(row, 8), row.GetInt32(9), Text(row, 10), row.GetDouble(11)),
+            cancellationToken, projection);
 
     internal bool IsOf(BuildKey build) => Build == (build.Projection, build.Number);
 

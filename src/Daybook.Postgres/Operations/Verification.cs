@@ -88,17 +88,9 @@ internal static class Verification
         return false;
     }
 
-    private static async Task<List<(int Partition, long Offset)>> CheckpointsAsync(
-        OperationContext context, NpgsqlConnection snapshot, BuildKey build, CancellationToken cancellationToken)
-    {
-        await using var command = snapshot.Command(
-            $"select partition, next_offset from {context.Schema}.checkpoints where projection = $1 and version = $2 and build = $3 " +
-            "order by 1",
-            build.Projection.Name, build.Projection.Version, build.Number);
-        await using var rows = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-        var checkpoints = new List<(int, long)>();
-        while (await rows.ReadAsync(cancellationToken).ConfigureAwait(false))
-            checkpoints.Add((rows.GetInt32(0), rows.GetInt64(1)));
-        return checkpoints;
-    }
+    private static Task<List<(int Partition, long Offset)>> CheckpointsAsync(
+        OperationContext context, NpgsqlConnection snapshot, BuildKey build, CancellationToken cancellationToken) => snapshot.QueryAsync(
+        $"select partition, next_offset from {context.Schema}.checkpoints where projection = $1 and version = $2 and build = $3 order by 1",
+        row => (row.GetInt32(0), row.GetInt64(1)),
+        cancellationToken, build.Projection.Name, build.Projection.Version, build.Number);
 }

@@ -15,10 +15,6 @@ internal sealed class RawPartitionFold(ProjectionId projection,
 
     public void Plan(ProjectionBatch batch, JournalOffset from) => _batch = batch.From(from);
 
-    public NpgsqlBatchCommand? Load() => null;
-
-    public ValueTask LoadedAsync(NpgsqlDataReader rows, CancellationToken cancellationToken) => ValueTask.CompletedTask;
-
     public async ValueTask FoldAsync(NpgsqlTransaction transaction, CancellationToken cancellationToken)
     {
         if (_batch is not { Events.Count: > 0 } batch)

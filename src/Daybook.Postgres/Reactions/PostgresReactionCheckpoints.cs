@@ -23,16 +23,12 @@ internal sealed class PostgresReactionCheckpoints(PostgresDatabase database, str
         try
         {
             await using var connection = await database.OpenExistingAsync(cancellationToken).ConfigureAwait(false);
-            await using var command = connection.Command(
+            return await connection.QueryAsync(
                 $"select projection, partition, next_offset from {database.Schema}.checkpoints where starts_with(projection, $1) and " +
                 "coalesce(book, $2) = $2",
-                ProjectionId.ReactionPrefix, database.Book ?? "");
-            await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-            var found = new List<ReactionProgress>();
-            while (await row.ReadAsync(cancellationToken).ConfigureAwait(false))
-                found.Add(new ReactionProgress(row.GetString(0),
-                    new Position(new PartitionId(row.GetInt32(1)), new JournalOffset(row.GetInt64(2)))));
-            return found;
+                row => new ReactionProgress(
+                    row.GetString(0), new Position(new PartitionId(row.GetInt32(1)), new JournalOffset(row.GetInt64(2)))),
+                cancellationToken, ProjectionId.ReactionPrefix, database.Book ?? "").ConfigureAwait(false);
         }
         catch (Exception error) when (!ReferenceEquals(database.Meaning(error), error))
         {

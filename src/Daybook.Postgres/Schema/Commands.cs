@@ -25,6 +25,18 @@ internal static class Commands
         }
     }
 
+    /// <summary>All rows of a query, each converted by <paramref name="read"/>.</summary>
+    internal static async Task<List<T>> QueryAsync<T>(this NpgsqlConnection connection, string sql, Func<NpgsqlDataReader, T> read,
+        CancellationToken cancellationToken, params object[] parameters)
+    {
+        await using var command = connection.Command(sql, parameters);
+        await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        var rows = new List<T>();
+        while (await row.ReadAsync(cancellationToken).ConfigureAwait(false))
+            rows.Add(read(row));
+        return rows;
+    }
+
     /// <summary>Takes an advisory lock until the end of the transaction; its key is a hash of the name.</summary>
     internal static Task LockAsync(this NpgsqlConnection connection, string name, CancellationToken cancellationToken) =>
         connection.ExecuteAsync("select pg_advisory_xact_lock(hashtextextended($1, 0))", cancellationToken, name);

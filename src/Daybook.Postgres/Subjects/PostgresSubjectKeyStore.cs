@@ -70,14 +70,14 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default) =>
         await RunAsync(
-            connection => ReadAsync(connection.Command($"{Select} where subject > $1 order by subject limit {Listed}", after),
-                cancellationToken), cancellationToken)
+            connection => connection.QueryAsync(
+                $"{Select} where subject > $1 order by subject limit {Listed}", KeyOf, cancellationToken, after), cancellationToken)
             .ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<SubjectKey>> ForgottenAsync(int after, CancellationToken cancellationToken = default) =>
         await RunAsync(
-            connection => ReadAsync(connection.Command($"{Select} where number > $1 order by number", (long)after), cancellationToken),
+            connection => connection.QueryAsync($"{Select} where number > $1 order by number", KeyOf, cancellationToken, (long)after),
             cancellationToken)
             .ConfigureAwait(false);
 
@@ -100,7 +100,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     }
 
     /// <summary>Commits a change durably, on synchronous standbys too, and returns what the subjects have then.</summary>
-    private Task<IReadOnlyList<SubjectKey>> WriteAsync(
+    private Task<List<SubjectKey>> WriteAsync(
         string[] subjects, Func<NpgsqlConnection, Task> write, CancellationToken cancellationToken) => RunAsync(
         async connection =>
         {
@@ -116,22 +116,13 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         },
         cancellationToken);
 
-    private Task<IReadOnlyList<SubjectKey>> FindAsync(NpgsqlConnection connection, string[] subjects,
+    private Task<List<SubjectKey>> FindAsync(NpgsqlConnection connection, string[] subjects,
         CancellationToken cancellationToken) =>
-        ReadAsync(connection.Command($"{Select} where subject = any($1)", (object)subjects), cancellationToken);
+        connection.QueryAsync($"{Select} where subject = any($1)", KeyOf, cancellationToken, (object)subjects);
 
-    private static async Task<IReadOnlyList<SubjectKey>> ReadAsync(NpgsqlCommand command, CancellationToken cancellationToken)
-    {
-        await using var ending = command.ConfigureAwait(false);
-        var reader = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
-        await using var closing = reader.ConfigureAwait(false);
-        var keys = new List<SubjectKey>();
-        while (await reader.ReadAsync(cancellationToken).ConfigureAwait(false))
-            keys.Add(reader.IsDBNull(2)
-                ? new SubjectKey(reader.GetString(0), reader.GetFieldValue<byte[]>(1))
-                : new SubjectKey(reader.GetString(0), default, new DateTimeOffset(reader.GetInt64(2), TimeSpan.Zero)));
-        return keys;
-    }
+    private static SubjectKey KeyOf(NpgsqlDataReader row) => row.IsDBNull(2)
+        ? new SubjectKey(row.GetString(0), row.GetFieldValue<byte[]>(1))
+        : new SubjectKey(row.GetString(0), default, new DateTimeOffset(row.GetInt64(2), TimeSpan.Zero));
 
     private async Task<T> RunAsync<T>(Func<NpgsqlConnection, Task<T>> run, CancellationToken cancellationToken)
     {

@@ -35,10 +35,6 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
         }
     }
 
-    public NpgsqlBatchCommand? Load() => null;
-
-    public ValueTask LoadedAsync(NpgsqlDataReader rows, CancellationToken cancellationToken) => ValueTask.CompletedTask;
-
     public ValueTask FoldAsync(NpgsqlTransaction transaction, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     public IEnumerable<NpgsqlBatchCommand> Writes()

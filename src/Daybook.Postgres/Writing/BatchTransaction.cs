@@ -122,18 +122,12 @@ internal sealed class BatchTransaction(PostgresDatabase database, BuildKey build
         }
         catch (PostgresException refused) when (PostgresErrors.IsBadValue(refused))
         {
-            await RollBackAsync(connection).ConfigureAwait(false);
+            await connection.ExecuteAsync("rollback", CancellationToken.None).ConfigureAwait(false);
             if (work.Fold.TakeApart())
                 return false;
             if (await work.Fold.BlameAsync(connection, refused, CancellationToken.None).ConfigureAwait(false) is { } poison)
                 throw poison;
             throw;
         }
-    }
-
-    private static async ValueTask RollBackAsync(NpgsqlConnection connection)
-    {
-        await using var rollback = new NpgsqlCommand("rollback", connection);
-        await rollback.ExecuteNonQueryAsync().ConfigureAwait(false);
     }
 }

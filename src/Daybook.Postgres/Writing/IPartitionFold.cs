@@ -17,10 +17,10 @@ internal interface IPartitionFold
     void Plan(ProjectionBatch batch, JournalOffset from);
 
     /// <summary>A command that loads what the batch changes; null when there is nothing to load.</summary>
-    NpgsqlBatchCommand? Load();
+    NpgsqlBatchCommand? Load() => null;
 
     /// <summary>Reads the rows of <see cref="Load"/>.</summary>
-    ValueTask LoadedAsync(NpgsqlDataReader rows, CancellationToken cancellationToken);
+    ValueTask LoadedAsync(NpgsqlDataReader rows, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     /// <summary>Applies the planned events.</summary>
     /// <param name="transaction">The transaction, for code that writes by itself; it must not end it.</param>
