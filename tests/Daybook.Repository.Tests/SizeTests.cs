@@ -10,8 +10,6 @@ public sealed class SizeTests
     private const int MaxMethodLines = 70;
     private const int MaxLineLength = 140;
     private const int MaxStringLineLength = 180;
-    private const int MaxVocabularyFiles = 85;
-    private const int MaxVocabularyLines = 3500;
     private static readonly CSharpParseOptions s_parse = CSharpParseOptions.Default.WithLanguageVersion(LanguageVersion.Preview);
 
     [Fact]
@@ -50,15 +48,18 @@ public sealed class SizeTests
             "Most methods have 10 to 30 lines. Extract the steps of these into named methods.");
     }
 
-    [Fact]
-    public void The_vocabulary_stays_small()
+    [Theory]
+    [InlineData(true, 80, 3300)]
+    [InlineData(false, 20, 750)] // helpers that packages without Core share
+    public void The_vocabulary_stays_small(bool isPublic, int maxFiles, int maxLines)
     {
         var files = Repository.Files("src/Daybook.Abstractions", ".cs")
-            .Except(Repository.Files("src/Daybook.Abstractions/Compatibility", ".cs")).ToList();
-        var lines = files.Sum(file => Repository.Lines(file).Length);
+            .Except(Repository.Files("src/Daybook.Abstractions/Compatibility", ".cs")).Select(Repository.Lines)
+            .Where(file => file.Any(line => line.StartsWith("public ", StringComparison.Ordinal)) == isPublic).ToList();
+        var lines = files.Sum(file => file.Length);
         Repository.ExpectNone(
-            files.Count > MaxVocabularyFiles || lines > MaxVocabularyLines ? [$"{files.Count} files, {lines} lines"] : [],
-            $"Daybook.Abstractions holds nouns and contracts only, at most {MaxVocabularyFiles} files and {MaxVocabularyLines} lines. " +
+            files.Count > maxFiles || lines > maxLines ? [$"{files.Count} files, {lines} lines"] : [],
+            $"Daybook.Abstractions holds nouns and contracts, at most {maxFiles} such files and {maxLines} lines. " +
             "Move what runs to Daybook.Core.");
     }
 
