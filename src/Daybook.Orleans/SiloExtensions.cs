@@ -5,7 +5,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 using Orleans.Metadata;
 
@@ -39,9 +38,7 @@ public static class SiloExtensions
 
     private static void AddTo(IServiceCollection services, DaybookBuilder book)
     {
-        services.AddSingleton(provider => new SiloPartitions(
-            provider.GetRequiredService<IBookHost>(), book.Setup.Options.Partitions, book.Scheduler,
-            provider.GetRequiredService<TimeProvider>()));
+        services.AddSingleton(provider => Create<SiloPartitions>(provider, book.Setup.Options.Partitions, book.Scheduler));
         services.AddSingleton<SendLog>();
         services.AddSingleton(provider => new GrainNetwork(
             provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),
@@ -53,23 +50,15 @@ public static class SiloExtensions
         services.AddSingleton<SiloCache>();
         services.AddGrainService<CacheService>();
         services.AddSingleton<RemoteSilos>();
-        services.AddSingleton(provider => new SiloNetwork(provider.GetRequiredService<GrainNetwork>(),
-            provider.GetRequiredService<SiloPartitions>(), provider.GetRequiredService<RemoteSilos>(), book.Scheduler));
-        services.AddSingleton(provider => new MoveRehearsal(
-            provider.GetRequiredService<IGrainFactory>(), provider.GetRequiredService<BookSilos>(),
-            provider.GetRequiredService<SiloPartitions>(), book.Scheduler, provider.GetRequiredService<TimeProvider>()));
+        services.AddSingleton(provider => Create<SiloNetwork>(provider, book.Scheduler));
+        services.AddSingleton(provider => Create<MoveRehearsal>(provider, book.Scheduler));
         services.AddGrainService<PartitionService>();
         services.AddPlacementDirector<PartitionPlacement, PartitionDirector>();
         AddDirectory(services);
         // each class of grains has its own category
         services.AddPlacementDirector<AggregatePlacement, AggregateDirector>(ServiceLifetime.Transient);
-        services.TryAddEnumerable(
-            ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, PartitionKeeper>(provider => new PartitionKeeper(
-            provider.GetRequiredService<SiloPartitions>(), provider.GetRequiredService<IGrainFactory>(),
-            provider.GetRequiredService<IClusterMembershipService>(),
-            provider.GetRequiredService<BookSilos>(), provider.GetRequiredService<RemoteSilos>(),
-            provider.GetRequiredService<MoveRehearsal>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<ILogger<PartitionKeeper>>())));
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, PartitionKeeper>(
+            provider => Create<PartitionKeeper>(provider, book.Scheduler)));
         StartBookFirst(services);
     }
 
@@ -100,6 +89,8 @@ public static class SiloExtensions
         services.Remove(book);
         services.Insert(0, book);
     }
+
+    private static T Create<T>(IServiceProvider services, params object[] more) => ActivatorUtilities.CreateInstance<T>(services, more);
 
     private static T ServiceOf<T>(IServiceProvider? services)
         where T : class =>

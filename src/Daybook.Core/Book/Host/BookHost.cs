@@ -6,7 +6,7 @@ namespace Daybook;
 /// The <see cref="IDaybook"/> that a container injects. It exists before the book does, so each call first waits for
 /// <see cref="ConnectedAsync"/>.
 /// </summary>
-internal abstract class BookHost : IDaybook, IBookHost, IReadModelSource
+internal abstract class BookHost : IDaybook, IBookHost
 {
     private volatile BookClient? _client;
 

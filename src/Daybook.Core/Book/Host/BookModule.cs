@@ -11,7 +11,7 @@ namespace Daybook;
 /// derived class loads the code and supplies the container; <see cref="ModuleHost{TModule}"/> calls the rest.
 /// </summary>
 [RequiresUnreferencedCode(TypeReflection.Needed), RequiresDynamicCode(TypeReflection.Needed)]
-internal abstract class BookModule : IReadModelSource, IAsyncDisposable
+internal abstract class BookModule : IAsyncDisposable
 {
     private readonly ModuleRegistrations _registrations = new();
     private readonly Dictionary<Type, HandlerQuarantine> _handlers = [];
@@ -23,7 +23,7 @@ internal abstract class BookModule : IReadModelSource, IAsyncDisposable
     protected BookModule(string name, int maxFailures)
     {
         (Name, _maxFailures) = (name, maxFailures);
-        _registrations.Services.AddSingleton<IReadModelSource>(this);
+        _registrations.Services.AddSingleton<Func<ReadModels>>(() => ReadModels);
     }
 
     public string Name { get; }
@@ -41,7 +41,7 @@ internal abstract class BookModule : IReadModelSource, IAsyncDisposable
     /// <summary>The models that it has been part of. Commands may still be running on them.</summary>
     public List<WeakReference<BookModel>> Models { get; } = [];
 
-    ReadModels IReadModelSource.ReadModels => _projections?.Models
+    private ReadModels ReadModels => _projections?.Models
         ?? throw new DaybookException(ErrorCode.Closed, $"The read models of the plugin '{Name}' are not open.");
 
     /// <summary>Receives its registrations.</summary>

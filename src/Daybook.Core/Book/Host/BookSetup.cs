@@ -111,11 +111,10 @@ internal sealed class BookSetup(DaybookBuilder builder)
         services.TryAddSingleton(TimeProvider.System);
         services.AddKeyedSingleton(key, (provider, _) =>
             create(provider, provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILoggerFactory>()));
-        services.AddKeyedSingleton(key, (_, _) => builder.BuildModel());
         services.AddKeyedSingleton(key, (_, _) => BuildCatalog());
         Add<IBookHost>(host => host);
         Add<IDaybook>(host => host);
-        Add<IReadModelSource>(host => host);
+        Add<Func<ReadModels>>(host => () => host.ReadModels);
         Add(host => host.Streams);
         Add<IProjections>(host => new RoutedProjections(host));
         builder.Projections.Services.ForEach(add => add(services, key));

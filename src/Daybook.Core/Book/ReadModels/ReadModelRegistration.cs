@@ -11,5 +11,5 @@ internal static class ReadModelRegistration
     public static void Add<TDocument>(IServiceCollection services, string? key = null)
         where TDocument : class =>
         services.AddKeyedSingleton<IReadModel<TDocument>>(
-            key, (provider, _) => new InjectedReadModel<TDocument>(provider.GetRequiredKeyedService<IReadModelSource>(key)));
+            key, (provider, _) => new InjectedReadModel<TDocument>(provider.GetRequiredKeyedService<Func<ReadModels>>(key)));
 }
