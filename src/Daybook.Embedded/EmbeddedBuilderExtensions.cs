@@ -43,7 +43,7 @@ public static class EmbeddedBuilderExtensions
         var options = new SqliteProjectionOptions { Path = Path.GetFullPath(path) };
         return builder.UseProjectionSink(async token =>
         {
-            var sink = new SqliteProjections(options with { Scheduler = builder.Scheduler, Json = builder.DocumentJson });
+            var sink = new SqliteProjections(options with { Scheduler = builder.Scheduler, Json = builder.Setup.DocumentJson });
             try
             {
                 await sink.OpenAsync(token).ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Text.Json;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Projections;
@@ -25,6 +26,9 @@ internal sealed class BookSetup(DaybookBuilder builder)
 
     /// <summary>Whether a store was chosen for the read models.</summary>
     public bool HasProjectionSink => builder.HasProjectionSink;
+
+    /// <inheritdoc cref="DaybookBuilder.DocumentJson"/>
+    public JsonSerializerOptions DocumentJson => builder.DocumentJson;
 
     /// <summary>Puts tiers under the ledgers; null for none.</summary>
     public TierFactory? Tiers { get; private set; }
