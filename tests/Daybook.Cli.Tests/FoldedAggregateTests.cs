@@ -37,7 +37,7 @@ public sealed class FoldedAggregateTests : IDisposable
         {
             File.Copy(KeysFile, _folder["older.db"]);
             await book.PersonalData.ForgetAsync(new StreamId("patron/1"));
-            await CheckRecords.ChangeAsync(book.Storage.Value!.Coordinator, BookKeys.KeysCheck, _ => null, default); // as after a restore
+            await CheckRecords.Keys.ChangeAsync(book.Storage.Value!.Coordinator, _ => null, default); // as after a restore
         }
         File.Copy(_folder["older.db"], KeysFile, overwrite: true);
         Assert.Contains("\"email\": null", (await ShowAsync("patron/1")).Output, StringComparison.Ordinal);

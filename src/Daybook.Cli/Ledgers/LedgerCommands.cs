@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
-using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Ledgers;
 

@@ -25,7 +25,7 @@ internal static class BookDoctor
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: copies are missing.</exception>
     public static async Task<string> CheckCopiesAsync(StoredBook stores, string root, CancellationToken cancellationToken)
     {
-        var audit = await CopyAudit.RunAsync((ICopyChecker)stores.Ledgers, stores.Coordinator, _ => true, cancellationToken)
+        var audit = await CopyAudit.RunAsync((ICopyChecker)stores.Ledgers, stores, _ => true, cancellationToken)
             .ConfigureAwait(false);
         if (audit.Missing.Count > 0)
             throw new DaybookException(ErrorCode.Unavailable,

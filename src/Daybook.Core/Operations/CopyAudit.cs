@@ -1,5 +1,4 @@
 using System.Globalization;
-using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
 
@@ -32,17 +31,17 @@ internal sealed record CopyAudit(int Ledgers, IReadOnlyList<(LedgerId Ledger, Mi
     {
         if (book.Storage.Value is not { Replicas: ICopyChecker store } storage)
             return null;
-        var owned = book.Partitions.Where(each => each.IsOwned).Select(each => BookKeys.Manifest(each.Partition)).ToHashSet();
-        return owned.Count == 0 ? null : token => RunAsync(store, storage.Coordinator, owned.Contains, token);
+        var owned = book.Partitions.Where(each => each.IsOwned).Select(each => each.Partition).ToHashSet();
+        return owned.Count == 0 ? null : token => RunAsync(store, storage, owned.Contains, token);
     }
 
     /// <summary>Checks the journals and the recovery points of the given partitions.</summary>
     /// <exception cref="DaybookException">A manifest or the metadata of a ledger cannot be read.</exception>
     public static async Task<CopyAudit> RunAsync(
-        ICopyChecker store, ICoordinator coordinator, Func<string, bool> includesManifest, CancellationToken cancellationToken)
+        ICopyChecker store, StoredBook book, Func<PartitionId, bool> includes, CancellationToken cancellationToken)
     {
-        var manifests = await LedgerAudit.ReadManifestsAsync(coordinator, cancellationToken).ConfigureAwait(false);
-        var ledgers = manifests.Where(each => includesManifest(each.Key)).SelectMany(each => NeededOf(each.Value)).ToList();
+        var all = await book.ListLedgersAsync(cancellationToken).ConfigureAwait(false);
+        var ledgers = all.Where(each => includes(each.Partition)).Select(each => each.Ledger).ToList();
         var (missing, isSampled) = (new List<(LedgerId, MissingCopies)>(), false);
         foreach (var some in ledgers.Chunk(AtATime))
         {
@@ -53,6 +52,4 @@ internal sealed record CopyAudit(int Ledgers, IReadOnlyList<(LedgerId Ledger, Mi
         }
         return new CopyAudit(ledgers.Count, missing, isSampled);
     }
-
-    private static IEnumerable<LedgerId> NeededOf(JournalManifest manifest) => manifest.Named.Except(manifest.Truncated ?? []);
 }

@@ -56,7 +56,7 @@ public sealed class LongChainTests
     {
         var log = new LogLines();
         var manifest = Chain(1) with { Earlier = [new ChainPart("1-a", 1, 99_999, default, 0, 0, 0)] };
-        ChainWarning.LogIfLong(log, default, partitions, manifest);
+        ChainWarning.LogIfLong(log, default, partitions, manifest.PagedLength);
         Assert.Equal(warnings, log.Lines.Count(line => line.Contains("has 100000 ledgers", StringComparison.Ordinal)));
     }
 

@@ -69,7 +69,7 @@ public sealed class KeyStoreCheckTests
             await book.PersonalData.ForgetAsync(Shop.Ann);
         }
         if (isRecordDamaged)
-            await CheckRecords.ChangeAsync(_shop.Coordinator, BookKeys.KeysCheck, _ => """{"format":1}"""u8.ToArray(), default);
+            await CheckRecords.Keys.ChangeAsync(_shop.Coordinator, _ => """{"format":1}"""u8.ToArray(), default);
         await using var reopened = await WithOtherKeys.OpenAsync();
         Assert.Null((await reopened.ReadAsync<Customer>("ann")).State?.Name);
         Assert.IsType<Outcome.Rejected>(await reopened.Send(new Rename("ann", "Anna")));

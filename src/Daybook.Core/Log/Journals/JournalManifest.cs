@@ -57,6 +57,9 @@ internal sealed record JournalManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSealed { get; init; }
 
+    /// <summary>The length of a chain that has pages; null for a shorter one.</summary>
+    internal long? PagedLength => Earlier?.Sum(part => part.Count) + Recent.Count;
+
     /// <summary>Every ledger that must exist, or may, in any role.</summary>
     internal IEnumerable<LedgerId> Named =>
         [.. Ledgers.Select(ledger => ledger.Stored), .. Truncated ?? [],

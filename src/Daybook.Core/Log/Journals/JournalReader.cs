@@ -31,6 +31,15 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
         set => Volatile.Write(ref _manifest, value);
     }
 
+    /// <summary>Switches to a manifest that another process has written.</summary>
+    /// <returns>Whether the chain continues in a new ledger.</returns>
+    public bool Follow(ReadOnlySpan<byte> stored)
+    {
+        var (known, now) = (Manifest, JournalManifest.Parse(key, stored));
+        Manifest = now;
+        return now.Recent is [.., var last] && (known.Recent is not [.., var before] || before.Id != last.Id);
+    }
+
     /// <summary>Searches the chain. If a page was replaced meanwhile, it searches the manifest that is known by then.</summary>
     public async ValueTask<T> SearchAsync<TArgument, T>(
         TArgument argument, Func<JournalChain, TArgument, CancellationToken, ValueTask<T>> search, CancellationToken cancellationToken)

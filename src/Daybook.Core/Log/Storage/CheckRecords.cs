@@ -8,9 +8,18 @@ namespace Daybook.Core.Log;
 /// The coordination records that let a book skip a check that it has passed before. They are caches: a record that is missing, damaged or
 /// of another format only makes the check run again. Backups, restores, promotions and re-partitionings must not copy them.
 /// </summary>
-internal static class CheckRecords
+internal sealed class CheckRecords(string key)
 {
     public const int Format = 1;
+
+    /// <summary>The latest keys and erasures of personal data.</summary>
+    public static CheckRecords Keys { get; } = new(BookKeys.KeysCheck);
+
+    /// <summary>The build for which all unique values were backfilled.</summary>
+    public static CheckRecords Unique { get; } = new(BookKeys.UniqueCheck);
+
+    public ValueTask<CoordinationRecord?> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
+        coordinator.ReadAsync(key, cancellationToken);
 
     public static T? Parse<T>(CoordinationRecord? record, JsonTypeInfo<T> type)
         where T : class, ICheckRecord
@@ -28,11 +37,10 @@ internal static class CheckRecords
 
     /// <summary>Changes a record by compare-and-set.</summary>
     /// <param name="coordinator">Where it is.</param>
-    /// <param name="key">Its key.</param>
     /// <param name="change">Gets the record, if any, and returns its new content; null to delete it.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    public static async Task ChangeAsync(
-        ICoordinator coordinator, string key, Func<CoordinationRecord?, byte[]?> change, CancellationToken cancellationToken)
+    public async Task ChangeAsync(
+        ICoordinator coordinator, Func<CoordinationRecord?, byte[]?> change, CancellationToken cancellationToken)
     {
         while (true)
         {

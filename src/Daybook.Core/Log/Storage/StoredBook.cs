@@ -98,6 +98,10 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
     public ValueTask<BookNaming> ReadNamingAsync(CancellationToken cancellationToken) =>
         NamingRecord.FindAsync(Ledgers, Coordinator, cancellationToken);
 
+    /// <summary>A reader of a partition's journal, which knows no ledgers until it is given a manifest.</summary>
+    public JournalReader NewReader(PartitionId partition) =>
+        new(Ledgers, BookKeys.Manifest(partition), new JournalManifest(), new ChainPages(Coordinator, BookKeys.Manifest(partition)));
+
     /// <summary>Null for a partition that never had an owner.</summary>
     public async ValueTask<StoredJournal?> ReadJournalAsync(PartitionId partition, CancellationToken cancellationToken)
     {
@@ -117,6 +121,39 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
                 yield return journal;
         }
     }
+
+    /// <summary>The ledgers of all journals with the offsets of their first records, and the recovery points, which have none.</summary>
+    public async ValueTask<IEnumerable<(PartitionId Partition, LedgerId Ledger, JournalOffset? First)>> ListLedgersAsync(
+        CancellationToken cancellationToken)
+    {
+        var found = new List<(PartitionId, LedgerId, JournalOffset?)>();
+        foreach (var (key, manifest) in await LedgerAudit.ReadManifestsAsync(Coordinator, cancellationToken).ConfigureAwait(false))
+        {
+            found.AddRange(manifest.Ledgers.Select(link => (BookKeys.PartitionOf(key), link.Stored, (JournalOffset?)link.First)));
+            if (manifest.RecoveryPoint is { } point)
+                found.Add((BookKeys.PartitionOf(key), point.Ledger, null));
+        }
+        return found;
+    }
+
+    public ValueTask<ILease> AcquireLeaseAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        Coordinator.AcquireAsync(BookKeys.PartitionLease(partition), cancellationToken);
+
+    /// <summary>The process that holds a partition's lease; null if none does, or the coordinator cannot tell.</summary>
+    public ValueTask<string?> HolderOfAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        Coordinator.HolderOfAsync(BookKeys.PartitionLease(partition), cancellationToken);
+
+    public async ValueTask<IEnumerable<string>> ListSubscriptionsAsync(CancellationToken cancellationToken) =>
+        (await Coordinator.ListAsync(BookKeys.Subscriptions, cancellationToken).ConfigureAwait(false))
+            .Select(key => key[(BookKeys.Subscriptions.Length + 1)..]);
+
+    public ValueTask<CoordinationRecord?> ReadSubscriptionAsync(string name, CancellationToken cancellationToken) =>
+        Coordinator.ReadAsync($"{BookKeys.Subscriptions}/{name}", cancellationToken);
+
+    /// <inheritdoc cref="SettledWrite.PutAsync"/>
+    public ValueTask<CoordinationRecord> WriteSubscriptionAsync(
+        string name, ReadOnlyMemory<byte> value, long? version, CancellationToken cancellationToken) =>
+        Coordinator.PutAsync($"{BookKeys.Subscriptions}/{name}", value, version, cancellationToken);
 
     /// <summary>The record of the plugins that all processes serve; null if there is none.</summary>
     public ValueTask<CoordinationRecord?> ReadPluginsAsync(CancellationToken cancellationToken) =>

@@ -20,12 +20,11 @@ internal sealed record PartsReport(IReadOnlyList<SubscriptionRow> Subscriptions,
     private static async Task<List<SubscriptionRow>> SubscriptionsAsync(RunningBook book, CancellationToken cancellationToken)
     {
         var rows = new List<SubscriptionRow>();
-        if (book.Local is not { Storage.Value.Coordinator: { } coordinator, Client.Partitions: var partitions })
+        if (book.Local is not { Storage.Value: { } stored, Client.Partitions: var partitions })
             return rows;
         var heads = (await book.Watch.LookAsync(cancellationToken).ConfigureAwait(false)).Report.Partitions;
-        foreach (var key in await coordinator.ListAsync(BookKeys.Subscriptions, cancellationToken).ConfigureAwait(false))
+        foreach (var name in await stored.ListSubscriptionsAsync(cancellationToken).ConfigureAwait(false))
         {
-            var name = key[(BookKeys.Subscriptions.Length + 1)..];
             if (await new SubscriptionRecord(partitions, name).ReadAsync(cancellationToken).ConfigureAwait(false) is { } state)
                 rows.Add(new SubscriptionRow(name, state.Members.Count, LagOf(state, heads), state.Parked.Count,
                     state.Parked is [.., var last] ? last.Reason : null));

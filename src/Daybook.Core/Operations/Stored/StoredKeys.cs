@@ -69,7 +69,7 @@ internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, Ke
     private async Task<Dictionary<string, DateTimeOffset>> ErasuresAsync(CancellationToken cancellationToken)
     {
         var erasures = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
-        var record = await book.Coordinator.ReadAsync(BookKeys.KeysCheck, cancellationToken).ConfigureAwait(false);
+        var record = await CheckRecords.Keys.ReadAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var erased in CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses)?.Erased ?? [])
             erasures[erased.Subject] = erased.At;
         var own = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).OwnStreamOf(partition!.Id);

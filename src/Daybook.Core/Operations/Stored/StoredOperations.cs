@@ -20,7 +20,7 @@ internal sealed class StoredOperations(StoredBook book, KeysFile keys, Func<Canc
         for (var i = 0; i < rows.Length; i++)
         {
             var partition = new PartitionId(i);
-            var owner = await book.Coordinator.HolderOfAsync(BookKeys.PartitionLease(partition), cancellationToken).ConfigureAwait(false);
+            var owner = await book.HolderOfAsync(partition, cancellationToken).ConfigureAwait(false);
             rows[i] = ends?[i] is var (journal, next)
                 ? PartitionSummary.Of(
                     i, owner, journal.Epoch.Value, next.Value, JournalReport.Of(journal.Start, journal.RecoveryPoint, journal.Ledgers))

@@ -7,9 +7,9 @@ namespace Daybook.Core.Partition;
 /// Asks how far a journal may be cut: not past what was asked, nor past the newest recovery point, the oldest command that a retry may ask
 /// for, or a transaction whose end is not known. Answered once everything recorded up to then is durable.
 /// </summary>
-internal sealed class TruncationRequest(JournalManifest manifest, JournalOffset before) : Request<TruncationPlan>
+internal sealed class TruncationRequest(IReadOnlyList<JournalLedger> ledgers, JournalOffset before) : Request<TruncationPlan>
 {
-    public JournalManifest Manifest { get; } = manifest;
+    public IReadOnlyList<JournalLedger> Ledgers { get; } = ledgers;
 
     public JournalOffset Before { get; } = before;
 }

@@ -48,7 +48,7 @@ internal readonly record struct OwnedBook(StoredBook Storage, ILease? Lease)
 internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness readiness, Scheduler scheduler, TimeProvider time)
     : IBookOwnership
 {
-    private static readonly string s_firstLease = BookKeys.PartitionLease(new PartitionId(0));
+    private static readonly PartitionId s_first = new(0);
     private static readonly TimeSpan s_askAfter = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan s_askAgainAfter = TimeSpan.FromSeconds(5);
 
@@ -71,7 +71,7 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
         var opened = await storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
         if (_lease is not null && !IsHeld)
             await ReleaseAsync().ConfigureAwait(false);
-        _lease ??= await WaitAsync(opened.Coordinator, cancellationToken).ConfigureAwait(false);
+        _lease ??= await WaitAsync(opened, cancellationToken).ConfigureAwait(false);
         (_elsewhere, Owner) = (null, null);
         return new OwnedBook(opened, _lease);
     }
@@ -88,18 +88,18 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
             await lease.DisposeAsync().ConfigureAwait(false);
     }
 
-    private async ValueTask<ILease> WaitAsync(ICoordinator coordinator, CancellationToken cancellationToken)
+    private async ValueTask<ILease> WaitAsync(StoredBook book, CancellationToken cancellationToken)
     {
         // Later, a holder with the name of this process may be this very request, or another book in the process.
-        var wasHeld = await HolderAsync(coordinator, cancellationToken).ConfigureAwait(false) is not null;
-        var acquiring = coordinator.AcquireAsync(s_firstLease, cancellationToken).AsTask();
+        var wasHeld = await HolderAsync(book, cancellationToken).ConfigureAwait(false) is not null;
+        var acquiring = book.AcquireLeaseAsync(s_first, cancellationToken).AsTask();
         for (var patience = s_askAfter; ; patience = s_askAgainAfter)
         {
             await ((Task)acquiring).WaitAsync(patience, time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (acquiring.IsCompleted) // perhaps only after the time was up
                 return await acquiring.ConfigureAwait(false);
-            var asking = HolderAsync(coordinator, cancellationToken);
+            var asking = HolderAsync(book, cancellationToken);
             if (await Task.WhenAny(acquiring, asking).ConfigureAwait(false) != asking)
                 continue;
             if (await asking.ConfigureAwait(false) is { } holder && (wasHeld || holder != ProcessName.Here))
@@ -109,11 +109,11 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
         }
     }
 
-    private static async Task<string?> HolderAsync(ICoordinator coordinator, CancellationToken cancellationToken)
+    private static async Task<string?> HolderAsync(StoredBook book, CancellationToken cancellationToken)
     {
         try
         {
-            return await coordinator.HolderOfAsync(s_firstLease, cancellationToken).ConfigureAwait(false);
+            return await book.HolderOfAsync(s_first, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is DaybookException or OperationCanceledException)
         {

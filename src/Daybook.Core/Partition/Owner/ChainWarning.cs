@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Partition;
@@ -9,9 +8,9 @@ internal static partial class ChainWarning
     private const long ManyLedgers = 2_000_000;
 
     /// <summary>An owner knows only its own journal, so it assumes that the others are as long.</summary>
-    public static void LogIfLong(ILogger logger, PartitionId partition, int partitions, JournalManifest manifest)
+    public static void LogIfLong(ILogger logger, PartitionId partition, int partitions, long? length)
     {
-        if (manifest.Earlier?.Sum(part => part.Count) + manifest.Recent.Count is { } ledgers && ledgers * partitions >= ManyLedgers)
+        if (length is { } ledgers && ledgers * partitions >= ManyLedgers)
             LogManyLedgers(logger, partition, ledgers);
     }
 

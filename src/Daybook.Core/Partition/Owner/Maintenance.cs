@@ -19,7 +19,7 @@ internal sealed class Maintenance(PartitionContext context)
 
     public void Plan(TruncationRequest request)
     {
-        var start = request.Manifest.LedgerOf(Limit(request)).First;
+        var start = request.Ledgers.Holding(Limit(request)).First;
         context.Outbox.ReplyWhenDurable(request, new TruncationPlan(start, context.Batches.Open.Entry.Next, context.State.Streams.Places));
     }
 
@@ -36,14 +36,14 @@ internal sealed class Maintenance(PartitionContext context)
 
     private JournalOffset Limit(TruncationRequest request)
     {
-        var manifest = request.Manifest;
-        var limit = Math.Min(request.Before.Value, (manifest.RecoveryPoint?.Offset ?? manifest.Start).Value);
+        var limit = request.Before.Value;
         foreach (var (_, at) in context.State.Commands.InOrder().Take(1))
-            limit = Math.Min(limit, FirstOf(manifest, at));
+            limit = Math.Min(limit, FirstOf(request.Ledgers, at));
         foreach (var prepared in context.State.Prepared.Values)
-            limit = Math.Min(limit, FirstOf(manifest, prepared.At));
+            limit = Math.Min(limit, FirstOf(request.Ledgers, prepared.At));
         return new JournalOffset(limit);
     }
 
-    private static long FirstOf(JournalManifest manifest, Location at) => (manifest.Find(at.Ledger)?.First ?? manifest.Start).Value;
+    private static long FirstOf(IReadOnlyList<JournalLedger> ledgers, Location at) =>
+        ledgers[Math.Max(ledgers.IndexOf(at.Ledger), 0)].First.Value;
 }

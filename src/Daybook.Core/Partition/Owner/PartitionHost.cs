@@ -205,7 +205,7 @@ internal sealed partial class PartitionHost(
         _owner = owner;
         owner.Start(); // only now: what it asks may be answered before this line returns, and the answer needs an owner to go to
         LogOwned(id, journal.Epoch, journal.RecoveredNext);
-        ChainWarning.LogIfLong(_logger, id, services.Map.Count, journal.Manifest);
+        ChainWarning.LogIfLong(_logger, id, services.Map.Count, journal.Manifest.PagedLength);
         BookTelemetry.TookOver(id, services.Time.GetElapsedTime(began));
         up(owner);
         _firstOwner.TrySetResult(true);

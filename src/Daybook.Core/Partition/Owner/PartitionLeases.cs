@@ -1,5 +1,4 @@
 using Daybook.Coordination;
-using Daybook.Core.Log;
 
 namespace Daybook.Core.Partition;
 
@@ -11,7 +10,7 @@ internal static class PartitionLeases
     public static async ValueTask<ILease> AcquireAsync(PartitionId partition, OwnedBook owned, CancellationToken cancellationToken) =>
         partition.Value == 0 && owned.Lease is { } lease
             ? new SharedLease(lease)
-            : await owned.Storage.Coordinator.AcquireAsync(BookKeys.PartitionLease(partition), cancellationToken).ConfigureAwait(false);
+            : await owned.Storage.AcquireLeaseAsync(partition, cancellationToken).ConfigureAwait(false);
 
     /// <summary>The book's lease as that of its first partition, whose owner may end many times before the book is released.</summary>
     private sealed class SharedLease(ILease lease) : ILease

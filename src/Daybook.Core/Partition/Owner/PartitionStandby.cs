@@ -20,7 +20,7 @@ internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journ
     private PartitionRecovery _recovery = newRecovery();
 
     /// <summary>What has read the journal; the takeover goes on with it.</summary>
-    public JournalReader Reader { get; private set; } = NewReader(storage, journal);
+    public JournalReader Reader { get; private set; } = storage.NewReader(journal.Partition);
 
     /// <summary>The manifest as it was read last; null when it was not.</summary>
     public CoordinationRecord? Manifest { get; private set; }
@@ -90,7 +90,7 @@ internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journ
         }
         catch (Exception)
         {
-            (Reader, _recovery) = (NewReader(storage, journal), newRecovery());
+            (Reader, _recovery) = (storage.NewReader(journal.Partition), newRecovery());
         }
     }
 
@@ -99,13 +99,6 @@ internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journ
     private async ValueTask<bool> ReadManifestAsync(CancellationToken cancellationToken)
     {
         Manifest = await storage.Coordinator.ReadAsync(journal.Key, cancellationToken).ConfigureAwait(false);
-        if (Manifest is not { } record)
-            return false;
-        var (known, now) = (Reader.Manifest, JournalManifest.Parse(journal.Key, record.Value.Span));
-        Reader.Manifest = now;
-        return now.Recent is [.., var last] && (known.Recent is not [.., var before] || before.Id != last.Id);
+        return Manifest is { } record && Reader.Follow(record.Value.Span);
     }
-
-    private static JournalReader NewReader(StoredBook storage, JournalIdentity journal) =>
-        new(storage.Ledgers, journal.Key, new JournalManifest(), new ChainPages(storage.Coordinator, journal.Key));
 }

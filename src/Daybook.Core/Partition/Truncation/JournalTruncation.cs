@@ -21,7 +21,9 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
         if (before.Value < 0)
             throw new DaybookException(ErrorCode.InvalidArgument, $"Offset {before} is negative; a journal starts at 0.");
         var owner = router.OwnerOf(partition);
-        var request = new TruncationRequest(await owner.Journal.Reader.WholeAsync(cancellationToken).ConfigureAwait(false), before);
+        var journal = await owner.Journal.Reader.WholeAsync(cancellationToken).ConfigureAwait(false);
+        var replayed = journal.RecoveryPoint?.Offset ?? journal.Start;
+        var request = new TruncationRequest(journal.Ledgers, before < replayed ? before : replayed);
         owner.Post(request);
         var plan = await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
         if (plan.Start == owner.Journal.Manifest.Start)

@@ -30,22 +30,22 @@ internal sealed class SubscriptionRecords(Opening<StoredBook> storage, BookClosi
             var opened = await storage.OpenedAsync(token).ConfigureAwait(false);
             if (change is not null)
                 warning.Observe(asked, change.Value.Length);
-            return await ExchangeAsync(opened.Coordinator, $"{BookKeys.Subscriptions}/{asked}", change, token).ConfigureAwait(false);
+            return await ExchangeAsync(opened, asked, change, token).ConfigureAwait(false);
         },
         name, cancellationToken);
 
-    private static async ValueTask<CoordinationRecord?> ExchangeAsync(ICoordinator coordinator, string key, RecordChange? change,
+    private static async ValueTask<CoordinationRecord?> ExchangeAsync(StoredBook book, string name, RecordChange? change,
         CancellationToken cancellationToken)
     {
         try
         {
             if (change is not null)
-                return await coordinator.PutAsync(key, change.Value, change.Version, cancellationToken).ConfigureAwait(false);
+                return await book.WriteSubscriptionAsync(name, change.Value, change.Version, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e is InDoubtException || e.Code == ErrorCode.VersionMismatch)
         {
             // What it holds now shows what became of the change.
         }
-        return await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        return await book.ReadSubscriptionAsync(name, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -116,7 +116,7 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
     {
         await book.Scheduler.YieldAsync().ConfigureAwait(false);
         var coordinator = await book.CoordinatorAsync(closing).ConfigureAwait(false);
-        var record = await coordinator.ReadAsync(BookKeys.KeysCheck, closing).ConfigureAwait(false);
+        var record = await CheckRecords.Keys.ReadAsync(coordinator, closing).ConfigureAwait(false);
         var witnesses = CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses);
         if (witnesses is not null && await witnesses.AreInAsync(keys.Store, closing).WaitAsync(closing).ConfigureAwait(false))
             return true;
@@ -163,8 +163,8 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
             LogErasedAgain(logger, erasures.Length);
         // The claims of unique values depend on a key, which this store may lack.
         var coordinator = await book.CoordinatorAsync(closing).ConfigureAwait(false);
-        await CheckRecords.ChangeAsync(coordinator, BookKeys.UniqueCheck, _ => null, closing).ConfigureAwait(false);
-        await CheckRecords.ChangeAsync(coordinator, BookKeys.KeysCheck, _ => null, closing).ConfigureAwait(false);
+        await CheckRecords.Unique.ChangeAsync(coordinator, _ => null, closing).ConfigureAwait(false);
+        await CheckRecords.Keys.ChangeAsync(coordinator, _ => null, closing).ConfigureAwait(false);
         if (audit.Lost.Count > 0)
             return;
         _witnesses.AllowCreating();

@@ -40,8 +40,8 @@ internal sealed class KeyWitnessWriter(CheckedBook book)
     private async Task<bool> TryWriteAsync(KeyWitnesses changes, CancellationToken cancellationToken)
     {
         byte[]? written = null;
-        await CheckRecords.ChangeAsync(
-            await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false), BookKeys.KeysCheck,
+        await CheckRecords.Keys.ChangeAsync(
+            await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false),
             record => written = (CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses) ?? (_mayCreate ? KeyWitnesses.None : null))
                 ?.With(changes).ToBytes(),
             cancellationToken).ConfigureAwait(false);

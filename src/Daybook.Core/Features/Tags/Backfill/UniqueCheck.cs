@@ -34,11 +34,11 @@ internal sealed partial class UniqueCheck(CheckedBook book, ILogger logger) : IO
     public async Task<bool> RunAsync(CancellationToken cancellationToken)
     {
         var (build, coordinator) = (InputOf(book.Models.Now), await book.CoordinatorAsync(cancellationToken).ConfigureAwait(false));
-        var record = await coordinator.ReadAsync(BookKeys.UniqueCheck, cancellationToken).ConfigureAwait(false);
+        var record = await CheckRecords.Unique.ReadAsync(coordinator, cancellationToken).ConfigureAwait(false);
         if (CheckRecords.Parse(record, BackfillJson.Default.BackfilledBuild)?.Build == build)
             return true;
         // Also without unique values: this build changes states without claims, and the recorded one may come back.
-        await CheckRecords.ChangeAsync(coordinator, BookKeys.UniqueCheck, _ => null, cancellationToken).ConfigureAwait(false);
+        await CheckRecords.Unique.ChangeAsync(coordinator, _ => null, cancellationToken).ConfigureAwait(false);
         if (build is null)
         {
             ClaimBackfill.Report(book, []); // the plugin that had the conflicts may be gone
@@ -52,7 +52,7 @@ internal sealed partial class UniqueCheck(CheckedBook book, ILogger logger) : IO
             return true; // values without a claim are left, so the next start looks again
         var done = JsonSerializer.SerializeToUtf8Bytes(
             new BackfilledBuild(CheckRecords.Format, build), BackfillJson.Default.BackfilledBuild);
-        await CheckRecords.ChangeAsync(coordinator, BookKeys.UniqueCheck, _ => done, cancellationToken).ConfigureAwait(false);
+        await CheckRecords.Unique.ChangeAsync(coordinator, _ => done, cancellationToken).ConfigureAwait(false);
         return true;
     }
 

@@ -1,6 +1,6 @@
 using Daybook.Ledgers;
 
-namespace Daybook.Core.Operations;
+namespace Daybook.Cli.Ledgers;
 
 /// <summary>A run of entries on the same bookies, as <c>daybook ledgers show --json</c> shows it.</summary>
 /// <param name="First">Its first entry.</param>

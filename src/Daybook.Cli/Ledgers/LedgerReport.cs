@@ -1,7 +1,7 @@
 using Daybook.Core.Log;
 using Daybook.Ledgers;
 
-namespace Daybook.Core.Operations;
+namespace Daybook.Cli.Ledgers;
 
 /// <summary>A ledger, as <c>daybook ledgers list --json</c> shows it.</summary>
 /// <param name="Partition">The partition whose journal it is part of.</param>
@@ -23,17 +23,15 @@ internal sealed record LedgerReport(
     public static async Task<List<LedgerReport>> ReadAllAsync(StoredBook book, ILedgerStore own, CancellationToken cancellationToken)
     {
         var found = new List<LedgerReport>();
-        foreach (var (key, manifest) in await LedgerAudit.ReadManifestsAsync(book.Coordinator, cancellationToken).ConfigureAwait(false))
+        foreach (var (partition, ledger, offset) in await book.ListLedgersAsync(cancellationToken).ConfigureAwait(false))
         {
-            foreach (var link in manifest.Ledgers)
-            {
-                var reader = await book.Ledgers.OpenAsync(link.Stored, cancellationToken).ConfigureAwait(false);
-                var fragments = await FragmentReport.ReadAsync(own, link.Stored, readsAll: false, cancellationToken).ConfigureAwait(false);
-                found.Add(new LedgerReport(
-                    BookKeys.PartitionOf(key).Value, link.Stored.Value, link.First.Value, reader.LastAddConfirmed.Value + 1,
-                    reader.IsClosed, fragments?.SelectMany(each => each.Bookies).Distinct().ToList(),
-                    fragments?.SelectMany(each => each.Gone).Distinct().ToList(), fragments?.Sum(each => each.MissingCopies)));
-            }
+            if (offset is not { } first)
+                continue; // a recovery point
+            var reader = await book.Ledgers.OpenAsync(ledger, cancellationToken).ConfigureAwait(false);
+            var fragments = await FragmentReport.ReadAsync(own, ledger, readsAll: false, cancellationToken).ConfigureAwait(false);
+            found.Add(new LedgerReport(partition.Value, ledger.Value, first.Value, reader.LastAddConfirmed.Value + 1, reader.IsClosed,
+                fragments?.SelectMany(each => each.Bookies).Distinct().ToList(),
+                fragments?.SelectMany(each => each.Gone).Distinct().ToList(), fragments?.Sum(each => each.MissingCopies)));
         }
         return [.. found.OrderBy(each => each.Partition).ThenBy(each => each.First)];
     }
