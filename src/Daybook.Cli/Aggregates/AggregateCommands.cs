@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.Json;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
-using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Aggregates;
 
@@ -10,6 +9,9 @@ namespace Daybook.Cli.Aggregates;
 internal static class AggregateCommands
 {
     private static readonly JsonSerializerOptions s_indented = new(JsonSerializerDefaults.Web) { WriteIndented = true };
+
+    /// <summary>The states of the named aggregate at some versions; null stands for the latest.</summary>
+    private delegate Task<JsonElement[]> StatesAt(long?[] versions);
 
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable) =>
@@ -19,9 +21,9 @@ internal static class AggregateCommands
     {
         var version = new Option<long?>("--version") { HelpName = "N",
             Description = "The state after N events; the last one if it is not given." };
-        return Folding(variable, "show", "Print the state of an aggregate as JSON.", [version], async (aggregate, words) =>
+        return Folding(variable, "show", "Print the state of an aggregate as JSON.", [version], async (statesAt, words) =>
         {
-            var state = await aggregate.AtAsync(words.GetValue(version) ?? aggregate.Version).ConfigureAwait(false);
+            var state = (await statesAt([words.GetValue(version)]).ConfigureAwait(false))[0];
             await words.InvocationConfiguration.Output.WriteLineAsync(JsonSerializer.Serialize(state, s_indented)).ConfigureAwait(false);
             return 0;
         });
@@ -34,11 +36,10 @@ internal static class AggregateCommands
             Arity = ArgumentArity.ZeroOrOne };
         var report = new Report<JsonChange>((JsonChange change) => $"{change}");
         var command = Folding(variable, "diff", "Show what changed between two versions of an aggregate; return 1 if something did.",
-            [from, to], async (aggregate, words) =>
+            [from, to], async (statesAt, words) =>
         {
-            var before = await aggregate.AtAsync(words.GetValue(from)).ConfigureAwait(false);
-            var after = await aggregate.AtAsync(words.GetValue(to) ?? aggregate.Version).ConfigureAwait(false);
-            var changes = JsonChanges.Between(before, after).ToList();
+            var states = await statesAt([words.GetValue(from), words.GetValue(to)]).ConfigureAwait(false);
+            var changes = JsonChanges.Between(states[0], states[1]).ToList();
             if (changes.Count > 0 || report.IsJson(words))
                 await report.WriteAsync(words, changes).ConfigureAwait(false);
             return changes.Count == 0 ? 0 : 1;
@@ -48,7 +49,7 @@ internal static class AggregateCommands
     }
 
     private static Command Folding(Func<string, string?> variable, string name, string description, Symbol[] more,
-        Func<StateHistory, ParseResult, Task<int>> run)
+        Func<StatesAt, ParseResult, Task<int>> run)
     {
         var place = new ViewedPlace(variable);
         var key = new Argument<string>("aggregate") { Description = "Its category and key, such as order/42." };
@@ -63,11 +64,10 @@ internal static class AggregateCommands
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var states = await book.StatesAsync(new StreamId(words.GetRequiredValue(key)), words.GetValue(application),
-                ApplicationContext.LoadApplication, token).ConfigureAwait(false);
-            foreach (var warning in states.Warnings)
-                await words.InvocationConfiguration.Error.WriteLineAsync($"daybook: {warning}").ConfigureAwait(false);
-            return await run(states, words).ConfigureAwait(false);
+            var (stream, error) = (new StreamId(words.GetRequiredValue(key)), words.InvocationConfiguration.Error);
+            StatesAt statesAt = versions => book.StatesAsync(stream, versions, words.GetValue(application),
+                ApplicationContext.LoadApplication, warning => error.WriteLine($"daybook: {warning}"), token);
+            return await run(statesAt, words).ConfigureAwait(false);
         });
         return command;
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Nodes;
 
@@ -21,8 +22,8 @@ internal sealed class NodePlace(Func<string, string?> variable, string? orElse =
     public bool IsNamed(ParseResult words) => words.GetValue(_book) is not null;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the place is no node.</exception>
-    public NodeClient Connect(ParseResult words) => BookAddress.Parse(words.GetValue(_book)!) is BookAddress.AtNode node
-        ? new NodeClient(node.Page, words.GetValue(_token))
+    public BookOperations Connect(ParseResult words) => BookAddress.Parse(words.GetValue(_book)!) is BookAddress.AtNode node
+        ? BookOperations.Of(node.Page, words.GetValue(_token))
         : throw new DaybookException(ErrorCode.InvalidArgument,
             $"The ledgers of a book do not show this. Name a node that runs it as http://HOST:PORT{orElse}.");
 }

@@ -27,7 +27,7 @@ internal static class PluginCommands
         report.AddTo(list);
         list.SetAction(async (words, token) =>
         {
-            await using var book = BookOperations.Of(place.Connect(words));
+            await using var book = place.Connect(words);
             var plugins = await book.PluginsAsync(token).ConfigureAwait(false);
             await report.WriteAsync(words, plugins).ConfigureAwait(false);
             return plugins.All(plugin => plugin.Quarantined.Count == 0) ? 0 : 1;

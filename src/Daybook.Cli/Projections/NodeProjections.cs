@@ -1,4 +1,3 @@
-using Daybook.Cli.Nodes;
 using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Projections;
@@ -6,13 +5,13 @@ namespace Daybook.Cli.Projections;
 /// <summary>The projections and reactions of a book, operated through one of its nodes.</summary>
 /// <param name="node">The node.</param>
 /// <param name="output">Receives what was done.</param>
-internal sealed class NodeProjections(NodeClient node, TextWriter output) : IDisposable
+internal sealed class NodeProjections(BookOperations node, TextWriter output) : IAsyncDisposable
 {
     /// <summary>What runs on each partition.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: nothing has the name.</exception>
     public async Task<IReadOnlyList<ProjectionRun>> RunsAsync(string? name, CancellationToken cancellationToken)
     {
-        var all = await BookOperations.Of(node).QueryAsync<IReadOnlyList<ProjectionRun>>(cancellationToken).ConfigureAwait(false);
+        var all = await node.QueryAsync<IReadOnlyList<ProjectionRun>>(cancellationToken).ConfigureAwait(false);
         var found = all.Where(run => name is null || run.Name == name).ToList();
         return found.Count > 0 || name is null ? found
             : throw new DaybookException(ErrorCode.UnknownType,
@@ -33,17 +32,16 @@ internal sealed class NodeProjections(NodeClient node, TextWriter output) : IDis
     /// <summary>Orders a new build of a projection, which is shown once it has caught up.</summary>
     public async Task RebuildAsync(string projection, CancellationToken cancellationToken)
     {
-        await node.ActAsync("rebuild", new() { ["projection"] = projection }, cancellationToken).ConfigureAwait(false);
+        await node.RebuildAsync(projection, cancellationToken).ConfigureAwait(false);
         await output.WriteLineAsync($"A new build of {projection} is being filled. 'projections status' shows its progress.")
             .ConfigureAwait(false);
     }
 
-    public void Dispose() => node.Dispose();
+    public ValueTask DisposeAsync() => node.DisposeAsync();
 
     private async Task ResumeAsync(string projection, int? partition, long? skip, CancellationToken cancellationToken)
     {
-        await node.ActAsync("resume", new() { ["projection"] = projection, ["partition"] = partition, ["skip"] = skip }, cancellationToken)
-            .ConfigureAwait(false);
+        await node.ResumeAsync(projection, partition, skip, cancellationToken).ConfigureAwait(false);
         var where = partition is null ? "wherever it was parked" : $"in partition {partition}";
         await output.WriteLineAsync($"{projection} goes on {where}.").ConfigureAwait(false);
     }

@@ -144,7 +144,7 @@ internal sealed class ProjectionCommands
                 await run(_place.Database(words), words, token).ConfigureAwait(false);
                 return;
             }
-            using var node = _place.Node(words);
+            await using var node = _place.Node(words);
             await ask(node, words, token).ConfigureAwait(false);
         });
         return command;

@@ -53,7 +53,7 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
     {
         if (!IsNode(words))
             return [.. (await Database(words).RunsAsync(name, cancellationToken).ConfigureAwait(false)).Select(RunReport.Of)];
-        using var node = Node(words);
+        await using var node = Node(words);
         return await node.RunsAsync(name, cancellationToken).ConfigureAwait(false);
     }
 }

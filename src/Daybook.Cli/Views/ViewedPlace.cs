@@ -23,7 +23,7 @@ internal sealed class ViewedPlace(Func<string, string?> variable)
     public async Task<BookOperations> OpenAsync(ParseResult words, CancellationToken cancellationToken, bool readsAll = true)
     {
         if (BookAddress.Parse(_place.Name(words)!) is BookAddress.AtNode node)
-            return BookOperations.Of(new NodeClient(node.Page, words.GetValue(_token)));
+            return BookOperations.Of(node.Page, words.GetValue(_token));
         try
         {
             var book = await _place.OpenAsync(words, cancellationToken, readsAll).ConfigureAwait(false);

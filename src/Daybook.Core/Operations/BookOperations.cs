@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Subjects;
@@ -13,8 +15,11 @@ namespace Daybook.Core.Operations;
 /// </summary>
 internal abstract class BookOperations : IAsyncDisposable
 {
-    /// <summary>Asks a node. Takes ownership of the connection.</summary>
-    public static BookOperations Of(INodeConnection node) => new NodeOperations(node);
+    /// <summary>The environment variable that holds the token for a node, because other users can see a command line.</summary>
+    public const string TokenVariable = "DAYBOOK_TOKEN";
+
+    /// <summary>Asks the node whose dashboard is at an address that ends with a slash.</summary>
+    public static BookOperations Of(Uri dashboard, string? token) => new NodeOperations(new NodeClient(dashboard, token));
 
     /// <summary>Reads the stores. Takes ownership of the book.</summary>
     /// <param name="book">The book.</param>
@@ -52,16 +57,28 @@ internal abstract class BookOperations : IAsyncDisposable
         return follows ? last.Concat(events.FollowAsync(cancellationToken).Where(matches)) : last;
     }
 
-    /// <summary>The states of an aggregate at all of its versions.</summary>
+    /// <summary>The states of an aggregate at some of its versions.</summary>
     /// <param name="stream">Its stream.</param>
+    /// <param name="versions">The versions; null stands for the latest.</param>
     /// <param name="application">The path of the assembly that folds it; a node does not need one.</param>
     /// <param name="load">Loads that assembly.</param>
+    /// <param name="warn">Receives reasons to doubt the states.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    /// <exception cref="DaybookException">There is no such aggregate, or the assembly is missing or wrong.</exception>
+    /// <exception cref="DaybookException">There is no such aggregate or version, or the assembly is missing or wrong.</exception>
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    public abstract Task<StateHistory> StatesAsync(
-        StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken);
+    public async Task<JsonElement[]> StatesAsync(
+        StreamId stream, long?[] versions, string? application, Func<string, Assembly> load, Action<string> warn,
+        CancellationToken cancellationToken)
+    {
+        var history = await HistoryAsync(stream, application, load, cancellationToken).ConfigureAwait(false);
+        foreach (var warning in history.Warnings)
+            warn(warning);
+        var states = new JsonElement[versions.Length];
+        for (var i = 0; i < states.Length; i++)
+            states[i] = await history.AtAsync(versions[i] ?? history.Version).ConfigureAwait(false);
+        return states;
+    }
 
     /// <summary>The plugins that serve in the node.</summary>
     public async Task<IReadOnlyList<PluginRow>> PluginsAsync(CancellationToken cancellationToken) =>
@@ -71,7 +88,23 @@ internal abstract class BookOperations : IAsyncDisposable
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book is a stored one.</exception>
     public abstract Task SettleAsync(IEnumerable<int> partitions, CancellationToken cancellationToken);
 
+    /// <inheritdoc cref="HostedOperations.ResumeAsync"/>
+    public Task ResumeAsync(string projection, int? partition, long? skip, CancellationToken cancellationToken) =>
+        ActAsync("resume", new() { ["projection"] = projection, ["partition"] = partition, ["skip"] = skip }, cancellationToken);
+
+    /// <inheritdoc cref="HostedOperations.RebuildAsync"/>
+    public Task RebuildAsync(string projection, CancellationToken cancellationToken) =>
+        ActAsync("rebuild", new() { ["projection"] = projection }, cancellationToken);
+
     public abstract ValueTask DisposeAsync();
+
+    protected virtual Task ActAsync(string name, JsonObject body, CancellationToken cancellationToken) =>
+        throw new DaybookException(ErrorCode.InvalidArgument, "Only a node can do this. Name one as http://HOST:PORT.");
+
+    [RequiresUnreferencedCode(TypeReflection.Needed)]
+    [RequiresDynamicCode(TypeReflection.Needed)]
+    protected abstract Task<StateHistory> HistoryAsync(
+        StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken);
 
     protected abstract Task<TReport> RunAsync<TReport>(
         Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken);

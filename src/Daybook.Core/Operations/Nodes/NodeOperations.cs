@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Projections;
@@ -10,7 +11,7 @@ using Daybook.Projections;
 namespace Daybook.Core.Operations;
 
 /// <summary>Runs queries on a node of a book, and reads the reports that it returns. The node may be of an older release.</summary>
-internal sealed class NodeOperations(INodeConnection node) : BookOperations
+internal sealed class NodeOperations(NodeClient node) : BookOperations
 {
     private const int MaxConcurrentRequests = 16;
 
@@ -66,7 +67,7 @@ internal sealed class NodeOperations(INodeConnection node) : BookOperations
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    public override async Task<StateHistory> StatesAsync(
+    protected override async Task<StateHistory> HistoryAsync(
         StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken)
     {
         var version = await VersionAsync(stream, cancellationToken).ConfigureAwait(false);
@@ -89,6 +90,9 @@ internal sealed class NodeOperations(INodeConnection node) : BookOperations
         node.Dispose();
         return default;
     }
+
+    protected override Task ActAsync(string name, JsonObject body, CancellationToken cancellationToken) =>
+        node.ActAsync(name, body, cancellationToken);
 
     protected override async Task<TReport> RunAsync<TReport>(
         Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken) =>

@@ -46,7 +46,7 @@ internal sealed class StoredOperations(StoredBook book, KeysFile keys, Func<Canc
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]
-    public override async Task<StateHistory> StatesAsync(
+    protected override async Task<StateHistory> HistoryAsync(
         StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken)
     {
         var path = Path.GetFullPath(application ?? throw new DaybookException(ErrorCode.InvalidArgument,

@@ -1,13 +1,14 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
+using System.Text.Json;
 using System.Text.Json.Nodes;
-using Daybook.Core.Operations;
+using System.Text.Json.Serialization;
 
-namespace Daybook.Cli.Nodes;
+namespace Daybook.Core.Operations;
 
 /// <summary>Asks a node of a book, by the addresses of its dashboard.</summary>
-internal sealed class NodeClient : INodeConnection
+internal sealed class NodeClient : IDisposable
 {
     private readonly HttpClient _http;
 
@@ -23,6 +24,7 @@ internal sealed class NodeClient : INodeConnection
 
     private string Host => _http.BaseAddress!.GetLeftPart(UriPartial.Authority);
 
+    /// <exception cref="DaybookException">The node does not respond, or responds with an error; the message has the reason.</exception>
     public async Task<byte[]> GetAsync(string address, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, address);
@@ -32,7 +34,8 @@ internal sealed class NodeClient : INodeConnection
 
     public async Task ActAsync(string name, JsonObject body, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"api/actions/{name}") { Content = JsonContent.Create(body) };
+        using var request = new HttpRequestMessage(HttpMethod.Post, $"api/actions/{name}");
+        request.Content = JsonContent.Create(body, NodeJson.Default.JsonObject);
         request.Headers.Add("Origin", Host);
         using var answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
     }
@@ -65,13 +68,15 @@ internal sealed class NodeClient : INodeConnection
     private async Task<DaybookException> RefusalAsync(HttpRequestMessage request, HttpResponseMessage answer,
         CancellationToken cancellationToken)
     {
-        var problem = IsJson(answer) ? await answer.Content.ReadFromJsonAsync<Problem>(cancellationToken).ConfigureAwait(false) : null;
+        var problem = IsJson(answer)
+            ? await answer.Content.ReadFromJsonAsync(NodeJson.Default.Problem, cancellationToken).ConfigureAwait(false)
+            : null;
         if (problem?.Detail is { } detail)
             return new DaybookException(Enum.TryParse<ErrorCode>(problem.Code, out var code) ? code : ErrorCode.InvalidArgument, detail);
         return new DaybookException(ErrorCode.InvalidArgument, answer.StatusCode switch
         {
             HttpStatusCode.Unauthorized or (>= HttpStatusCode.MultipleChoices and < HttpStatusCode.BadRequest) =>
-                $"{Host} answers only those whom it knows. Pass a bearer token by --token or the variable {NodeOptions.TokenVariable}.",
+                $"{Host} answers only those whom it knows. Pass a bearer token by --token or the variable {BookOperations.TokenVariable}.",
             HttpStatusCode.Forbidden => $"{Host} does not allow this to the user of the token.",
             HttpStatusCode.NotFound when request.Method == HttpMethod.Post =>
                 $"{Host} lets nobody change its book. Set ActionPolicy where its application calls MapDaybookDashboard.",
@@ -85,5 +90,10 @@ internal sealed class NodeClient : INodeConnection
 
     /// <param name="Detail">The reason; null when it is not of the dashboard, but of the application for all of its addresses.</param>
     /// <param name="Code">The error code; null when it is none of the book.</param>
-    private sealed record Problem(string? Detail, string? Code);
+    internal sealed record Problem(string? Detail, string? Code);
 }
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(JsonObject))]
+[JsonSerializable(typeof(NodeClient.Problem))]
+internal sealed partial class NodeJson : JsonSerializerContext;
