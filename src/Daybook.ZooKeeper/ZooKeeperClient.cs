@@ -82,6 +82,7 @@ public sealed partial class ZooKeeperClient : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
         var servers = ConnectString.Parse(options.ConnectString);
+        cancellationToken.ThrowIfCancellationRequested(); // WaitAsync ignores the token if the session is established by then
         var client = new ZooKeeperClient(options, servers, log ?? new SessionLog(options));
         try
         {
