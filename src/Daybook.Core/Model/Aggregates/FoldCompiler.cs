@@ -42,14 +42,8 @@ internal static class FoldCompiler
     }
 
     /// <summary>Methods of the type and its bases, the most derived first.</summary>
-    private static IEnumerable<MethodInfo> Inherited(Type state)
-    {
-        for (var type = state; type is not null && type != typeof(object); type = type.BaseType)
-        {
-            foreach (var method in type.GetMethods(All | BindingFlags.DeclaredOnly))
-                yield return method;
-        }
-    }
+    private static IEnumerable<MethodInfo> Inherited(Type state) =>
+        StoredMembers.Hierarchy(state).SelectMany(type => type.GetMethods(All | BindingFlags.DeclaredOnly));
 
     private static IEnumerable<MethodInfo> Named(Type state, string name, IEnumerable<MethodInfo> methods)
     {

@@ -30,7 +30,8 @@ internal static class HandlerFinder
     public static FoundHandlers In(Type type)
     {
         ArgumentNullException.ThrowIfNull(type);
-        var methods = Inherited(type).SelectMany(t => t.GetMethods(All)).Where(method => !method.Name.Contains('.')).ToArray();
+        var methods = StoredMembers.Hierarchy(type).SelectMany(t => t.GetMethods(All))
+            .Where(method => !method.Name.Contains('.')).ToArray();
         var named = methods.Where(method => method.Name == "Handle" || (method.Name == "HandleAsync" && Decides(method))).ToArray();
         if (named.Length == 0 && methods.Where(Decides).Select(method => $"'{method.Name}'").ToArray() is not [] and var others)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -47,12 +48,6 @@ internal static class HandlerFinder
 
     /// <summary>Whether a type is that of a decision, with a result or without.</summary>
     public static bool IsDecision(Type type) => type == typeof(Decision) || ResultOf(type) is not null;
-
-    private static IEnumerable<Type> Inherited(Type type)
-    {
-        for (var t = type; t is not null && t != typeof(object); t = t.BaseType)
-            yield return t;
-    }
 
     /// <param name="methods">The methods that look like handlers.</param>
     /// <param name="isPrimary">Whether a type is one whose public static <c>Handle</c> methods are certainly meant as handlers.</param>

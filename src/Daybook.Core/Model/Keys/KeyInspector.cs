@@ -86,16 +86,8 @@ internal static class KeyInspector
 
     /// <summary>The Equals that a type or a base of it was given in its source; null when the compiler or the runtime compares all
     /// fields.</summary>
-    private static MethodInfo? EqualsOf(Type type)
-    {
-        for (var declaring = type; declaring is not null && declaring != typeof(object)
-            && declaring != typeof(ValueType); declaring = declaring.BaseType)
-        {
-            if (declaring.GetMethods(AllInstance).FirstOrDefault(IsEquals) is { } equals)
-                return equals;
-        }
-        return null;
-    }
+    private static MethodInfo? EqualsOf(Type type) =>
+        StoredMembers.Hierarchy(type).SelectMany(declaring => declaring.GetMethods(AllInstance)).FirstOrDefault(IsEquals);
 
     private static bool IsEquals(MethodInfo method) =>
         (method.Name == nameof(Equals) || method.Name.EndsWith("." + nameof(Equals), StringComparison.Ordinal))

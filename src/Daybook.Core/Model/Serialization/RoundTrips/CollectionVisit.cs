@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -28,15 +27,8 @@ internal static class CollectionVisit
     }
 
     /// <summary>What a collection of the application holds beside its elements.</summary>
-    private static IEnumerable<string> OwnMembers(Type type)
-    {
-        for (var t = type; t is not null && !t.IsArray && !KnownTypes.IsOfFramework(t); t = t.BaseType)
-        {
-            foreach (var field in t.GetFields(
-                BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.DeclaredOnly))
-                yield return StoredMembers.NameOf(field);
-        }
-    }
+    private static IEnumerable<string> OwnMembers(Type type) =>
+        StoredMembers.Fields(type).TakeWhile(field => !KnownTypes.IsOfFramework(field.DeclaringType!)).Select(StoredMembers.NameOf);
 
     private static void Key(RoundTripVisit visit, JsonTypeInfo info, JsonSerializerOptions options, string where)
     {

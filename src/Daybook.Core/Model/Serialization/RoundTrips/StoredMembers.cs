@@ -36,13 +36,13 @@ internal sealed class StoredMembers
         && getter.GetBaseDefinition() != stored.GetBaseDefinition();
 
     /// <summary>All fields of a type and its bases.</summary>
-    public static IEnumerable<FieldInfo> Fields(Type type)
+    public static IEnumerable<FieldInfo> Fields(Type type) => Hierarchy(type).SelectMany(declaring => declaring.GetFields(Declared));
+
+    /// <summary>A type and its bases, the most derived first, without <see cref="object"/> and <see cref="ValueType"/>.</summary>
+    public static IEnumerable<Type> Hierarchy(Type type)
     {
         for (var t = type; t is not null && t != typeof(object) && t != typeof(ValueType); t = t.BaseType)
-        {
-            foreach (var field in t.GetFields(Declared))
-                yield return field;
-        }
+            yield return t;
     }
 
     /// <summary>The name that a field's value has in the source: that of its property or parameter, or its own without a prefix.</summary>
