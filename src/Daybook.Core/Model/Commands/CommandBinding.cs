@@ -14,7 +14,7 @@ internal abstract class CommandBinding(Type commandType, IReadOnlyList<Aggregate
     public abstract IEnumerable<string> KeyProperties { get; }
 
     /// <summary>The aggregates that it names by several properties each, and by how many.</summary>
-    public IReadOnlyList<(AggregateModel Aggregate, int Properties)> JoinedKeys { get; init; } = [];
+    public abstract IEnumerable<(AggregateModel Aggregate, int Properties)> JoinedKeys { get; }
 
     /// <summary>What its handler returns beside the events (<see cref="Decision{TResult}"/>); null for nothing.</summary>
     public ResultForm? Result { get; init; }
@@ -69,6 +69,9 @@ internal sealed class CommandBinding<TCommand>(
     public override Type? Preparation => _prepared?.Interface;
 
     public override IEnumerable<string> KeyProperties => _slots.OfType<KeyedSlot<TCommand>>().SelectMany(slot => slot.Property.Split(", "));
+
+    public override IEnumerable<(AggregateModel Aggregate, int Properties)> JoinedKeys =>
+        _slots.OfType<KeyedSlot<TCommand>>().Select(slot => slot.JoinedKey).OfType<(AggregateModel, int)>();
 
     /// <summary>Whether its commands need neither a preparation before they are decided, nor a result read afterwards.</summary>
     public bool IsPlain => _prepared is null && Result is null;

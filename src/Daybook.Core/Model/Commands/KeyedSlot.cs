@@ -54,13 +54,10 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
     /// <summary>The aggregate that it names by several properties, and by how many; null where one does.</summary>
     public virtual (AggregateModel Aggregate, int Properties)? JoinedKey => null;
 
-    /// <inheritdoc cref="TextOf"/>
-    public string? KeyOf(TCommand command) => TextOf(command);
-
     protected abstract void Add(TCommand command, List<Target> targets, KeyNaming naming);
 
     /// <summary>The text of the one key that the property holds; null for none.</summary>
-    protected virtual string? TextOf(TCommand command) => throw new InvalidOperationException($"'{property}' holds several keys.");
+    public virtual string? TextOf(TCommand command) => throw new InvalidOperationException($"'{property}' holds several keys.");
 
     protected DaybookException NamesNone(Exception e) =>
         new(ErrorCode.InvalidArgument, $"'{typeof(TCommand).Name}.{property}' does not name an aggregate: {ExceptionText.Of(e)}", e);
@@ -95,7 +92,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next) =>
             _key(command) is null ? null : model.Form.Open(states[next++].State);
 
-        protected override string? TextOf(TCommand command) => _key(command) is { } key ? _format.TextOf(key, KeyNaming.Exact) : null;
+        public override string? TextOf(TCommand command) => _key(command) is { } key ? _format.TextOf(key, KeyNaming.Exact) : null;
     }
 
     private sealed class JoinedSlot(KeyedSlot<TCommand>[] parts, AggregateModel model, bool required)
@@ -116,7 +113,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         public override object? Bind(TCommand command, ReadOnlySpan<StreamState> states, ref int next) =>
             Array.Exists(_parts, part => part.TextOf(command) is null) ? null : model.Form.Open(states[next++].State);
 
-        protected override string? TextOf(TCommand command)
+        public override string? TextOf(TCommand command)
         {
             var texts = new string[_parts.Length];
             for (var i = 0; i < texts.Length; i++)

@@ -37,11 +37,7 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
         if (result is not null)
             call = Expression.Property(call, nameof(Decision<>.Whole));
         var handler = Expression.Lambda<Func<TCommand, object?[], CommandContext, Decision?>>(call, command, arguments, context).Compile();
-        return new CommandBinding<TCommand>(slots, models, handler, new())
-        {
-            Result = result is null ? null : new ResultForm(result),
-            JoinedKeys = [.. slots.OfType<KeyedSlot<TCommand>>().Select(slot => slot.JoinedKey).OfType<(AggregateModel, int)>()],
-        };
+        return new CommandBinding<TCommand>(slots, models, handler, new()) { Result = result is null ? null : new ResultForm(result) };
     }
 
     private ParameterSlot<TCommand> Slot<TCommand>(MethodBase method, ParameterInfo parameter, List<AggregateModel> models)

@@ -55,9 +55,5 @@ public sealed class HandlerRegistration<TCommand>
     }
 
     internal CommandBinding<TCommand> Bind(Func<TCommand, object?[], CommandContext, Decision?> decide) =>
-        new(_slots, _aggregates, decide, new())
-    {
-        Result = _result,
-        JoinedKeys = [.. _slots.OfType<KeyedSlot<TCommand>>().Select(slot => slot.JoinedKey).OfType<(AggregateModel, int)>()],
-    };
+        new(_slots, _aggregates, decide, new()) { Result = _result };
 }

@@ -1,7 +1,9 @@
+using System.Buffers;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Model;
 
@@ -19,6 +21,15 @@ internal static class JsonContracts
         {
             return null;
         }
+    }
+
+    /// <summary>Writes a value by the contract of its declared type. Other serializers than JSON's go by the value alone.</summary>
+    public static void SerializeAs(this IEventSerializer serializer, object value, Type declared, IBufferWriter<byte> destination)
+    {
+        if (serializer is JsonEventSerializer json)
+            json.Serialize(value, declared, destination);
+        else
+            serializer.Serialize(value, destination);
     }
 
     /// <summary>The name of a member in the source code, if that is known.</summary>

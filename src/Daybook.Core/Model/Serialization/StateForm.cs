@@ -65,7 +65,7 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
         if (kept is StoredState stored)
             destination.Write(stored.Bytes.Span);
         else if (isIdentity)
-            Serialize(kept, destination);
+            serializer!.SerializeAs(kept, type, destination);
         else
             destination.Write(Store(kept).Bytes.Span);
     }
@@ -124,7 +124,7 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     public ReadOnlySpan<byte> Serialized(object state)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        Serialize(state, bytes);
+        serializer!.SerializeAs(state, type, bytes);
         return bytes.WrittenSpan;
     }
 
@@ -134,9 +134,8 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     {
         if (!IsStored)
             throw new DaybookException(ErrorCode.HandlerFailed, $"A state of type '{type}' cannot be stored. {WhyUnstored}");
-        var bytes = new ArrayBufferWriter<byte>();
-        Serialize(state, bytes);
-        var read = Read(bytes.WrittenSpan);
+        var bytes = Serialized(state);
+        var read = Read(bytes);
         if (read.GetType() != state.GetType())
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"A state of type '{state.GetType()}' is read back as '{read.GetType()}'; mark '{type}' with [JsonDerivedType] for each " +
@@ -147,15 +146,7 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
             throw new DaybookException(ErrorCode.HandlerFailed,
                 $"A state of type '{type}' cannot be stored: a collection in it would lose its comparer '{comparer}'. Set the comparer " +
                 "in the constructor of the state, or normalize the values before adding them.");
-        return new StoredState(bytes.WrittenSpan.ToArray(), read);
-    }
-
-    private void Serialize(object state, IBufferWriter<byte> destination)
-    {
-        if (serializer is JsonEventSerializer json)
-            json.Serialize(state, type, destination);
-        else
-            serializer!.Serialize(state, destination);
+        return new StoredState(bytes.ToArray(), read);
     }
 
     /// <summary>A state in its stored form, with one value of it for the first use.</summary>

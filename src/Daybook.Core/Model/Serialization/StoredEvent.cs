@@ -3,28 +3,20 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Model;
 
 /// <summary>One event of a group: its stored type name, its body, and its attributes if it has any.</summary>
-internal readonly ref struct StoredEvent
+internal readonly ref struct StoredEvent(EventAttributes attributes, ReadOnlySpan<byte> type, int bodyStart, int bodyLength)
 {
     /// <summary>What an event takes at least.</summary>
     public const int LeastBytes = 5;
 
-    private StoredEvent(EventAttributes attributes, ReadOnlySpan<byte> type, int bodyStart, int bodyLength)
-    {
-        Attributes = attributes;
-        Type = type;
-        BodyStart = bodyStart;
-        BodyLength = bodyLength;
-    }
-
-    public EventAttributes Attributes { get; }
+    public EventAttributes Attributes { get; } = attributes;
 
     /// <summary>The stored type name in UTF-8.</summary>
-    public ReadOnlySpan<byte> Type { get; }
+    public ReadOnlySpan<byte> Type { get; } = type;
 
     /// <summary>Where the body begins in what was decoded.</summary>
-    public int BodyStart { get; }
+    public int BodyStart { get; } = bodyStart;
 
-    public int BodyLength { get; }
+    public int BodyLength { get; } = bodyLength;
 
     /// <summary>Writes the head of an event, after its <see cref="EventAttributes"/>; the caller writes the body,
     /// then calls <see cref="End"/>.</summary>

@@ -13,8 +13,7 @@ internal static class StoredForm
             return null;
         try
         {
-            using JsonDocument first = JsonDocument.Parse(one.ToArray()), second = JsonDocument.Parse(other.ToArray());
-            return Difference(first.RootElement, second.RootElement, "");
+            return Difference(JsonElement.Parse(one), JsonElement.Parse(other), "");
         }
         catch (JsonException)
         {
@@ -22,23 +21,18 @@ internal static class StoredForm
         }
     }
 
-    private static string? Difference(JsonElement one, JsonElement other, string path)
+    private static string? Difference(JsonElement one, JsonElement other, string path) => (one.ValueKind, other.ValueKind) switch
     {
-        if (one.ValueKind != other.ValueKind)
-            return Named(path);
-        return one.ValueKind switch
-        {
-            JsonValueKind.Object => Members(one, other, path),
-            JsonValueKind.Array => Elements(one, other, path),
-            _ => one.GetRawText() == other.GetRawText() ? null : Named(path),
-        };
-    }
+        (JsonValueKind.Object, JsonValueKind.Object) => Members(one, other, path),
+        (JsonValueKind.Array, JsonValueKind.Array) => Elements(one, other, path),
+        _ => one.GetRawText() == other.GetRawText() ? null : Named(path),
+    };
 
     private static string? Members(JsonElement one, JsonElement other, string path)
     {
         foreach (var member in one.EnumerateObject())
         {
-            var at = path.Length == 0 ? member.Name : $"{path}.{member.Name}";
+            var at = ShapeComparison.PathOf(path, member.Name);
             if (!other.TryGetProperty(member.Name, out var value))
                 return at;
             if (Difference(member.Value, value, at) is { } difference)
@@ -47,7 +41,7 @@ internal static class StoredForm
         foreach (var member in other.EnumerateObject())
         {
             if (!one.TryGetProperty(member.Name, out _))
-                return path.Length == 0 ? member.Name : $"{path}.{member.Name}";
+                return ShapeComparison.PathOf(path, member.Name);
         }
         return null;
     }

@@ -29,7 +29,7 @@ internal sealed class ValueCheck(Type type, IEventSerializer serializer)
     {
         if (_isProved.Value && value.GetType() == type)
         {
-            Serialize(value, destination);
+            serializer.SerializeAs(value, type, destination);
             return;
         }
         var bytes = Unchecked(value);
@@ -51,7 +51,7 @@ internal sealed class ValueCheck(Type type, IEventSerializer serializer)
     public byte[] Unchecked(object value)
     {
         var bytes = new ArrayBufferWriter<byte>();
-        Serialize(value, bytes);
+        serializer.SerializeAs(value, type, bytes);
         return bytes.WrittenSpan.ToArray();
     }
 
@@ -81,13 +81,5 @@ internal sealed class ValueCheck(Type type, IEventSerializer serializer)
             return null;
         return $"{(isSame ? "A member" : $"'{StoredForm.Difference(bytes, again)}'")} of '{type.Name}' comes back with another value. " +
             "Use init properties instead of fields, tuples and private setters, and mark base types with [JsonDerivedType].";
-    }
-
-    private void Serialize(object value, IBufferWriter<byte> destination)
-    {
-        if (_json is not null)
-            _json.Serialize(value, type, destination);
-        else
-            serializer.Serialize(value, destination);
     }
 }

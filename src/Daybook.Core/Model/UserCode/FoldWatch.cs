@@ -6,19 +6,11 @@ namespace Daybook.Core.Model;
 /// Ends the wait for a fold of stored events whose user code does not return (invariant J7). The thread is left behind, and finds out about
 /// it should the code ever return. One watch serves one fold.
 /// </summary>
-internal sealed class FoldWatch
+internal sealed class FoldWatch(Scheduler scheduler, TimeSpan limit)
 {
-    private readonly HandlerWatch _watch;
-    private readonly TimeSpan _limit;
-    private readonly Scheduler _scheduler;
-    private readonly Promise<object?> _end;
+    private readonly HandlerWatch _watch = new();
+    private readonly Promise<object?> _end = new(scheduler);
     private object? _at;
-
-    private FoldWatch(Scheduler scheduler, TimeProvider time, TimeSpan limit)
-    {
-        (_scheduler, _watch, _limit) = (scheduler, new HandlerWatch(), limit);
-        _end = new Promise<object?>(scheduler);
-    }
 
     /// <summary>Folds beside the caller, and waits until that ends or its user code has run for too long.</summary>
     /// <param name="scheduler">Runs the fold.</param>
@@ -30,7 +22,7 @@ internal sealed class FoldWatch
     public static async Task<object?> RunAsync(
         Scheduler scheduler, TimeProvider time, TimeSpan limit, Func<FoldWatch, ValueTask<object?>> fold)
     {
-        var watch = new FoldWatch(scheduler, time, limit);
+        var watch = new FoldWatch(scheduler, limit);
         var timer = time.CreateTimer(_ => watch.EndIfStuck(), null, limit / 4, limit / 4);
         await using var disposing = timer.ConfigureAwait(false);
         _ = watch.RunAsync(fold);
@@ -53,7 +45,7 @@ internal sealed class FoldWatch
     private async Task RunAsync(Func<FoldWatch, ValueTask<object?>> fold)
     {
         // the caller may be the owner's thread, which must not wait for user code that nothing watches
-        await _scheduler.YieldAsync().ConfigureAwait(false);
+        await scheduler.YieldAsync().ConfigureAwait(false);
         try
         {
             _end.TrySetResult(await fold(this).ConfigureAwait(false));
@@ -66,11 +58,11 @@ internal sealed class FoldWatch
 
     private void EndIfStuck()
     {
-        if (!_watch.TakeIfStuck(_limit, out _))
+        if (!_watch.TakeIfStuck(limit, out _))
             return;
         var what = _at is RecordedEvent e ? $"Event {e.Version} ('{e.Type}') of stream '{e.Stream}' cannot be folded"
             : $"The stored state of stream '{_at}' cannot be read";
         _end.TrySetException(new DaybookException(ErrorCode.HandlerFailed,
-            $"{what}: its code, or the serializer, did not return within {_limit.TotalSeconds} s (option HandlerTimeout)."));
+            $"{what}: its code, or the serializer, did not return within {limit.TotalSeconds} s (option HandlerTimeout)."));
     }
 }

@@ -30,6 +30,6 @@ internal sealed class UniqueProperties<TState>(IReadOnlyList<UniqueProperty<TSta
     {
         var claims = UniqueValue.ModelOf($"{s_category}.{AggregateModel.KebabCase(property.Mark.Name ?? property.Name)}");
         var slot = property.SlotFor(claims);
-        return new UniqueRule(property.Name, property.Mark.Reason, claims, state => slot.KeyOf((TState)state));
+        return new UniqueRule(property.Name, property.Mark.Reason, claims, state => slot.TextOf((TState)state));
     }
 }
