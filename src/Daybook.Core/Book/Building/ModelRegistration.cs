@@ -59,7 +59,7 @@ public sealed class ModelRegistration
         _model.Types.Add(typeof(TState), isIdentity);
         if (unique.Length > 0)
             _model.Feature<UniqueValuesFeature>().Declare(
-                typeof(TState), new UniqueProperties<TState>(Array.ConvertAll(unique, property => property.Declared)));
+                typeof(TState), UniqueProperties.Of(Array.ConvertAll(unique, property => property.Declared)));
         _model.AddAggregate(new AggregateModel(typeof(TState), category, new(typeof(TState), "Create", creates),
             new(typeof(TState), "Apply", applies)));
     }

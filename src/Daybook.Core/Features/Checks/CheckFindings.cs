@@ -13,14 +13,7 @@ internal sealed class CheckFindings
     public void Report(string part, Func<string?> describe) => _problems[part] = describe;
 
     /// <summary>The problems, by the part of the book that has them.</summary>
-    public Dictionary<string, object> Describe()
-    {
-        var found = new Dictionary<string, object>();
-        foreach (var (part, describe) in _problems.ToArray().OrderBy(problem => problem.Key, StringComparer.Ordinal))
-        {
-            if (describe() is { } problem)
-                found[part] = problem;
-        }
-        return found;
-    }
+    public Dictionary<string, object> Describe() => _problems.ToArray().OrderBy(problem => problem.Key, StringComparer.Ordinal)
+        .Select(problem => (Part: problem.Key, Text: problem.Value())).Where(found => found.Text is not null)
+        .ToDictionary(found => found.Part, found => (object)found.Text!);
 }

@@ -17,7 +17,7 @@ public sealed class ModelTag<TEvent>
     {
         ArgumentNullException.ThrowIfNull(key);
         Declared = new(category, key.Properties,
-            aggregate => new TagReader<TEvent>(aggregate, key.Properties, key.SlotFor(aggregate, isRequired)));
+            aggregate => TagReader.Of(aggregate, key.Properties, key.SlotFor(aggregate, isRequired)));
     }
 
     internal DeclaredTag Declared { get; }

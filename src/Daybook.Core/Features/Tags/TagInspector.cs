@@ -54,7 +54,7 @@ internal static class TagInspector
     private static DeclaredTag TagOf(Type type, string category, PropertyInfo[] properties) => new(category, properties.Length, aggregate =>
         (TagReader)s_readerOf.MakeGenericMethod(type).Invoke(null, BindingFlags.DoNotWrapExceptions, null, [properties, aggregate], null)!);
 
-    private static TagReader<TEvent> ReaderOf<TEvent>(PropertyInfo[] properties, AggregateModel aggregate)
+    private static TagReader ReaderOf<TEvent>(PropertyInfo[] properties, AggregateModel aggregate)
         where TEvent : notnull
     {
         var nullability = new NullabilityInfoContext();
@@ -62,7 +62,7 @@ internal static class TagInspector
         var slot = properties is [var only] && ElementOf(Nullable.GetUnderlyingType(only.PropertyType) ?? only.PropertyType) is { } element
             ? SlotCompiler<TEvent>.Many(only, element, typeof(object), aggregate, isRequired)
             : SlotCompiler<TEvent>.Joined(properties, aggregate, isRequired);
-        return new(aggregate, properties.Length, slot);
+        return TagReader.Of(aggregate, properties.Length, slot);
     }
 
     /// <summary>What a list holds; null for what is no list.</summary>

@@ -3,25 +3,12 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Features;
 
 /// <summary>Reads one tag of events of one type.</summary>
-/// <param name="aggregate">What the events belong to by it.</param>
-/// <param name="properties">How many properties make the key.</param>
-internal abstract class TagReader(AggregateModel aggregate, int properties)
+/// <param name="Aggregate">What the events belong to by it.</param>
+/// <param name="Properties">How many properties make the key.</param>
+/// <param name="Collect">Adds the aggregates that an event belongs to; throws if the value of the tag names none.</param>
+internal sealed record TagReader(AggregateModel Aggregate, int Properties, Action<object, List<Target>, KeyNaming> Collect)
 {
-    public AggregateModel Aggregate => aggregate;
-
-    public int Properties => properties;
-
-    /// <summary>Adds the aggregates that an event belongs to.</summary>
-    /// <exception cref="DaybookException">The value of the tag names none.</exception>
-    public abstract void Collect(object @event, List<Target> targets, KeyNaming naming);
-}
-
-/// <inheritdoc/>
-/// <param name="aggregate">What the events belong to by it.</param>
-/// <param name="properties">How many properties make the key.</param>
-/// <param name="slot">Reads the keys: an event names aggregates as a command does.</param>
-internal sealed class TagReader<TEvent>(AggregateModel aggregate, int properties, KeyedSlot<TEvent> slot) : TagReader(aggregate, properties)
-    where TEvent : notnull
-{
-    public override void Collect(object @event, List<Target> targets, KeyNaming naming) => slot.Collect((TEvent)@event, targets, naming);
+    /// <summary>Reads the keys with a slot: an event names aggregates as a command does.</summary>
+    public static TagReader Of<TEvent>(AggregateModel aggregate, int properties, KeyedSlot<TEvent> slot) =>
+        new(aggregate, properties, (@event, targets, naming) => slot.Collect((TEvent)@event, targets, naming));
 }

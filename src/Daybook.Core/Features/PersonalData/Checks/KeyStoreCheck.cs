@@ -13,10 +13,12 @@ namespace Daybook.Core.Features;
 /// </summary>
 /// <param name="book">The book.</param>
 /// <param name="keys">Its keys.</param>
+/// <param name="mayLackKeys">Whether the book may be used although the store has none of its keys.</param>
 /// <param name="logger">Where findings go.</param>
 /// <param name="closing">Cancelled when the book is closed.</param>
-internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing keys, ILogger logger, CancellationToken closing)
-    : IOpeningCheck, IKeyGuard, IAsyncDisposable
+internal sealed partial class KeyStoreCheck(
+    CheckedBook book, SubjectKeyRing keys, bool mayLackKeys, ILogger logger, CancellationToken closing)
+    : IOpeningCheck, IAsyncDisposable
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
@@ -29,9 +31,6 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
     private Task<bool>? _loading;
     private Task? _creating;
 
-    /// <summary>Whether the book may be used although the store has none of its keys.</summary>
-    private bool MayLackKeys { get; init; }
-
     public DaybookException? Refusal => _refusal;
 
     private bool IsNeeded => book.Models.Now.Codec.Transforms;
@@ -41,7 +40,7 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
     {
         if (book.Models.First.Codec.Personal.Keys is not { } keys)
             return null;
-        var check = new KeyStoreCheck(book, keys, logger, closing) { MayLackKeys = mayLackKeys };
+        var check = new KeyStoreCheck(book, keys, mayLackKeys, logger, closing);
         keys.Attach(check);
         return check;
     }
@@ -62,17 +61,23 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
         keys.Detach(this);
     }
 
+    /// <summary>Waits until <see cref="ErasureOf"/> knows everybody whom the book has forgotten.</summary>
     public ValueTask BeforeLoadingAsync(CancellationToken cancellationToken) =>
         IsNeeded ? WaitAsync(IsCurrentAsync(), cancellationToken) : default;
 
+    /// <summary>Waits until <see cref="IsLost"/> knows every key that the store lacks.</summary>
     public ValueTask BeforeCreatingAsync(CancellationToken cancellationToken) => WaitAsync(JoinAsync(), cancellationToken);
 
+    /// <summary>An erasure that the book has recorded and the store does not know; null for other subjects.</summary>
     public SubjectKey? ErasureOf(string subject) => _erasures.GetValueOrDefault(subject);
 
+    /// <summary>Whether a subject's data was encrypted under a key that the store does not have. No other key may be used for it.</summary>
     public bool IsLost(string subject) => _refusal is not null || _lost.Contains(subject);
 
+    /// <summary>This process or another one has erased the key of a subject.</summary>
     public void Forgotten(string subject) => _missing?.Forgotten(subject);
 
+    /// <summary>Notes keys that the store has created or erased, so that an older copy of it is recognized. Never fails.</summary>
     public async Task NoteAsync(IReadOnlyList<SubjectKey> changed)
     {
         try
@@ -147,7 +152,7 @@ internal sealed partial class KeyStoreCheck(CheckedBook book, SubjectKeyRing key
         book.Findings.Report("key store", _missing.Problem);
         if (audit.Lost.Count > 0)
             LogLost(logger, audit.Lost.Count, MissingKeys.Describe(audit.Lost));
-        if (audit.IsForeign && !MayLackKeys)
+        if (audit.IsForeign && !mayLackKeys)
             _refusal = Foreign(audit.Lost);
         else
             await AcceptAsync(audit).ConfigureAwait(false);

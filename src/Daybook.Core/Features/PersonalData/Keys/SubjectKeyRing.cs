@@ -21,7 +21,7 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
     private ConcurrentDictionary<string, SubjectKey> _young = new(StringComparer.Ordinal);
     private ConcurrentDictionary<string, SubjectKey> _old = new(StringComparer.Ordinal);
     private long _changes;
-    private IKeyGuard? _guard;
+    private KeyStoreCheck? _guard;
 
     public ISubjectKeyStore Store => store;
 
@@ -30,16 +30,16 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
     public static SubjectKey NewKey(string subject) => new(subject, RandomNumberGenerator.GetBytes(KeyBytes));
 
     /// <summary>Serves a book that is being opened. The store may have been replaced since the last one was closed.</summary>
-    public void Attach(IKeyGuard guard)
+    public void Attach(KeyStoreCheck guard)
     {
         Volatile.Write(ref _guard, guard);
         Clear();
     }
 
     /// <summary>The book is closed.</summary>
-    public void Detach(IKeyGuard guard) => Interlocked.CompareExchange(ref _guard, null, guard);
+    public void Detach(KeyStoreCheck guard) => Interlocked.CompareExchange(ref _guard, null, guard);
 
-    /// <inheritdoc cref="IKeyGuard.IsLost"/>
+    /// <inheritdoc cref="KeyStoreCheck.IsLost"/>
     public bool IsLost(string subject) => _guard?.IsLost(subject) == true;
 
     /// <summary>A name for a text that tells nothing about it to those who lack the key store.</summary>

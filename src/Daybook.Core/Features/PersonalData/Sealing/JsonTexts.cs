@@ -46,11 +46,6 @@ internal static class JsonTexts
     }
 
     /// <summary>A text as a JSON string.</summary>
-    public static byte[] Quote(string text)
-    {
-        using var json = new MemoryStream();
-        using (var writer = new Utf8JsonWriter(json))
-            writer.WriteStringValue(Encoding.UTF8.GetBytes(text));
-        return json.ToArray();
-    }
+    public static byte[] Quote(string text) =>
+        [(byte)'"', .. JsonEncodedText.Encode(Encoding.UTF8.GetBytes(text)).EncodedUtf8Bytes, (byte)'"'];
 }

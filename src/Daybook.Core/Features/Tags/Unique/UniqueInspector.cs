@@ -18,8 +18,7 @@ internal static class UniqueInspector
         ? (UniqueProperties)s_typed.MakeGenericMethod(state).Invoke(null, BindingFlags.DoNotWrapExceptions, null, [marked], null)!
         : null;
 
-    private static UniqueProperties<TState> Typed<TState>((PropertyInfo Property, UniqueAttribute[] Marks)[] marked)
-        where TState : class =>
-        new([.. marked.Select(mark => new UniqueProperty<TState>(
-            mark.Property.Name, mark.Marks[0], values => SlotCompiler<TState>.Single(mark.Property, values, required: false)))]);
+    private static UniqueProperties Typed<TState>((PropertyInfo Property, UniqueAttribute[] Marks)[] marked) =>
+        UniqueProperties.Of(marked.Select(mark => new UniqueProperty<TState>(
+            mark.Property.Name, mark.Marks[0], values => SlotCompiler<TState>.Single(mark.Property, values, required: false))));
 }

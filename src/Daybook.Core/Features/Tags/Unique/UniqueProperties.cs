@@ -4,12 +4,22 @@ using Daybook.Core.Modeling;
 namespace Daybook.Core.Features;
 
 /// <summary>The properties of a state whose values no two aggregates share (<see cref="UniqueAttribute"/>).</summary>
-internal abstract class UniqueProperties : IStateConstraint
+internal sealed class UniqueProperties(UniqueRule[] rules) : IStateConstraint
 {
     /// <summary>One for each property.</summary>
-    public abstract UniqueRule[] Rules { get; }
+    public UniqueRule[] Rules => rules;
+
+    public static UniqueProperties Of<TState>(IEnumerable<UniqueProperty<TState>> marked) => new([.. marked.Select(RuleOf)]);
 
     public void Apply(DecisionDraft draft) => new UniqueClaims(draft).Apply(this);
+
+    private static UniqueRule RuleOf<TState>(UniqueProperty<TState> property)
+    {
+        var name = AggregateModel.KebabCase(property.Mark.Name ?? property.Name);
+        var claims = UniqueValue.ModelOf($"{AggregateModel.CategoryOf(typeof(TState))}.{name}");
+        var slot = property.SlotFor(claims);
+        return new UniqueRule(property.Name, property.Mark.Reason, claims, state => slot.TextOf((TState)state));
+    }
 }
 
 /// <summary>One property of a state whose values no two aggregates share.</summary>
@@ -17,19 +27,3 @@ internal abstract class UniqueProperties : IStateConstraint
 /// <param name="Mark">What it is marked with.</param>
 /// <param name="SlotFor">Makes what reads its value, given the aggregate that the engine keeps for the values.</param>
 internal sealed record UniqueProperty<TState>(string Name, UniqueAttribute Mark, Func<AggregateModel, KeyedSlot<TState>> SlotFor);
-
-/// <inheritdoc/>
-internal sealed class UniqueProperties<TState>(IReadOnlyList<UniqueProperty<TState>> marked) : UniqueProperties
-    where TState : class
-{
-    private static readonly string s_category = AggregateModel.CategoryOf(typeof(TState));
-
-    public override UniqueRule[] Rules { get; } = [.. marked.Select(RuleOf)];
-
-    private static UniqueRule RuleOf(UniqueProperty<TState> property)
-    {
-        var claims = UniqueValue.ModelOf($"{s_category}.{AggregateModel.KebabCase(property.Mark.Name ?? property.Name)}");
-        var slot = property.SlotFor(claims);
-        return new UniqueRule(property.Name, property.Mark.Reason, claims, state => slot.TextOf((TState)state));
-    }
-}

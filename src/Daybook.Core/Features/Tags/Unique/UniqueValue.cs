@@ -10,17 +10,11 @@ internal sealed record UniqueValue(string? Owner)
     /// <summary>The aggregate that the engine keeps for the values of one property.</summary>
     public static AggregateModel ModelOf(string category) => new(
         typeof(UniqueValue), category,
-        new(typeof(UniqueValue), nameof(Create),
-            new Dictionary<Type, Func<object, object>> { [typeof(ValueTaken)] = e => Create((ValueTaken)e) }),
-        new(typeof(UniqueValue), nameof(Apply), new Dictionary<Type, Func<object, object, object>>
+        new(typeof(UniqueValue), "Create",
+            new Dictionary<Type, Func<object, object>> { [typeof(ValueTaken)] = e => new UniqueValue(((ValueTaken)e).Owner) }),
+        new(typeof(UniqueValue), "Apply", new Dictionary<Type, Func<object, object, object>>
         {
-            [typeof(ValueTaken)] = (value, e) => ((UniqueValue)value).Apply((ValueTaken)e),
-            [typeof(ValueFreed)] = (value, e) => ((UniqueValue)value).Apply((ValueFreed)e),
+            [typeof(ValueTaken)] = (_, e) => new UniqueValue(((ValueTaken)e).Owner),
+            [typeof(ValueFreed)] = (_, _) => new UniqueValue(Owner: null),
         }));
-
-    public static UniqueValue Create(ValueTaken e) => new(e.Owner);
-
-    public UniqueValue Apply(ValueTaken e) => this with { Owner = e.Owner };
-
-    public UniqueValue Apply(ValueFreed e) => this with { Owner = null };
 }
