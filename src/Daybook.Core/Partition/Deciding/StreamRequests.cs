@@ -7,10 +7,8 @@ namespace Daybook.Core.Partition;
 /// one that must wait for the state keeps the stream meanwhile.</summary>
 internal sealed class StreamRequests(PartitionContext context, Decider decider, Recorder recorder)
 {
-    private Request? _running;
-
-    /// <summary>The request in whose middle an exception ended everything; null otherwise.</summary>
-    public Request? Broken => _running;
+    /// <summary>The request that is being run; it stays set if an exception ends everything in its middle.</summary>
+    public Request? Running { get; private set; }
 
     /// <summary>Runs a request now if its stream is free; else it waits for its turn. A command that has its record needs no turn,
     /// which may be long in coming.</summary>
@@ -25,7 +23,7 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
     /// <summary>Runs a request whose stream is free or its own.</summary>
     public void Run(Request request, StreamHead head)
     {
-        _running = request;
+        Running = request;
         var isDone = request switch
         {
             WriteRequest write => TryWrite(write, head),
@@ -36,7 +34,7 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
         };
         if (isDone)
             context.Leave(head, request);
-        _running = null;
+        Running = null;
     }
 
     /// <summary>The state that a request waited for could not be loaded.</summary>

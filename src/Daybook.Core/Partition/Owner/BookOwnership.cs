@@ -34,6 +34,26 @@ internal readonly record struct OwnedBook(StoredBook Storage, ILease? Lease)
 {
     /// <summary>Cancelled when no partition may be owned here any more.</summary>
     public CancellationToken Lost => Lease?.Lost ?? CancellationToken.None;
+
+    /// <summary>Waits for the lease of a partition, which counts its epochs. The first partition shares the book's, if any.</summary>
+    public async Task<ILease> AcquireLeaseAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        partition.Value == 0 && Lease is { } lease
+            ? new SharedLease(lease)
+            : await Storage.AcquireLeaseAsync(partition, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>The book's lease as that of its first partition, whose owner may end many times before the book is released.</summary>
+    private sealed class SharedLease(ILease lease) : ILease
+    {
+        public string Name => lease.Name;
+
+        public Epoch Epoch => lease.Epoch;
+
+        public bool IsValid => lease.IsValid;
+
+        public CancellationToken Lost => lease.Lost;
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
 }
 
 /// <summary>

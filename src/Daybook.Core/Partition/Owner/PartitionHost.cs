@@ -126,11 +126,12 @@ internal sealed partial class PartitionHost(
                     // the process that has the book now may wait for this partition
                     lease = await ReleaseAsync(lease).ConfigureAwait(false);
                 var book = await acquiring.ConfigureAwait(false);
-                lease = await StillHeldAsync(lease, book).ConfigureAwait(false);
+                // A lease that is lost is of no more use, and its epoch of none; nor is one of the time before the book was lost.
+                if (lease is { Lost.IsCancellationRequested: true } || book.Lost.IsCancellationRequested)
+                    lease = await ReleaseAsync(lease).ConfigureAwait(false);
                 using var taking = BookTelemetry.TakeOver(id);
                 var standby = new PartitionStandby(book.Storage, IdentityIn(book), NewRecovery, () => _caughtUp.TrySetResult(true));
-                lease ??= await standby.AwaitAsync(PartitionLeases.AcquireAsync(id, book, stopping).AsTask(), services.Scheduler,
-                    services.Time)
+                lease ??= await standby.AwaitAsync(book.AcquireLeaseAsync(id, stopping), services.Scheduler, services.Time)
                     .ConfigureAwait(false);
                 taking?.AddEvent(new("leased"));
                 _former.Leased(lease);
@@ -156,12 +157,6 @@ internal sealed partial class PartitionHost(
         _firstOwner.TrySetException(new OperationCanceledException());
         await ReleaseAsync(lease).ConfigureAwait(false);
     }
-
-    /// <summary>A lease that is lost is of no more use, and its epoch of none; nor is one of the time before the book was lost.</summary>
-    private static async ValueTask<ILease?> StillHeldAsync(ILease? lease, OwnedBook book) =>
-        lease is null or { Lost.IsCancellationRequested: true } || book.Lost.IsCancellationRequested
-            ? await ReleaseAsync(lease).ConfigureAwait(false)
-            : lease;
 
     private static async ValueTask<ILease?> ReleaseAsync(ILease? lease)
     {

@@ -102,7 +102,7 @@ internal sealed class PartitionMachine
             .. _roll.Held.OfType<Request>(),
             .. _context.PendingRedecisions.Select(pending => pending.Request),
             .. _context.AwaitingKeys,
-            _requests.Broken,
+            _requests.Running,
         ];
         foreach (var request in waiting.OfType<Request>())
             _outbox.Fail(request, nothingWritten);

@@ -99,25 +99,13 @@ internal sealed class PartitionRouter : IAsyncDisposable
     }
 
     /// <summary>Has all partitions that are owned here go on with another model. A later owner begins with it.</summary>
-    public void Adopt(BookModel model)
-    {
-        foreach (var host in _hosts)
-            host.Owner?.Post(new ModelChanged(model));
-    }
+    public void Adopt(BookModel model) => PostToOwners(() => new ModelChanged(model));
 
     /// <summary>Has all partitions that are owned here forget the states that hold personal data.</summary>
-    public void ForgetPersonalData()
-    {
-        foreach (var host in _hosts)
-            host.Owner?.Post(new SubjectForgotten());
-    }
+    public void ForgetPersonalData() => PostToOwners(() => new SubjectForgotten());
 
     /// <summary>Ends every ownership here. Each partition is taken over again as soon as this process may own one.</summary>
-    public void StepDown(DaybookException why)
-    {
-        foreach (var host in _hosts)
-            host.Owner?.Stop(why);
-    }
+    public void StepDown(DaybookException why) => PostToOwners(() => new OwnershipEnding(why));
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>, <see cref="ErrorCode.Closed"/>,
     /// or why it cannot have an owner.</exception>
@@ -195,5 +183,11 @@ internal sealed class PartitionRouter : IAsyncDisposable
             if (host.Id != about && host.Owner is { MayWaitForPeers: true } owner)
                 owner.Post(notification());
         }
+    }
+
+    private void PostToOwners(Func<PartitionInput> input)
+    {
+        foreach (var host in _hosts)
+            host.Owner?.Post(input());
     }
 }

@@ -99,7 +99,8 @@ internal sealed class RecoveryPointWriter(
         catch (DaybookException e)
         {
             warn(e);
-            await DiscardAsync(writer).ConfigureAwait(false);
+            if (writer is not null)
+                await journal.DeleteSideLedgerAsync(writer.Id, CancellationToken.None).ConfigureAwait(false);
             return null;
         }
     }
@@ -132,19 +133,5 @@ internal sealed class RecoveryPointWriter(
         var request = new CaptureRequest(capture, ledger, StreamsPerSlice);
         post(request);
         return request.Task;
-    }
-
-    private async Task DiscardAsync(ILedgerWriter? writer)
-    {
-        if (writer is null)
-            return;
-        try
-        {
-            await journal.DeleteSideLedgerAsync(writer.Id, CancellationToken.None).ConfigureAwait(false);
-        }
-        catch (DaybookException e)
-        {
-            warn(e);
-        }
     }
 }

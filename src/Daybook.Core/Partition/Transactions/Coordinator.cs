@@ -40,11 +40,9 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
         if (decider.AnswerDuplicate(request))
             return;
         if (_commands.TryGetValue(request.Id, out var underWay))
-        {
             (underWay.Retries ??= []).Add(request);
-            return;
-        }
-        LockNext(Add(request, targets));
+        else
+            LockNext(Add(request, targets));
     }
 
     /// <summary>Makes a transaction of a command of one aggregate whose events belong to others too.</summary>
