@@ -37,9 +37,15 @@ public sealed class BackupPlace(IUnderStore under)
         }
         foreach (var (ledger, copy, backups) in needed.Values)
         {
-            if (await ProblemOfAsync(copy, cancellationToken).ConfigureAwait(false) is { } problem)
-                found.Add($"Ledger {ledger} of backup {string.Join(", ", backups)}: {problem} Or delete the object and back up again: a book " +
-                    "that has the ledger copies it anew.");
+            try
+            {
+                await new CopiedObjects(under).VerifyAsync(copy, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchObject)
+            {
+                found.Add($"Ledger {ledger} of backup {string.Join(", ", backups)}: {e.Message} Or delete the object and back up again: " +
+                    "a book that has the ledger copies it anew.");
+            }
         }
         return found;
     }
@@ -72,19 +78,6 @@ public sealed class BackupPlace(IUnderStore under)
         catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat)
         {
             found.Add(e.Message);
-        }
-    }
-
-    private async ValueTask<string?> ProblemOfAsync(LedgerCopy copy, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await new CopiedObjects(under).VerifyAsync(copy, cancellationToken).ConfigureAwait(false);
-            return null;
-        }
-        catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchObject)
-        {
-            return e.Message;
         }
     }
 

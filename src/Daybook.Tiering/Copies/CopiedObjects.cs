@@ -62,7 +62,7 @@ internal sealed class CopiedObjects(IUnderStore under)
             for (var (at, next) = (0, page); at < part.Length; at += PageIndex.PageBytes, next++)
             {
                 if (!index.Verifies(next, part.Span.Slice(at, index.LengthOf(next))))
-                    throw Differs(name);
+                    throw UnderStoreErrors.Damaged(under.Place, name);
             }
             await Rest(cancellationToken).ConfigureAwait(false);
         }
@@ -74,14 +74,12 @@ internal sealed class CopiedObjects(IUnderStore under)
     {
         var bytes = new byte[copy.IndexBytes];
         await ReadAsync(copy.IndexName, bytes, cancellationToken).ConfigureAwait(false);
-        return PageIndex.BelongsTo(copy, bytes) ? new PageIndex(bytes) : throw Differs(copy.IndexName);
+        return PageIndex.BelongsTo(copy, bytes) ? new PageIndex(bytes) : throw UnderStoreErrors.Damaged(under.Place, copy.IndexName);
     }
 
     private async ValueTask ReadAsync(string name, Memory<byte> destination, CancellationToken cancellationToken)
     {
         if (await under.ReadAsync(name, 0, destination, cancellationToken).ConfigureAwait(false) < destination.Length)
-            throw Differs(name);
+            throw UnderStoreErrors.Damaged(under.Place, name);
     }
-
-    private DaybookException Differs(string name) => UnderStoreErrors.Damaged(under.Place, name);
 }

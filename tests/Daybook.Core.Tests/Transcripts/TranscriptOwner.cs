@@ -158,7 +158,7 @@ internal sealed class TranscriptOwner
         _output.Replies.Clear();
         foreach (var lookup in _output.Lookups)
         {
-            var (outcome, header) = await new RecordReader(_journal).ReadCommandAsync(Id, lookup.Record, CancellationToken.None);
+            var (outcome, header) = await new RecordReader(_journal.Reader).ReadCommandAsync(Id, lookup.Record, CancellationToken.None);
             var isAnother = lookup.Request is WriteRequest retry && CommandFingerprint.Differ(header.Fingerprint, retry.Fingerprint);
             var answer = isAnother ? "refused, since another command has the id" : TranscriptWords.Answer(outcome);
             _book.Write($"{_book.Names[lookup.Request]}: {answer}, from its record");

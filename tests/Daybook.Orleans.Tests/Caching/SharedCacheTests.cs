@@ -96,7 +96,8 @@ public sealed class SharedCacheTests(ITestOutputHelper output) : ClusterTest(out
     }
 
     private async Task<LedgerId> FirstLedgerAsync() =>
-        JournalManifest.Parse("journals/0", (await _cluster.Coordinator.ReadAsync("journals/0"))!.Value.Span).LedgerOf(default).Stored;
+        JournalManifest.Parse("journals/0", (await _cluster.Coordinator.ReadAsync("journals/0"))!.Value.Span).Ledgers
+            .Holding(default).Stored;
 
     private async Task<bool> AreMovedAsync()
     {

@@ -33,7 +33,7 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
     public async ValueTask<(IReadOnlyList<FoundLedger> Unnamed, IReadOnlyList<string> Problems)> ExamineAsync(
         CancellationToken cancellationToken)
     {
-        if (!ledgers.ListsLocally && await AnyManifestAsync(cancellationToken).ConfigureAwait(false))
+        if (!ledgers.ListsLocally && (await coordinator.ListAsync(BookKeys.Journals, cancellationToken).ConfigureAwait(false)).Count > 0)
             return ([], []);
         var found = await FoundLedger.AllAsync(ledgers, cancellationToken).ConfigureAwait(false);
         var problems = new List<string>();
@@ -88,9 +88,6 @@ internal sealed class LedgerAudit(ILedgerStore ledgers, ICoordinator coordinator
         $"{Describe(problems)} Records were removed, or an older copy was put in their place. Nothing was changed. Put back the records " +
         "that belong to these ledgers, "
         + "or run 'daybook doctor --book FOLDER', which shows what 'daybook repair' can restore from the ledgers and what would be lost.");
-
-    private async ValueTask<bool> AnyManifestAsync(CancellationToken cancellationToken) =>
-        (await coordinator.ListAsync(BookKeys.Journals, cancellationToken).ConfigureAwait(false)).Count > 0;
 
     private async ValueTask CheckAsync(
         string key, JournalManifest manifest, Dictionary<LedgerId, FoundLedger> found, List<string> problems,

@@ -31,7 +31,8 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
     public async ValueTask<BookPosition> RunAsync(Func<IEnumerable<LedgerId>, ValueTask> checkLedgers, CancellationToken cancellationToken)
     {
         await _book.FindEarlierAsync(cancellationToken).ConfigureAwait(false);
-        var cut = await CutAsync(cancellationToken).ConfigureAwait(false);
+        var whole = new BookCut(image.Ends, image.Manifests(), new Dictionary<LedgerId, LedgerEnd>());
+        var cut = await whole.UpToAsync(source, Position, Time, cancellationToken).ConfigureAwait(false);
         await checkLedgers(cut.Ledgers).ConfigureAwait(false);
         var incoming = await IncomingLedgers.OpenAsync(to.Ledgers, to.Coordinator, cancellationToken).ConfigureAwait(false);
         await _book.ClaimAsync(earlier: null, cancellationToken).ConfigureAwait(false);
@@ -59,14 +60,6 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
             Position = new BookPosition(end.Book, [.. places]).ToString(),
             Parked = [.. state.Parked.Where(parked => parked.Offset < end.Places[parked.Partition].Next.Value)],
         };
-    }
-
-    private ValueTask<BookCut> CutAsync(CancellationToken cancellationToken)
-    {
-        var whole = new BookCut(image.Ends, image.Manifests());
-        return Position is { } position ? whole.UpToAsync(source, position, cancellationToken)
-            : Time is { } time ? whole.UpToAsync(source, time, cancellationToken)
-            : new(whole);
     }
 
     private async ValueTask CopyLedgersAsync(BookCut cut, IncomingLedgers incoming, CancellationToken cancellationToken)

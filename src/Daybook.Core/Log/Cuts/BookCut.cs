@@ -10,12 +10,6 @@ namespace Daybook.Core.Log;
 internal sealed record BookCut(
     IReadOnlyList<long> Ends, IReadOnlyDictionary<PartitionId, JournalManifest> Journals, IReadOnlyDictionary<LedgerId, LedgerEnd> Cuts)
 {
-    /// <summary>The state of a book that consists of whole ledgers, such as a backup.</summary>
-    public BookCut(IReadOnlyList<long> ends, IReadOnlyDictionary<PartitionId, JournalManifest> journals)
-        : this(ends, journals, new Dictionary<LedgerId, LedgerEnd>())
-    {
-    }
-
     /// <summary>The ledgers that it needs, in the order of their ids.</summary>
     public IEnumerable<LedgerId> Ledgers => Journals.Values.SelectMany(journal => journal.Named).OrderBy(ledger => ledger.Value);
 
@@ -43,24 +37,22 @@ internal sealed record BookCut(
         return (moment, new BookCut(Array.ConvertAll(offsets, offset => offset.Value), journals, cuts));
     }
 
-    /// <summary>The latest consistent state that has nothing after a position, which must not be beyond this cut.</summary>
+    /// <summary>The latest consistent state that has nothing after a position, which must not be beyond this cut, or no command decided
+    /// after a time. With neither, this cut.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: that state is empty.
     /// <see cref="ErrorCode.Truncated"/>: events that it needs were deleted.</exception>
-    public ValueTask<BookCut> UpToAsync(ILedgerStore ledgers, BookPosition position, CancellationToken cancellationToken) =>
-        UpToAsync(ledgers, earlier => earlier.AtAsync(position, cancellationToken), cancellationToken);
-
-    /// <summary>The latest consistent state that has no command decided after a time.</summary>
-    /// <exception cref="DaybookException">As for a position.</exception>
-    public ValueTask<BookCut> UpToAsync(ILedgerStore ledgers, DateTimeOffset time, CancellationToken cancellationToken) =>
-        UpToAsync(ledgers, earlier => earlier.AtAsync(time, cancellationToken), cancellationToken);
-
-    private async ValueTask<BookCut> UpToAsync(
-        ILedgerStore ledgers, Func<EarlierCut, ValueTask<JournalOffset[]>> find, CancellationToken cancellationToken)
+    public async ValueTask<BookCut> UpToAsync(
+        ILedgerStore ledgers, BookPosition? position, DateTimeOffset? time, CancellationToken cancellationToken)
     {
+        if (position is null && time is null)
+            return this;
         var readers = new JournalReader?[Ends.Count];
         foreach (var (partition, manifest) in Journals)
             readers[partition.Value] = new JournalReader(ledgers, BookKeys.Manifest(partition), manifest);
-        var ends = await find(new EarlierCut(readers, Ends)).ConfigureAwait(false);
+        var earlier = new EarlierCut(readers, Ends);
+        var ends = position is null
+            ? await earlier.AtAsync(time!.Value, cancellationToken).ConfigureAwait(false)
+            : await earlier.AtAsync(position, cancellationToken).ConfigureAwait(false);
         if (ends.All(end => end.Value == 0))
             throw new DaybookException(ErrorCode.InvalidArgument, "The backup has no event up to there. Choose a later position or time.");
         var (journals, cuts) = (Journals.ToDictionary(), Cuts.ToDictionary());

@@ -19,21 +19,16 @@ internal static class CoordinatorRehearsal
         var waiting = coordinator.AcquireAsync(Name, cancellationToken).AsTask();
         try
         {
-            await WriteAsync(coordinator, cancellationToken).ConfigureAwait(false);
+            // A process that was killed in the middle of this has left the record behind.
+            var record = await coordinator.ReadAsync(Name, cancellationToken).ConfigureAwait(false)
+                ?? await coordinator.CreateAsync(Name, default, cancellationToken).ConfigureAwait(false);
+            record = await coordinator.UpdateAsync(Name, record.Value, record.Version, cancellationToken).ConfigureAwait(false);
+            await coordinator.DeleteAsync(Name, record.Version, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
             await held.DisposeAsync().ConfigureAwait(false);
             await using var next = await waiting.ConfigureAwait(false);
         }
-    }
-
-    /// <summary>A process that was killed in the middle of this has left the record behind.</summary>
-    private static async Task WriteAsync(ICoordinator coordinator, CancellationToken cancellationToken)
-    {
-        var record = await coordinator.ReadAsync(Name, cancellationToken).ConfigureAwait(false)
-            ?? await coordinator.CreateAsync(Name, default, cancellationToken).ConfigureAwait(false);
-        record = await coordinator.UpdateAsync(Name, record.Value, record.Version, cancellationToken).ConfigureAwait(false);
-        await coordinator.DeleteAsync(Name, record.Version, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -65,9 +65,6 @@ internal sealed record JournalManifest
         [.. Ledgers.Select(ledger => ledger.Stored), .. Truncated ?? [],
             .. RecoveryPoint is { } point ? [point.Ledger] : (ReadOnlySpan<LedgerId>)[]];
 
-    /// <summary>The ledger that holds an offset; the first or last for one before the start or after the end.</summary>
-    public JournalLedger LedgerOf(JournalOffset offset) => Ledgers.Holding(offset);
-
     /// <summary>A ledger of the chain; null for one that was truncated or never was in it.</summary>
     public JournalLedger? Find(LedgerId ledger) => Ledgers.IndexOf(ledger) is var at and >= 0 ? Ledgers[at] : null;
 
@@ -132,26 +129,16 @@ internal sealed record RecoveryPoint(LedgerId Ledger, JournalOffset Offset);
 [JsonSerializable(typeof(LedgerOrigin))]
 internal sealed partial class JournalManifestJson : JsonSerializerContext;
 
-internal sealed class EpochConverter : JsonConverter<Epoch>
+/// <summary>Stores a value as the number that it wraps.</summary>
+internal abstract class NumberConverter<T>(Func<long, T> wrap, Func<T, long> unwrap) : JsonConverter<T>
 {
-    public override Epoch Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => new(reader.GetInt64());
+    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => wrap(reader.GetInt64());
 
-    public override void Write(Utf8JsonWriter writer, Epoch value, JsonSerializerOptions options) => writer.WriteNumberValue(value.Value);
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteNumberValue(unwrap(value));
 }
 
-internal sealed class LedgerIdConverter : JsonConverter<LedgerId>
-{
-    public override LedgerId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => new(reader.GetInt64());
+internal sealed class EpochConverter() : NumberConverter<Epoch>(number => new(number), epoch => epoch.Value);
 
-    public override void Write(Utf8JsonWriter writer, LedgerId value, JsonSerializerOptions options) =>
-        writer.WriteNumberValue(value.Value);
-}
+internal sealed class LedgerIdConverter() : NumberConverter<LedgerId>(number => new(number), ledger => ledger.Value);
 
-internal sealed class JournalOffsetConverter : JsonConverter<JournalOffset>
-{
-    public override JournalOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        new(reader.GetInt64());
-
-    public override void Write(Utf8JsonWriter writer, JournalOffset value, JsonSerializerOptions options) =>
-        writer.WriteNumberValue(value.Value);
-}
+internal sealed class JournalOffsetConverter() : NumberConverter<JournalOffset>(number => new(number), offset => offset.Value);

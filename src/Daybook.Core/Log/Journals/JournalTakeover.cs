@@ -51,7 +51,8 @@ internal sealed class JournalTakeover(
                     foreach (var truncated in done.Manifest.Truncated ?? [])
                         await ledgers.DeleteAsync(truncated, cancellationToken).ConfigureAwait(false);
                     await Record.SweepAsync(_found, done.Manifest, cancellationToken).ConfigureAwait(false);
-                    return Taken(done);
+                    _reader.Manifest = done.Manifest;
+                    return new Journal(ledgers, Record, journal, _reader, done.Version, _writer!, done.Next, scheduler);
                 case TakeoverEffect.StepDown down:
                     if (down.Orphan is { } orphan)
                         await ledgers.DeleteAsync(orphan, cancellationToken).ConfigureAwait(false);
@@ -66,12 +67,6 @@ internal sealed class JournalTakeover(
                     break;
             }
         }
-    }
-
-    private Journal Taken(TakeoverEffect.Done done)
-    {
-        _reader.Manifest = done.Manifest;
-        return new Journal(ledgers, Record, journal, _reader, done.Version, _writer!, done.Next, scheduler);
     }
 
     private async ValueTask<TakeoverEffect> StepAsync(TakeoverMachine machine, TakeoverEffect effect, CancellationToken cancellationToken)

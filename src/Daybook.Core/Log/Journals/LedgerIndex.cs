@@ -12,6 +12,7 @@ internal sealed class LedgerIndex
     /// <summary>The number of entries that are faster read together than searched.</summary>
     private const int Near = 16;
 
+    private static readonly Comparer<Sample> s_byOffset = Comparer<Sample>.Create((one, other) => one.First.CompareTo(other.First));
     private readonly Lock _lock = new();
     private readonly List<Sample> _samples = [];
     private volatile int _distance = 1;
@@ -64,18 +65,10 @@ internal sealed class LedgerIndex
 
     private int CountUpTo(JournalOffset offset)
     {
-        var (low, high) = (0, _samples.Count);
-        if (high > 0 && _samples[^1].First <= offset)
-            return high;
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (_samples[middle].First <= offset)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-        return low;
+        if (_samples.Count > 0 && _samples[^1].First <= offset)
+            return _samples.Count;
+        var found = _samples.BinarySearch(new Sample(0, offset), s_byOffset);
+        return found >= 0 ? found + 1 : ~found;
     }
 
     private readonly record struct Sample(long Entry, JournalOffset First);

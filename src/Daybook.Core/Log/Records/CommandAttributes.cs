@@ -6,17 +6,14 @@ namespace Daybook.Core.Log;
 /// <summary>What a command header has beyond its flags, of which none is left: each attribute begins with its kind. Format 4.</summary>
 internal static class CommandAttributes
 {
-    private enum Kind : byte
-    {
-        Result = 1,
-    }
+    private const byte ResultKind = 1;
 
     /// <summary>Writes what the handler returned beside its events.</summary>
     public static void Write(RecordEncoder encoder, in EventData result)
     {
         encoder.Require(format: 4);
         var place = encoder.BeginLength();
-        encoder.WriteByte((byte)Kind.Result);
+        encoder.WriteByte(ResultKind);
         var body = StoredEvent.Begin(encoder, result.Type);
         encoder.WriteRaw(result.Data.Span);
         StoredEvent.End(encoder, body);
@@ -28,7 +25,7 @@ internal static class CommandAttributes
     {
         var decoder = new RecordDecoder(block);
         var kind = decoder.ReadByte();
-        return kind == (byte)Kind.Result
+        return kind == ResultKind
             ? new EventData(decoder.ReadText(), decoder.ReadBlock().ToArray())
             : throw new DaybookException(ErrorCode.Corrupted,
                 $"A command header in a journal record has an attribute of the unknown kind {kind}.");

@@ -6,34 +6,24 @@ namespace Daybook.Core.Log;
 
 /// <summary>The events of one stream in one record. Groups carry the place of the stream's previous record:
 /// a chain read backwards.</summary>
-internal readonly ref struct EventGroup
+internal readonly ref struct EventGroup(
+    ReadOnlySpan<byte> stream, long firstVersion, int count, Location previous, int eventsStart, ReadOnlySpan<byte> events)
 {
-    private EventGroup(ReadOnlySpan<byte> stream, long firstVersion, int count, Location previous, int eventsStart,
-        ReadOnlySpan<byte> events)
-    {
-        Stream = stream;
-        FirstVersion = firstVersion;
-        Count = count;
-        Previous = previous;
-        EventsStart = eventsStart;
-        Events = events;
-    }
-
     /// <summary>The stream's name in UTF-8.</summary>
-    public ReadOnlySpan<byte> Stream { get; }
+    public ReadOnlySpan<byte> Stream { get; } = stream;
 
-    public long FirstVersion { get; }
+    public long FirstVersion { get; } = firstVersion;
 
-    public int Count { get; }
+    public int Count { get; } = count;
 
     /// <summary>Where the stream's events before <see cref="FirstVersion"/> stand; none for the first.</summary>
-    public Location Previous { get; }
+    public Location Previous { get; } = previous;
 
     /// <summary>Where the events begin in the record's body: <see cref="Count"/> times a <see cref="StoredEvent"/>.</summary>
-    public int EventsStart { get; }
+    public int EventsStart { get; } = eventsStart;
 
     /// <summary>The encoded events.</summary>
-    public ReadOnlySpan<byte> Events { get; }
+    public ReadOnlySpan<byte> Events { get; } = events;
 
     /// <summary>Whether the events have expired. Zeros stand in their place (<see cref="SparseEntry"/>),
     /// with which no event begins.</summary>
@@ -72,19 +62,13 @@ internal readonly ref struct EventGroup
 }
 
 /// <summary>The groups that a record ends with.</summary>
-internal ref struct EventGroups
+internal ref struct EventGroups(int count, RecordDecoder decoder)
 {
     private const int LeastGroupBytes = 8;
-    private RecordDecoder _decoder;
-
-    private EventGroups(int count, RecordDecoder decoder)
-    {
-        Left = count;
-        _decoder = decoder;
-    }
+    private RecordDecoder _decoder = decoder;
 
     /// <summary>How many have not been read yet.</summary>
-    public int Left { get; private set; }
+    public int Left { get; private set; } = count;
 
     public static EventGroups Read(scoped ref RecordDecoder decoder) => new(decoder.ReadCountOf(LeastGroupBytes), decoder);
 

@@ -4,21 +4,14 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Log;
 
 /// <summary>Kind <see cref="RecordKind.Events"/>: a command of one partition and its events.</summary>
-internal readonly ref struct EventsRecord
+internal readonly ref struct EventsRecord(RecordedCommand command, long resultVersion, EventGroups groups)
 {
-    private EventsRecord(RecordedCommand command, long resultVersion, EventGroups groups)
-    {
-        Command = command;
-        ResultVersion = resultVersion;
-        Groups = groups;
-    }
-
-    public RecordedCommand Command { get; }
+    public RecordedCommand Command { get; } = command;
 
     /// <summary>The version reported to the client.</summary>
-    public long ResultVersion { get; }
+    public long ResultVersion { get; } = resultVersion;
 
-    public EventGroups Groups { get; }
+    public EventGroups Groups { get; } = groups;
 
     /// <summary>Writes everything before the groups, which the caller writes.</summary>
     public static void Write(RecordEncoder encoder, in CommandHeader header, long resultVersion, int groups)

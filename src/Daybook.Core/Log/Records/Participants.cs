@@ -3,17 +3,11 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Log;
 
 /// <summary>The other partitions of a transaction, as a record names them.</summary>
-internal readonly ref struct Participants
+internal readonly ref struct Participants(int count, RecordDecoder first)
 {
-    private readonly RecordDecoder _first;
+    private readonly RecordDecoder _first = first;
 
-    private Participants(int count, RecordDecoder first)
-    {
-        Count = count;
-        _first = first;
-    }
-
-    public int Count { get; }
+    public int Count { get; } = count;
 
     public static void Write(RecordEncoder encoder, ReadOnlySpan<PartitionId> participants)
     {

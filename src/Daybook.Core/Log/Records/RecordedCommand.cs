@@ -62,35 +62,22 @@ internal readonly ref struct RecordedCommand
     }
 
     /// <summary>What the handler returned beside its events; null for nothing.</summary>
-    public EventData? Result() => Has(HeaderFields.Attributes) ? CommandAttributes.Result(Block(HeaderFields.Attributes)) : null;
+    public EventData? Result()
+    {
+        if (!Has(HeaderFields.Attributes))
+            return null;
+        var decoder = new RecordDecoder(_bytes);
+        decoder.Skip(Has(HeaderFields.Fingerprint) ? FingerprintAt + sizeof(ulong) : FingerprintAt);
+        SkipFields(ref decoder, (HeaderFields)_bytes[FieldsAt] & ~HeaderFields.Attributes); // the attributes come last
+        return CommandAttributes.Result(decoder.ReadBlock());
+    }
 
     private static void SkipFields(ref RecordDecoder decoder, HeaderFields fields)
     {
-        SkipTexts(ref decoder, fields);
-        SkipBlocks(ref decoder, fields);
-    }
-
-    private static void SkipTexts(ref RecordDecoder decoder, HeaderFields fields)
-    {
         for (var texts = BitOperations.PopCount((uint)(fields & HeaderFields.Texts)); texts > 0; texts--)
             decoder.ReadBytes();
-    }
-
-    private static void SkipBlocks(ref RecordDecoder decoder, HeaderFields fields)
-    {
         for (var blocks = BitOperations.PopCount((uint)(fields & HeaderFields.Blocks)); blocks > 0; blocks--)
             decoder.ReadBlock();
-    }
-
-    /// <summary>A block that the header has. They stand in the order of their flags.</summary>
-    private ReadOnlySpan<byte> Block(HeaderFields block)
-    {
-        var decoder = new RecordDecoder(_bytes);
-        var fields = (HeaderFields)_bytes[FieldsAt];
-        decoder.Skip(Has(HeaderFields.Fingerprint) ? FingerprintAt + sizeof(ulong) : FingerprintAt);
-        SkipTexts(ref decoder, fields);
-        SkipBlocks(ref decoder, fields & (block - 1));
-        return decoder.ReadBlock();
     }
 
     private bool Has(HeaderFields field) => ((HeaderFields)_bytes[FieldsAt] & field) != 0;

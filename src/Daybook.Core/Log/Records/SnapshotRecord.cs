@@ -3,25 +3,17 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Log;
 
 /// <summary>Kind <see cref="RecordKind.Snapshot"/>: a stream's state at a version, in the serializer's bytes.</summary>
-internal readonly ref struct SnapshotRecord
+internal readonly ref struct SnapshotRecord(ReadOnlySpan<byte> stream, long version, long fingerprint, ReadOnlySpan<byte> state)
 {
-    private SnapshotRecord(ReadOnlySpan<byte> stream, long version, long fingerprint, ReadOnlySpan<byte> state)
-    {
-        Stream = stream;
-        Version = version;
-        Fingerprint = fingerprint;
-        State = state;
-    }
-
     /// <summary>The stream's name in UTF-8.</summary>
-    public ReadOnlySpan<byte> Stream { get; }
+    public ReadOnlySpan<byte> Stream { get; } = stream;
 
-    public long Version { get; }
+    public long Version { get; } = version;
 
     /// <summary>The shape of the state type that was written; another shape is not read.</summary>
-    public long Fingerprint { get; }
+    public long Fingerprint { get; } = fingerprint;
 
-    public ReadOnlySpan<byte> State { get; }
+    public ReadOnlySpan<byte> State { get; } = state;
 
     /// <summary>Writes everything before the state; the caller writes that, then calls <see cref="End"/>.</summary>
     /// <returns>The place for <see cref="End"/>.</returns>

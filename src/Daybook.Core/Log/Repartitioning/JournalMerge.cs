@@ -2,7 +2,10 @@ namespace Daybook.Core.Log;
 
 /// <summary>Follows the journals of a book and places their records in those of another,
 /// in the order of the times of the commands.</summary>
-internal sealed class JournalMerge : IAsyncDisposable
+/// <param name="from">The journals of the book.</param>
+/// <param name="to">Those of the other.</param>
+/// <param name="epoch">The epoch that the other begins with.</param>
+internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epoch epoch) : IAsyncDisposable
 {
     private const int RecordsToMark = 100;
     private const int RecordsToReport = 10_000;
@@ -10,19 +13,11 @@ internal sealed class JournalMerge : IAsyncDisposable
     /// <summary>The coordinator has room for about half of them.</summary>
     private const int MostOffsets = 1 << 14;
 
-    private readonly SourceJournal[] _from;
-    private readonly TargetJournal[] _to;
-    private readonly RecordPlacement _placement;
+    private readonly RecordPlacement _placement = new(to, new PartitionMap(from.Length), epoch);
     private List<long[]> _marks = [];
     private long _records;
     private long _marked;
     private long _reported;
-
-    /// <param name="from">The journals of the book.</param>
-    /// <param name="to">Those of the other.</param>
-    /// <param name="epoch">The epoch that the other begins with.</param>
-    public JournalMerge(SourceJournal[] from, TargetJournal[] to, Epoch epoch) =>
-        (_from, _to, _placement) = (from, to, new RecordPlacement(to, new PartitionMap(from.Length), epoch));
 
     /// <summary>Where the positions of the book lie in the other.</summary>
     public IReadOnlyList<long[]> Marks => _marks;
@@ -36,13 +31,13 @@ internal sealed class JournalMerge : IAsyncDisposable
     {
         var (before, next) = (_records, new PriorityQueue<int, DateTimeOffset>());
         Mark();
-        for (var i = 0; i < _from.Length; i++)
+        for (var i = 0; i < from.Length; i++)
             await MoveAsync(i).ConfigureAwait(false);
         while (next.TryDequeue(out var first, out _))
         {
-            _placement.Place(_from[first]);
-            _records += _from[first].Entry.Frame.Count;
-            foreach (var journal in _to)
+            _placement.Place(from[first]);
+            _records += from[first].Entry.Frame.Count;
+            foreach (var journal in to)
                 await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
             if (_records - _marked >= RecordsToMark)
                 Mark();
@@ -56,15 +51,15 @@ internal sealed class JournalMerge : IAsyncDisposable
 
         async ValueTask MoveAsync(int journal)
         {
-            if (await _from[journal].MoveAsync(ends[journal], cancellationToken).ConfigureAwait(false))
-                next.Enqueue(journal, _from[journal].Time);
+            if (await from[journal].MoveAsync(ends[journal], cancellationToken).ConfigureAwait(false))
+                next.Enqueue(journal, from[journal].Time);
         }
     }
 
     /// <summary>Gives streams whose first events were truncated the versions that they had.</summary>
     public async ValueTask CompleteAsync(CancellationToken cancellationToken)
     {
-        foreach (var journal in _from)
+        foreach (var journal in from)
         {
             if (await journal.TruncatedAsync(cancellationToken).ConfigureAwait(false) is { } truncated)
                 _placement.Complete(truncated);
@@ -80,9 +75,9 @@ internal sealed class JournalMerge : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var journal in _from)
+        foreach (var journal in from)
             await journal.DisposeAsync().ConfigureAwait(false);
-        foreach (var journal in _to)
+        foreach (var journal in to)
             await journal.DisposeAsync().ConfigureAwait(false);
     }
 
@@ -95,8 +90,8 @@ internal sealed class JournalMerge : IAsyncDisposable
     private void Mark()
     {
         _marked = _records;
-        if (_marks.Count * (_from.Length + _to.Length) > MostOffsets)
+        if (_marks.Count * (from.Length + to.Length) > MostOffsets)
             _marks = [.. FormerPositions.Thin(_marks)];
-        _marks.Add([.. _from.Select(journal => journal.Next.Value), .. _to.Select(journal => journal.Next.Value)]);
+        _marks.Add([.. from.Select(journal => journal.Next.Value), .. to.Select(journal => journal.Next.Value)]);
     }
 }

@@ -15,11 +15,6 @@ internal sealed class RecordReader(JournalReader journal)
     private List<JournalEntry> _run = [];
     private (LedgerId Ledger, uint Entry, List<int> Places) _places = (default, 0, []);
 
-    public RecordReader(Journal journal)
-        : this(journal.Reader)
-    {
-    }
-
     /// <summary>The events of a stream that a record holds or resolves.</summary>
     public async ValueTask<StreamSlice> ReadSliceAsync(Location at, string stream, CancellationToken cancellationToken)
     {

@@ -61,7 +61,7 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, Partiti
     {
         try
         {
-            var reading = new RecordReader(journal).ReadCommandAsync(partition, lookup.Record, ended);
+            var reading = new RecordReader(journal.Reader).ReadCommandAsync(partition, lookup.Record, ended);
             var (outcome, header) = await reading.AsTask().WaitAsync(ended).ConfigureAwait(false);
             outcome = await services.Models.Now.Codec.Transform.OpenAsync(outcome, ended).ConfigureAwait(false);
             return RecordAnswers.For(lookup.Request, outcome, header, services.Models.Now);

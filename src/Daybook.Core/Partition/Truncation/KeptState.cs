@@ -26,7 +26,7 @@ internal static class KeptState
 
     private static async ValueTask<bool> IsReadableAsync(PartitionOwner owner, AggregateModel model, Location snapshot)
     {
-        var found = await new RecordReader(owner.Journal).ReadSnapshotAsync(snapshot, CancellationToken.None).ConfigureAwait(false);
+        var found = await new RecordReader(owner.Journal.Reader).ReadSnapshotAsync(snapshot, CancellationToken.None).ConfigureAwait(false);
         return found.Fingerprint == model.Fingerprint && model.Form.IsFaithful(found.State);
     }
 }

@@ -14,7 +14,7 @@ internal static class StreamListing
         CancellationToken cancellationToken)
     {
         var (streams, places) = await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
-        var (found, records) = (new List<StreamSummary>(), new RecordReader(owner.Journal));
+        var (found, records) = (new List<StreamSummary>(), new RecordReader(owner.Journal.Reader));
         var wanted = streams.Where(kept => kept.Stream.Value.StartsWith(prefix, StringComparison.Ordinal))
             .OrderBy(kept => kept.Last.Ledger.Value).ThenBy(kept => kept.Last.Entry); // neighbours share entries
         foreach (var kept in wanted)
