@@ -21,7 +21,7 @@ public static class EmbeddedBuilderExtensions
         ArgumentException.ThrowIfNullOrEmpty(folder);
         folder = Path.GetFullPath(folder);
         var ledgers = new AwaitedFolder(Path.Combine(folder, "ledgers"));
-        builder.Setup.UseWarmUpStore(static (small, elsewhere) => small.UseEmbedded(elsewhere, s_small));
+        builder.Setup.WarmUpStore = static (small, elsewhere) => small.UseEmbedded(elsewhere, s_small);
         return builder
             .UseLedgers(async token => await ledgers.OpenAsync((path, mustExist) => EmbeddedLedgerStore.OpenAsync(
                 path, (options ?? new()) with { Scheduler = builder.Scheduler, MustExist = mustExist }, cancellationToken: token))

@@ -18,6 +18,6 @@ public sealed partial class DaybookBuilder
     void IStorageBuilder.AddProjectionWriter(Func<IProjectionSink, IServiceProvider?, IProjectionWriter> open)
     {
         ArgumentNullException.ThrowIfNull(open);
-        _projections.AddWriterWithoutClass(open);
+        Projections.AddWriterWithoutClass(open);
     }
 }

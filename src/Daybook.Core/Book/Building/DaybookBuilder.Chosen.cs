@@ -23,7 +23,7 @@ public sealed partial class DaybookBuilder
     /// <exception cref="DaybookException">An option or registration is wrong; the message names it.</exception>
     internal BookModel BuildModel()
     {
-        _options.Validate();
+        Options.Validate();
         return _built ??= Build();
     }
 
@@ -33,14 +33,14 @@ public sealed partial class DaybookBuilder
         return _model.Build();
     }
 
-    private void ApplyOptions(BookModelBuilder model) => model.WritesSnapshots = _options.SnapshotEvery > 0;
+    private void ApplyOptions(BookModelBuilder model) => model.WritesSnapshots = Options.SnapshotEvery > 0;
 
     /// <summary>All that handlers, states and events were registered by so far: what makes the same model anew.</summary>
     internal IReadOnlyList<Action<BookModelBuilder>> Registrations => [ApplyOptions, .. _registrations];
 
     /// <summary>The read models alone, for a process that owns nothing of the book. It must have chosen their store.</summary>
     internal ReadModels ReadModels(IServiceProvider services, BookClosing closing, TimeProvider time, ILoggerFactory logging) =>
-        new(PlanOf(_projections, new CodecDecoder(new CurrentModel(BuildModel(), new InjectedObjects(services))), services),
+        new(PlanOf(Projections, new CodecDecoder(new CurrentModel(BuildModel(), new InjectedObjects(services))), services),
             new BookReadiness(Scheduler), closing, time, logging);
 
     /// <summary>How documents are written where nothing else was chosen. A program without reflection has only the contexts of its
@@ -53,7 +53,7 @@ public sealed partial class DaybookBuilder
     internal bool HasProjectionSink => _sink is not null;
 
     /// <summary>The options as they are now.</summary>
-    internal DaybookOptions Options => _options;
+    internal DaybookOptions Options { get; } = new();
 
     /// <summary>Opens the ledgers; null while none were chosen.</summary>
     internal Func<CancellationToken, ValueTask<ILedgerStore>>? Ledgers { get; private set; }
@@ -75,13 +75,13 @@ public sealed partial class DaybookBuilder
     }
 
     /// <summary>The projections that were added so far.</summary>
-    internal ProjectionRegistrations Projections => _projections;
+    internal ProjectionRegistrations Projections { get; private set; } = new();
 
     /// <summary>Forgets projections, reactions and plugins, for a program that only reads what is stored.</summary>
     internal DaybookBuilder WithoutProjections()
     {
-        (_projections, _sink) = (new(), null);
-        Setup.RemoveExtension();
+        (Projections, _sink) = (new(), null);
+        Setup.Extension = null;
         return this;
     }
 

@@ -23,8 +23,6 @@ public sealed partial class DaybookBuilder : IStorageBuilder
 {
     private readonly BookModelBuilder _model = ModelFactory.NewBuilder();
     private readonly List<Action<BookModelBuilder>> _registrations = [];
-    private ProjectionRegistrations _projections = new();
-    private readonly DaybookOptions _options = new();
     private ProjectionOptions _projectionOptions = new();
     private Func<CancellationToken, ValueTask<IProjectionSink>>? _sink;
     private BookModel? _built;
@@ -32,7 +30,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     private ILoggerFactory? _logging;
 
     /// <summary>The documents of the projections that were added; for hosts that register read models elsewhere.</summary>
-    public IReadOnlyList<Type> DocumentTypes => _projections.Documents;
+    public IReadOnlyList<Type> DocumentTypes => Projections.Documents;
 
     /// <summary>The threads that the book runs on; the process's pool by default.</summary>
     public Scheduler Scheduler { get; private set; } = Scheduler.ThreadPool;
@@ -41,7 +39,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     public DaybookBuilder Configure(Action<DaybookOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);
-        configure(_options);
+        configure(Options);
         return this;
     }
 
@@ -129,7 +127,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         where TProjection : class, IDocumentProjection<TDocument>
         where TDocument : class
     {
-        _projections.AddDocuments<TProjection, TDocument>();
+        Projections.AddDocuments<TProjection, TDocument>();
         return this;
     }
 
@@ -139,7 +137,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         Func<IProjectionSink, TProjection, IProjectionWriter> open)
         where TProjection : class
     {
-        _projections.AddWriter(open);
+        Projections.AddWriter(open);
         return this;
     }
 
@@ -166,7 +164,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         ServiceLifetime lifetime = ServiceLifetime.Singleton)
         where TReaction : class, IReaction
     {
-        _projections.AddReaction<TReaction>(lifetime != ServiceLifetime.Singleton);
+        Projections.AddReaction<TReaction>(lifetime != ServiceLifetime.Singleton);
         return this;
     }
 
@@ -177,7 +175,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     public DaybookBuilder AddTimers()
     {
         if (SendsScheduled)
-            _projections.AddTimers();
+            Projections.AddTimers();
         return Register(model => model.HasTimers = true);
     }
 
@@ -188,7 +186,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     /// listed.</summary>
     internal DaybookBuilder AddSideEffects(string name, Type kind, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffectWriter> open)
     {
-        _projections.AddSideEffects(ProjectionId.OfReaction(name), kind, open);
+        Projections.AddSideEffects(ProjectionId.OfReaction(name), kind, open);
         return this;
     }
 
@@ -272,7 +270,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         var book = Start(services, time, logging);
         try
         {
-            await book.Beginning.OwnedWithinAsync(_options.OwnershipTimeout, Scheduler, time ?? TimeProvider.System,
+            await book.Beginning.OwnedWithinAsync(Options.OwnershipTimeout, Scheduler, time ?? TimeProvider.System,
                 cancellationToken).ConfigureAwait(false);
             return book;
         }
@@ -294,7 +292,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     /// <exception cref="DaybookException">An option or registration is wrong; the message names it.</exception>
     public Book Start(IServiceProvider? services = null, TimeProvider? time = null, ILoggerFactory? logging = null)
     {
-        _options.Validate();
+        Options.Validate();
         _logging = logging = TerminalText.Escaping(logging);
         var seams = Setup.SeamsFor(services);
         var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services, logging));
@@ -310,9 +308,9 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             KeyNaming = _keyNaming,
             AllowsMissingKeys = AllowsMissingKeys,
             Retention = Retention?.For(models.First),
-            ReadModels = PlanOf(_projections, new CodecDecoder(models), services),
+            ReadModels = PlanOf(Projections, new CodecDecoder(models), services),
             Models = models,
-            Options = _options,
+            Options = Options,
             Scheduler = Scheduler,
             Time = time ?? TimeProvider.System,
             Logging = logging ?? NullLoggerFactory.Instance,

@@ -193,10 +193,6 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         return new Aggregate<TState>(stream, version, (TState?)state);
     }
 
-    /// <summary>Reads an aggregate by the name of its stream.</summary>
-    public async ValueTask ReadAsync(StreamId stream, AggregateModel aggregate, CancellationToken cancellationToken) =>
-        await partitions.ReadStateAsync(stream, aggregate, null, cancellationToken).ConfigureAwait(false);
-
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken) =>
         partitions.QueryAsync(new TruncationQuery(partition, before), cancellationToken);
 
@@ -206,10 +202,6 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     public Task AgreeAsync(bool considers, CancellationToken cancellationToken) => Task.WhenAll(
         Enumerable.Range(0, partitions.Map.Count)
             .Select(i => partitions.QueryAsync(new AgreementQuery(new PartitionId(i), considers), cancellationToken).AsTask()));
-
-    /// <summary>Waits until a projection shows everything up to an event.</summary>
-    public ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken) =>
-        partitions.ProjectedAsync(projection, position, cancellationToken);
 
     // Apart from its caller, where the captured variables would cost every command an object.
     private ValueTask<Outcome> SendThroughPipelineAsync<TCommand>(TCommand command, CommandId id, CommandOptions given,

@@ -34,10 +34,10 @@ internal sealed class BookSetup(DaybookBuilder builder)
     public TierFactory? Tiers { get; private set; }
 
     /// <summary>The plugins; null for none.</summary>
-    public IBookExtension? Extension { get; private set; }
+    public IBookExtension? Extension { get; set; }
 
     /// <summary>Configures the book of a <see cref="WarmUp"/> to keep its data in a folder; null to keep it in memory.</summary>
-    public Action<DaybookBuilder, string>? WarmUpStore { get; private set; }
+    public Action<DaybookBuilder, string>? WarmUpStore { get; set; }
 
     /// <summary>Describes what the application has registered. Nothing can be registered afterwards.</summary>
     /// <exception cref="DaybookException">An option or registration is wrong; the message names it.</exception>
@@ -57,14 +57,6 @@ internal sealed class BookSetup(DaybookBuilder builder)
         token => DaybookBuilder.Chosen(builder.Coordinator, "coordinator")(token), cancellationToken);
 
     public void UseTiers(TierFactory tiers) => Tiers = tiers;
-
-    /// <returns>False if the book has another one.</returns>
-    public bool TryUseExtension(IBookExtension extension) => (Extension ??= extension) == extension;
-
-    public void RemoveExtension() => Extension = null;
-
-    /// <summary>Has the warm-up of a host use the same kind of store as the book, instead of memory.</summary>
-    public void UseWarmUpStore(Action<DaybookBuilder, string> useFolder) => WarmUpStore = useFolder;
 
     /// <summary>Has a cluster decide which partitions this process owns. Both functions get the services of the host, if any.</summary>
     public void JoinCluster(Func<IServiceProvider?, IPartitionNetwork> network, Func<IServiceProvider?, ICachePeers> peers) =>

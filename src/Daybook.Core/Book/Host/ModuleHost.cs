@@ -55,7 +55,7 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
 
     /// <summary>Makes this the module host of the book that the builder opens.</summary>
     /// <returns>False if the builder has one already.</returns>
-    public bool TryInstall() => builder.Setup.TryUseExtension(this);
+    public bool TryInstall() => (builder.Setup.Extension ??= this) == this;
 
     /// <inheritdoc/>
     public abstract ValueTask AgreeAsync(StoredBook storage, bool considers, CancellationToken cancellationToken);

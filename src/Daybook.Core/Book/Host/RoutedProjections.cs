@@ -18,7 +18,7 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
     public async ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default)
     {
         var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        await client.ProjectedAsync(projection, position, cancellationToken).ConfigureAwait(false);
+        await client.Partitions.ProjectedAsync(projection, position, cancellationToken).ConfigureAwait(false);
     }
 
     public void Retry(string projection, PartitionId partition) => Running.Retry(projection, partition);

@@ -69,10 +69,7 @@ internal sealed class BookEngine
 
     /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
     public BookStart NewStart(Func<Task> checkedAsync) =>
-        new(Storage, Projections.Models.Opening, Router, Services.Ownership, Projections, _readiness, _agreement)
-        {
-            CheckedAsync = checkedAsync,
-        };
+        new(Storage, Projections.Models.Opening, Router, Services.Ownership, Projections, _readiness, _agreement, checkedAsync);
 
     private PartitionServices NewServices() => new()
     {

@@ -8,8 +8,7 @@ namespace Daybook;
 /// <summary>The start of a book: everything begins at the same time, nothing waits for what lies outside of the process.</summary>
 internal sealed class BookStart(
     Opening<StoredBook> storage, Opening<OpenProjections> sink, PartitionRouter router, IBookOwnership ownership,
-    BookProjections projections,
-    BookReadiness readiness, BookAgreement agreement)
+    BookProjections projections, BookReadiness readiness, BookAgreement agreement, Func<Task> checkedAsync)
 {
     /// <summary>Whether this process is to own all partitions, as opposed to those that a cluster gives it.</summary>
     public bool IsWhole => ownership.IsWhole;
@@ -21,9 +20,6 @@ internal sealed class BookStart(
     /// <summary>Completes when there is a reason to wait, and the read models are open or have failed to open: a standby serves
     /// them.</summary>
     public Task StandingBy { get; private set; } = Task.CompletedTask;
-
-    /// <summary>Waits for the checks of keys and unique values.</summary>
-    public required Func<Task> CheckedAsync { get; init; }
 
     /// <summary>Whether the book is ready, or has had a reason to wait.</summary>
     public bool IsOver => Ready.IsCompleted || StandingBy.IsCompleted;
@@ -106,7 +102,7 @@ internal sealed class BookStart(
             await projections.AttachedAsync().ConfigureAwait(false);
             await Task.WhenAll(opened.Reactions.Select(reaction => reaction.StartedAsync(partitions, CancellationToken.None)))
                 .ConfigureAwait(false);
-            await CheckedAsync().ConfigureAwait(false);
+            await checkedAsync().ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

@@ -27,7 +27,7 @@ internal sealed class ModuleRegistrations : IPluginBuilder
         where TDocument : class
     {
         Projections.AddDocuments<TProjection, TDocument>();
-        ReadModelRegistration.Add<TDocument>(Services);
+        InjectedReadModel<TDocument>.Register(Services);
         return this;
     }
 

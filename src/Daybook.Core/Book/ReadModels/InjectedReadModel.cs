@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Projections;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook;
 
@@ -9,6 +10,10 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source) : IR
     where TDocument : class
 {
     public IReadModel<TDocument> OfSink => source().Of<TDocument>();
+
+    /// <summary>Lets a container inject the read model, for the book with a key or the one without.</summary>
+    public static void Register(IServiceCollection services, string? key = null) => services.AddKeyedSingleton<IReadModel<TDocument>>(
+        key, (provider, _) => new InjectedReadModel<TDocument>(provider.GetRequiredKeyedService<Func<ReadModels>>(key)));
 
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         await (await source().OfAsync<TDocument>(cancellationToken).ConfigureAwait(false)).GetAsync(key,

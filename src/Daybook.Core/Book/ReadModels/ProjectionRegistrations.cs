@@ -43,7 +43,7 @@ internal sealed partial class ProjectionRegistrations
         where TDocument : class
     {
         Documents.Add(typeof(TDocument));
-        Services.Add(ReadModelRegistration.Add<TDocument>);
+        Services.Add(InjectedReadModel<TDocument>.Register);
         _all.Add(new Registration(typeof(TProjection), typeof(TDocument), ProjectionId.Of, (sink, parts) =>
         {
             var projection = Make<TProjection>(parts.Services);

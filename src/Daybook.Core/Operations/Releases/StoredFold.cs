@@ -104,7 +104,7 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
     {
         try
         {
-            await book.ReadAsync(known.Stream, aggregate, cancellationToken).ConfigureAwait(false);
+            await book.Partitions.ReadStateAsync(known.Stream, aggregate, null, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e)
         {
