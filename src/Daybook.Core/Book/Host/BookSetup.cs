@@ -85,7 +85,7 @@ internal sealed class BookSetup(DaybookBuilder builder)
         services.AddKeyedSingleton(key, (provider, _) => (IPersonalData)provider.GetRequiredKeyedService<BookHost>(key));
     }
 
-    /// <summary>Registers a <see cref="BookHost"/> that is a client of a cluster, and everything that applications inject from it.</summary>
+    /// <summary>Registers a <see cref="BookHost"/> that is a client of a cluster, and the services that it provides.</summary>
     /// <param name="services">The container.</param>
     /// <param name="network">Reaches the cluster.</param>
     /// <param name="describe">Asks the cluster which book it has.</param>

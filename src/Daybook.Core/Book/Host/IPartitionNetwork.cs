@@ -1,6 +1,6 @@
 namespace Daybook;
 
-/// <summary>What a book needs from a cluster: carrying bytes to the owners of partitions. They arrive at a <see cref="BookNode"/>.</summary>
+/// <summary>What a book needs from a cluster: sending bytes to the owners of partitions. They arrive at a <see cref="BookNode"/>.</summary>
 internal interface IPartitionNetwork
 {
     /// <summary>Sends a request to the process that owns a partition, and returns its response.</summary>
