@@ -31,7 +31,7 @@ internal sealed class PartitionState(int commandWindow)
     /// <summary>Notes the format of an entry of the journal or of its recovery point.</summary>
     public void NoteFormat(byte format)
     {
-        if (format == EntryFrame.PersonalFormat)
-            RecoveryFormat = format;
+        if (format >= EntryFrame.PersonalFormat) // an entry states only the highest format that it needs
+            RecoveryFormat = EntryFrame.PersonalFormat;
     }
 }
