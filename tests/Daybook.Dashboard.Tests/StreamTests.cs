@@ -35,11 +35,27 @@ public sealed class StreamTests
     {
         await using var shop = await RunningShop.StartAsync();
 
-        foreach (var address in new[] { "api/events", "api/state?stream=stock/ink", "api/events?stream=stock/ink&before=x" })
+        string[] addresses =
+            ["api/events", "api/state?stream=stock/ink", "api/events?stream=stock/ink&before=x", "api/events?stream=stock/ink&before="];
+        foreach (var address in addresses)
         {
             using var response = await shop.Client.GetAsync(address);
             Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
         }
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(-1)]
+    public async Task Request_for_no_records_gets_the_first_entry(int count)
+    {
+        await using var shop = await RunningShop.StartAsync();
+        await shop.SendAsync(new Order("ink", 1));
+        var first = (await shop.GetAsync("api/records?stream=stock/ink")).GetProperty("events")[0];
+
+        var page = await shop.GetAsync($"api/records/{first.GetProperty("partition")}?from=0&count={count}");
+
+        Assert.InRange(page.GetProperty("next").GetInt64(), 1, long.MaxValue);
     }
 
     [Fact]

@@ -26,6 +26,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     {
         var first = Next;
         var events = new List<RecordedEvent>();
+        maxRecords = Math.Max(maxRecords, 1); // reading nothing would look like the end of the journal
         for (var bytes = 0L; Next.Value - first.Value < maxRecords && events.Count < maxRecords && bytes < MaxBatchBytes;)
         {
             if (await _entries.ReadAsync(end, cancellationToken).ConfigureAwait(false) is not { } entry)

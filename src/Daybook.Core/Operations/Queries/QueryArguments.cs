@@ -15,7 +15,7 @@ internal sealed class QueryArguments(Func<string, string?> find, Func<string, Ex
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the argument is malformed.</exception>
     public T? Optional<T>(string name)
         where T : struct, IParsable<T> =>
-        find(name) is { Length: > 0 } text ? Parse<T>(name, text) : null;
+        find(name) is { } text ? Parse<T>(name, text) : null;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the argument is missing or malformed.</exception>
     public T Required<T>(string name)
