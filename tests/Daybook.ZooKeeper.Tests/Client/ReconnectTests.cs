@@ -89,7 +89,7 @@ public sealed class ReconnectTests(RealServer server)
         await client.GetAsync(root).FailsAsync(ZooKeeperError.SessionExpired);
         await client.CreateAsync(root + "/late").FailsAsync(ZooKeeperError.SessionExpired);
         Assert.Null(await other.ExistsAsync(root + "/late"));
-        Assert.True(client.Ended.IsCancellationRequested);
+        await Wait.UntilAsync(() => client.Ended.IsCancellationRequested, "the token followed the state");
     }
 
     [SkippableFact(typeof(MissingToolException))]

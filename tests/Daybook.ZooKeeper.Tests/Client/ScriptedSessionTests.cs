@@ -118,7 +118,7 @@ public sealed class ScriptedSessionTests
         Assert.False((await client.GetAsync("/a").FailsAsync(ZooKeeperError.SessionExpired)).IsOutcomeUnknown);
         await oneShot.Changed.FailsAsync(ZooKeeperError.SessionExpired);
         await watch.NextAsync().FailsAsync(ZooKeeperError.SessionExpired);
-        Assert.True(client.Ended.IsCancellationRequested);
+        await Wait.UntilAsync(() => client.Ended.IsCancellationRequested, "the token followed the state");
         Assert.Equal(2, server.Accepted);
     }
 
