@@ -9,7 +9,7 @@ namespace Daybook.Hosting;
 /// Reports copies that are missing among the ledgers of the partitions owned here. Finding them takes requests for every ledger, so a
 /// probe starts an audit only if the last one is old, and gets the last result if the new one takes long.
 /// </summary>
-internal sealed partial class CopyWatch(TimeProvider time, ILogger logger, CancellationToken stopping)
+internal sealed partial class CopyWatch(TimeProvider time, ILogger logger)
 {
     /// <summary>The pause after an audit is this many times as long as the audit, plus <see cref="s_fresh"/>.</summary>
     private const int Rest = 9;
@@ -42,13 +42,13 @@ internal sealed partial class CopyWatch(TimeProvider time, ILogger logger, Cance
 
     private static HealthCheckResult Well => HealthCheckResult.Healthy("All is well.");
 
-    private async Task AuditAsync(Func<CancellationToken, Task<CopyAudit>> audit)
+    private async Task AuditAsync(Func<Task<CopyAudit>> audit)
     {
         var began = time.GetTimestamp();
         HealthCheckResult result;
         try
         {
-            result = Report(await audit(stopping).ConfigureAwait(false));
+            result = Report(await audit().ConfigureAwait(false));
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {

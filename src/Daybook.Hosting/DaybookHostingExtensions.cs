@@ -69,8 +69,7 @@ public static class DaybookHostingExtensions
     {
         var name = key is null ? "daybook" : $"daybook-{key}";
         services.AddKeyedSingleton(key, (provider, _) => new ProgressWatch(Time(provider)));
-        services.AddKeyedSingleton(key, (provider, _) => new CopyWatch(Time(provider), LoggerOf(provider),
-            provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None));
+        services.AddKeyedSingleton(key, (provider, _) => new CopyWatch(Time(provider), LoggerOf(provider)));
         services.AddSingleton<IHostedService>(provider =>
             new ProgressLog(Host(provider), Time(provider), provider.GetRequiredService<ILoggerFactory>().CreateLogger<ProgressLog>()));
         services.AddHealthChecks()

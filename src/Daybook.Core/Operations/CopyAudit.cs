@@ -27,12 +27,12 @@ internal sealed record CopyAudit(int Ledgers, IReadOnlyList<(LedgerId Ledger, Mi
         });
 
     /// <summary>The audit of the partitions that a process owns now; null if it owns none, or its store keeps no copies.</summary>
-    public static Func<CancellationToken, Task<CopyAudit>>? OfOwned(Book book)
+    public static Func<Task<CopyAudit>>? OfOwned(Book book)
     {
         if (book.Storage.Value is not { Replicas: ICopyChecker store } storage)
             return null;
         var owned = book.Partitions.Where(each => each.IsOwned).Select(each => each.Partition).ToHashSet();
-        return owned.Count == 0 ? null : token => RunAsync(store, storage, owned.Contains, token);
+        return owned.Count == 0 ? null : () => RunAsync(store, storage, owned.Contains, book.Closing);
     }
 
     /// <summary>Checks the journals and the recovery points of the given partitions.</summary>
