@@ -43,7 +43,7 @@ public static class ClientExtensions
             provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<SendLog>()));
         OtherErrorsCodec.AddTo(services);
-        services.AddHostedService(provider => new HostedBook(provider.GetRequiredService<BookHost>()));
+        services.AddHostedService(provider => new HostedBook(provider.GetServices<BookHost>().First())); // AddDaybook may add another
         book.Setup.RegisterClient(services, provider => provider.GetRequiredService<GrainNetwork>(), DescribeAsync);
         return builder;
     }

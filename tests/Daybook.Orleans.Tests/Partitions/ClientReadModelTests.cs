@@ -1,3 +1,5 @@
+using Daybook.Hosting;
+using Daybook.Memory;
 using Daybook.Orleans.Silo;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
@@ -56,6 +58,27 @@ public sealed class ClientReadModelTests(ITestOutputHelper output) : ClusterTest
         var refused = await Assert.ThrowsAsync<DaybookException>(() => totals.GetAsync("p1").AsTask());
         Assert.Equal(ErrorCode.Unavailable, refused.Code);
         Assert.Contains("The server is down.", refused.Message);
+    }
+
+    [Fact]
+    public async Task Book_that_is_added_after_a_client_is_opened_once()
+    {
+        await using var cluster = new MemoryCluster();
+        await cluster.AddAsync();
+        var (builder, opened) = (Host.CreateApplicationBuilder(), 0);
+        cluster.AddClient(builder);
+        builder.AddDaybook(book => book.UseMemory().UseLedgers(_ =>
+        {
+            Interlocked.Increment(ref opened);
+            return new(new MemoryLedgerStore());
+        }));
+        using var host = builder.Build();
+
+        await host.StartAsync();
+        await host.Services.GetRequiredService<IBookStatus>().ReadyAsync();
+        await host.StopAsync();
+
+        Assert.Equal(1, opened);
     }
 
     [Fact]
