@@ -6,6 +6,7 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Daybook.Repository.Tests;
 
 /// <summary>The build compares each assembly with its releases (tests/Releases/api.md). These tests cover what it cannot see.</summary>
+[Integration]
 public sealed class ReleasedApiTests
 {
     private static readonly MetadataReference s_runtime = MetadataReference.CreateFromFile(typeof(object).Assembly.Location);

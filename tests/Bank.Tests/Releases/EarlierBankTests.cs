@@ -5,6 +5,7 @@ using Bank.Tests.Running;
 namespace Bank.Tests.Releases;
 
 /// <summary>Data folders that the Bank of each release wrote, some with names and amounts that are not accepted any more.</summary>
+[Integration]
 public sealed class EarlierBankTests : IDisposable
 {
     private const string Preview = "0.1.0-preview";

@@ -35,7 +35,7 @@ public sealed class ExpiryTests : IAsyncLifetime
         Assert.Equal(20, await _book.CountAsync("meter/m1"));
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Events_of_a_partition_with_few_of_them_expire_too()
     {
         await _book.OpenAsync();
@@ -95,7 +95,7 @@ public sealed class ExpiryTests : IAsyncLifetime
         await _book.ExpectAllAsync();
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task J6_all_records_still_give_the_state_that_a_recovery_point_gives()
     {
         await _book.OpenAsync();
@@ -213,7 +213,7 @@ public sealed class ExpiryTests : IAsyncLifetime
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task K8_ledger_that_the_manifest_may_name_is_not_deleted()
     {
         var records = new InterruptedCoordinator(_book.Coordinator);

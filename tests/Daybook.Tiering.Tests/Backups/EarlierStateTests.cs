@@ -65,7 +65,7 @@ public sealed class EarlierStateTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Book_restored_at_places_that_never_were_one_state_has_transactions_whole()
     {
         string[] least, most;

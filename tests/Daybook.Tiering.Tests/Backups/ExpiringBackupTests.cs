@@ -65,7 +65,7 @@ public sealed class ExpiringBackupTests : IDisposable
     }
 
     /// <summary>Its last ledger is one without expired events until somebody opens it.</summary>
-    [Fact]
+    [Fact, Soak]
     public async Task Restored_book_that_ends_among_expired_events_is_backed_up_before_it_is_opened()
     {
         BookPosition end;

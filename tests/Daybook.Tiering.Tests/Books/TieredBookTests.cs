@@ -9,7 +9,7 @@ public sealed class TieredBookTests : IDisposable
     private readonly TemporaryFolder _folder = new();
     private TieredLedgerStore? _tiers;
 
-    [Fact]
+    [Fact, Soak]
     public async Task Book_with_all_tiers_reads_as_its_twin_without()
     {
         await using var twin = await Plain("twin").OpenAsync();

@@ -58,7 +58,7 @@ public sealed class PromotedPartsTests : IDisposable
         Assert.Equal(agreed, (await promoted.Storage.Value!.Coordinator.ReadAsync("plugins"))?.Value.ToArray());
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Truncated_book_and_clone_are_promoted()
     {
         await using (var book = await _books.Forgetful().OpenAsync())

@@ -77,7 +77,7 @@ public sealed class InterruptedRepartitionTests : IDisposable
         Assert.Equal(JarBooks.Jars * JarBooks.Each, await JarBooks.SumAsync(book));
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Ledger_that_gave_way_to_another_is_looked_for_again()
     {
         var (builder, failures) = (_books.Book(), 0);

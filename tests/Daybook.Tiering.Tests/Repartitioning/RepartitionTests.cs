@@ -9,10 +9,14 @@ namespace Daybook.Tiering.Tests.Repartitioning;
 /// <summary>Books that get another number of partitions.</summary>
 public sealed class RepartitionTests
 {
-    [Theory]
+    [Theory, Soak]
     [InlineData(4, 16)]
     [InlineData(4, 1)]
     [InlineData(1, 4)]
+    public Task Book_with_a_multiple_of_its_partitions_or_only_one_is_the_same_too(int before, int after) =>
+        Book_with_other_partitions_has_the_same_streams_states_outcomes_and_read_models(before, after);
+
+    [Theory]
     [InlineData(5, 3)]
     [InlineData(3, 7)]
     public async Task Book_with_other_partitions_has_the_same_streams_states_outcomes_and_read_models(int before, int after)

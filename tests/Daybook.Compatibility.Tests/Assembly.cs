@@ -1,0 +1,2 @@
+// The checks of earlier releases belong to the default tier.
+[assembly: Integration]
