@@ -49,8 +49,12 @@ public sealed class BookKeeperWriter : ILedgerWriter
     /// call it again. <see cref="ErrorCode.LedgerClosed"/>
     /// (<see cref="BookKeeperError.WriterFailed"/>), or why the writer died: the ledger is not closed, and its recovery decides where it
     /// ends.</exception>
-    public async ValueTask CloseAsync(CancellationToken cancellationToken = default) =>
-        await _driver.CloseAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+    public async ValueTask CloseAsync(CancellationToken cancellationToken = default)
+    {
+        var closing = _driver.CloseAsync();
+        cancellationToken.ThrowIfCancellationRequested(); // WaitAsync ignores the token if the ledger is closed by then
+        await closing.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Lets go of the ledger without closing it; call <see cref="CloseAsync"/> before, or have it recovered.
     /// What is in flight goes on.</summary>

@@ -37,6 +37,7 @@ internal sealed class SessionWork : IAsyncDisposable
     /// <exception cref="ZooKeeperException">The work has failed in a way that a repetition would not help.</exception>
     public async Task<bool> WaitForAsync(Func<bool> condition, CancellationToken cancellationToken)
     {
+        cancellationToken.ThrowIfCancellationRequested(); // the work runs beside the caller, and may be done already
         var holds = false;
         await _progress.WaitForAsync(() => (holds = condition()) || _isOver, cancellationToken).ConfigureAwait(false);
         if (!holds)

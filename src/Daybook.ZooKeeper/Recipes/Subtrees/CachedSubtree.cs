@@ -59,10 +59,7 @@ public sealed class CachedSubtree : IAsyncDisposable
     {
         SubtreeSnapshot? last = null;
         while (await _keeping.WaitForAsync(() => _current != last, cancellationToken).ConfigureAwait(false))
-        {
-            cancellationToken.ThrowIfCancellationRequested();
             yield return last = _current;
-        }
     }
 
     /// <summary>
