@@ -45,7 +45,7 @@ internal static class JournalCheck
             {
                 if (!isTransient || attempt == Attempts)
                     return problem;
-                await Task.Delay(TimeSpan.FromSeconds(1), time).ConfigureAwait(false);
+                await scheduler.DelayAsync(TimeSpan.FromSeconds(1), time).ConfigureAwait(false);
             }
         }
         return null;
