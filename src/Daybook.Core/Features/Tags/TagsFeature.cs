@@ -14,10 +14,6 @@ internal sealed class TagsFeature : IModelFeature
     /// <summary>Takes the tags that the source generator has found on an event type.</summary>
     public void Declare(Type @event, DeclaredTag[] tags) => _declared[@event] = tags;
 
-    public void Describe(ExaminedTypes types)
-    {
-    }
-
     public void AddTypes(BookModelBuilder model)
     {
         if (TypeReflection.IsSupported)

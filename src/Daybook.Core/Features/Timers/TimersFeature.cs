@@ -27,10 +27,8 @@ internal sealed class TimersFeature : IModelFeature
 
     public void Compile(BookModelBuilder model, EventCodec codec)
     {
-        // Indexed on first use: the builder has yet to replace the bindings of commands that have a preparation.
-        var bindings = model.Bindings;
-        var commands = new Lazy<Dictionary<Type, CommandBinding>>(() => bindings.ToDictionary(binding => binding.CommandType));
-        codec.Schedule = model.HasTimers ? scheduled => Store(scheduled, commands.Value) : Refuse;
+        var commands = model.Bindings.ToDictionary(binding => binding.CommandType);
+        codec.Schedule = model.HasTimers ? scheduled => Store(scheduled, commands) : Refuse;
         foreach (var aggregate in model.Aggregates)
             aggregate.TrailingEvents = model.HasTimers ? EngineEvents.OfTimers : null;
     }

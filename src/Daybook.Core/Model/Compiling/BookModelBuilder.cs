@@ -215,13 +215,13 @@ internal sealed class BookModelBuilder
             forms.Check(Types.Without(_events.Values), Types.Without(_aggregates.Keys),
                 Types.Without(results.Select(result => result.Type)));
         var codec = CodecOf(forms);
+        _preparations.Bind(_commands);
         foreach (var feature in _features)
             feature.Compile(this, codec);
         foreach (var aggregate in _aggregates.Values.Concat(_engineAggregates))
             aggregate.Complete(forms.OfState(aggregate.StateType), codec);
         foreach (var result in results)
             result.Complete(forms.OfState(result.Type));
-        _preparations.Bind(_commands);
         foreach (var command in _commands.Values)
             command.ChecksPurity = ChecksPurity;
         Warnings.AddLeftOut(_commands.ContainsKey);

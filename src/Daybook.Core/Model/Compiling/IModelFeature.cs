@@ -12,12 +12,12 @@ internal interface IModelFeature
     IJsonTypeInfoResolver Json { get; }
 
     /// <summary>Declares what reflection would find out about those types, so that trimmed programs can use them. Called first.</summary>
-    void Describe(ExaminedTypes types);
+    void Describe(ExaminedTypes types) { }
 
     /// <summary>Adds events and states. Called after the application's registrations, and before they are checked.</summary>
     void AddTypes(BookModelBuilder model);
 
-    /// <summary>Compiles the feature's part of the model. Called when all types are known.</summary>
+    /// <summary>Compiles the feature's part of the model. Called when all types are known and the bindings are final.</summary>
     /// <exception cref="DaybookException">The application uses the feature incorrectly.</exception>
-    void Compile(BookModelBuilder model, EventCodec codec);
+    void Compile(BookModelBuilder model, EventCodec codec) { }
 }

@@ -37,10 +37,6 @@ internal sealed class UniqueValuesFeature : IModelFeature
         }
     }
 
-    public void Compile(BookModelBuilder model, EventCodec codec)
-    {
-    }
-
     /// <summary>The result is kept, because a builder may build several times and must get the same claims each time.</summary>
     private UniqueProperties? PropertiesOf(BookModelBuilder model, Type state)
     {
