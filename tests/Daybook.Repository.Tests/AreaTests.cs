@@ -30,6 +30,26 @@ public sealed partial class AreaTests
             "The diagram in docs/architecture.md does not allow these uses. Move the type down, or attach the feature at a named point.");
     }
 
+    [Fact]
+    public void The_engine_knows_nothing_about_personal_data()
+    {
+        // These describe what is stored: the formats of entries, coordination records, and what a promoted book leaves behind.
+        string[] storedFormat = ["EntryFrame.cs", "BookKeys.cs", "CheckRecords.cs", "BookIdentity.cs"];
+        string[] areas = ["Log", "Partition", "Rpc"];
+
+        Repository.ExpectNone(
+            from area in areas
+            from file in Repository.Files($"{Core}/{area}", ".cs")
+            where !storedFormat.Contains(Path.GetFileName(file))
+            from line in Repository.Lines(file)
+            where PersonalData().IsMatch(area == "Log" ? line.Replace("PersonalFormat", "", StringComparison.Ordinal) : line)
+            select $"{file}: {line.Trim()}",
+            "Personal data is a feature. Use one of the points under \"Where features attach\" in docs/architecture.md.");
+    }
+
+    [GeneratedRegex("personal|subject|erasure|key ?(store|ring)", RegexOptions.IgnoreCase)]
+    private static partial Regex PersonalData();
+
     [GeneratedRegex(@"^ +(?<from>\w+) --> (?<to>\w+)\r?$", RegexOptions.Multiline)]
     private static partial Regex Arrow();
 }

@@ -51,13 +51,13 @@ public sealed class StateCacheTests
     }
 
     [Fact]
-    public void State_that_is_locked_while_a_subject_is_forgotten_stays_but_is_outdated_until_it_is_unloaded()
+    public void State_that_is_locked_while_the_cache_is_invalidated_stays_but_is_outdated_until_it_is_unloaded()
     {
         var cache = new StateCache(3);
         var hot = cache.Put(_heads[0], _wallets, "state", isKnown: true);
         hot.Lock = 1;
 
-        cache.ForgetPersonalData();
+        cache.Invalidate();
 
         Assert.Equal((true, true), (hot.IsLoaded, hot.IsOutdated));
         hot.Unload();

@@ -61,11 +61,10 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         return await AppendPlainAsync(stream, expected, events, isUsed ? former : id, options, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Appends once the keys of data subjects are loaded.</summary>
+    /// <summary>Appends once what the transform needs is loaded.</summary>
     private async ValueTask<Outcome> AppendAsync(
         LoadNeededException needed, StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id,
-        CommandOptions? options,
-        CancellationToken cancellationToken)
+        CommandOptions? options, CancellationToken cancellationToken)
     {
         await LoadNeededException.LoadAsync([needed], cancellationToken).ConfigureAwait(false);
         return await AppendPlainAsync(stream, expected, events, id, options, cancellationToken).ConfigureAwait(false);

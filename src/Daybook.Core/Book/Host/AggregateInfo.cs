@@ -13,8 +13,8 @@ internal sealed class AggregateInfo(AggregateModel model)
     /// <summary>The first part of the names of its streams.</summary>
     public string Category => model.Category;
 
-    /// <summary>Whether its state can change without a new event, because a data subject is forgotten.</summary>
-    public bool HoldsPersonalData => model.HoldsPersonalData;
+    /// <summary>Whether its state can change without a new event, as when a data subject is forgotten.</summary>
+    public bool ChangesWithoutEvents => model.Dependency is not null;
 
     /// <summary>The category of a state type, whether or not it is registered.</summary>
     public static string CategoryOf(Type state) => AggregateModel.CategoryOf(state);

@@ -7,6 +7,8 @@ namespace Daybook.Core.Features;
 /// <summary>Adds personal data to a model: finds the marked members, and installs the transform that encrypts them.</summary>
 internal sealed class PersonalDataFeature : IModelFeature
 {
+    public static FoldDependency OnKeys { get; } = new("holds personal data, which must not be stored outside of events");
+
     /// <summary>The keys under which personal data is encrypted; null in a book without a key store.</summary>
     public SubjectKeyRing? Keys { get; set; }
 
@@ -21,7 +23,7 @@ internal sealed class PersonalDataFeature : IModelFeature
     {
         var personal = TypeReflection.IsSupported ? new PersonalCompiler(codec, Keys).Compile(model) : new PersonalEvents(codec, [], Keys);
         foreach (var aggregate in model.Aggregates)
-            aggregate.HoldsPersonalData = personal.Types.Any(type => aggregate.Knows(model.ReadAs(type.Type)));
+            aggregate.Dependency = personal.Types.Any(type => aggregate.Knows(model.ReadAs(type.Type))) ? OnKeys : null;
         codec.Transform = personal;
     }
 }
@@ -33,6 +35,11 @@ internal static class PersonalDataExtensions
     {
         /// <summary>The transform that <see cref="PersonalDataFeature"/> has installed.</summary>
         public PersonalEvents Personal => (PersonalEvents)codec.Transform;
+    }
+
+    extension(AggregateModel aggregate)
+    {
+        public bool HoldsPersonalData => aggregate.Dependency == PersonalDataFeature.OnKeys;
     }
 }
 

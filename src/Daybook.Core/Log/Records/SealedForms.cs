@@ -15,14 +15,17 @@ internal readonly struct SealedForms(IValueTransform transform)
 
     private static readonly SearchValues<byte> s_hex = SearchValues.Create("0123456789abcdef"u8);
 
-    public bool AreIn(ReadOnlySpan<byte> entry)
+    /// <summary>Raises the format of an entry that has any, and of later recovery points.</summary>
+    public void Mark(EntryBuilder entry, PartitionState state)
     {
-        for (var record = new RecordCursor(entry); record.MoveNext();)
+        for (var record = new RecordCursor(entry.Bytes.Span); record.MoveNext();)
         {
-            if (AreIn(record.Read()))
-                return true;
+            if (!AreIn(record.Read()))
+                continue;
+            entry.Encoder.Require(EntryFrame.PersonalFormat);
+            state.NoteFormat(EntryFrame.PersonalFormat);
+            return;
         }
-        return false;
     }
 
     private bool AreIn(in JournalRecord record)

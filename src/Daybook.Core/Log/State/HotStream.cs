@@ -14,7 +14,7 @@ internal sealed class HotStream
     /// <summary>True when <see cref="State"/> is the fold of all events; false when it must be loaded.</summary>
     public bool IsLoaded { get; set; }
 
-    /// <summary>True when <see cref="State"/> may have data of somebody who was forgotten. It goes with the lock that is held.</summary>
+    /// <summary>True when the cache was invalidated while the stream was locked. Releasing the lock unloads <see cref="State"/>.</summary>
     public bool IsOutdated { get; set; }
 
     /// <summary>Has the state loaded anew when it is needed.</summary>

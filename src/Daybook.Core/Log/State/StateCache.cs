@@ -56,15 +56,14 @@ internal sealed class StateCache(int capacity)
         }
     }
 
-    /// <summary>Forgets all states that hold personal data, since they may have those of a forgotten subject.
-    /// A command under way goes on with what it has.</summary>
-    public void ForgetPersonalData()
+    /// <summary>Unloads all states with a <see cref="FoldDependency"/>. A locked state is kept until its lock is released.</summary>
+    public void Invalidate()
     {
         foreach (var hot in Hot.Select(head => head.Hot!))
         {
             if (hot.IsLocked)
                 hot.IsOutdated = true;
-            else if (hot.Model is { HoldsPersonalData: true })
+            else if (hot.Model is { Dependency: not null })
                 hot.Unload();
         }
     }

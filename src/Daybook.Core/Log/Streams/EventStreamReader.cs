@@ -45,7 +45,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         string stream, StreamView view, AggregateModel model, long version, CancellationToken cancellationToken, FoldWatch? watch = null)
     {
         var snapshot = await SnapshotAsync(view, version, cancellationToken).ConfigureAwait(false);
-        if (snapshot is { } trusted && trusted.Fingerprint == model.Fingerprint && !model.HoldsPersonalData
+        if (snapshot is { } trusted && trusted.Fingerprint == model.Fingerprint && model.Dependency is null
             && model.Form.IsStored && Read(stream, model, trusted, watch) is { } state)
             return await FoldAsync(stream, view, model, state, view.SnapshotVersion, version, watch,
                 cancellationToken).ConfigureAwait(false);

@@ -46,8 +46,8 @@ internal sealed class AggregateModel
     /// <summary>Checks each decision that changes such an aggregate; null for none.</summary>
     public IStateConstraint? Constraint { get; set; }
 
-    /// <summary>Whether it folds events with personal data. Its states are then never stored, and forgotten when somebody is.</summary>
-    public bool HoldsPersonalData { get; set; }
+    /// <summary>What its states depend on besides the journal; null for nothing.</summary>
+    public FoldDependency? Dependency { get; set; }
 
     /// <summary>The stored names of events that a feature adds to its streams and readers do not see; null for none.</summary>
     public IReadOnlySet<string>? TrailingEvents { get; set; }

@@ -11,6 +11,9 @@ internal abstract class LoadNeededException(string message) : DaybookException(E
             await batch.First().LoadBatchAsync(batch, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>The error for commands whose load has thrown something other than a <see cref="DaybookException"/>.</summary>
+    public abstract DaybookException LoadFailed(Exception cause);
+
     /// <summary>Equal for the exceptions that one request can serve.</summary>
     protected abstract object BatchKey { get; }
 

@@ -63,7 +63,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         }
         catch (LoadNeededException missing)
         {
-            return Verdict.NeedsKeys(missing);
+            return Verdict.NeedsLoad(missing);
         }
         finally
         {
@@ -109,7 +109,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
             case VerdictKind.Accepted when verdict.Writes is [var write]: Record(request, verdict.RecordedResult, head, write); break;
             case VerdictKind.Accepted: Record(request, verdict.RecordedResult, default(LockedWrites), state.Version); break;
             case VerdictKind.Rejected: Reject(request, verdict); break;
-            case VerdictKind.NeedsKeys: context.LoadKeys(request, verdict.MissingKeys); break;
+            case VerdictKind.NeedsLoad: context.Load(request, verdict.Missing); break;
         }
         return verdict.Kind != VerdictKind.NeedsStreams;
     }

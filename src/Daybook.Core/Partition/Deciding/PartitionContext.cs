@@ -51,8 +51,8 @@ internal sealed class PartitionContext
     /// scratch.</summary>
     public Queue<(WriteRequest Request, StreamHead? Held)> PendingRedecisions { get; } = [];
 
-    /// <summary>Commands that wait for keys. They hold no lock, so a slow key store delays no other command.</summary>
-    public HashSet<WriteRequest> AwaitingKeys { get; } = [];
+    /// <summary>Commands that wait for a <see cref="TransformLoad"/>. They hold no lock, so a slow load delays no other command.</summary>
+    public HashSet<WriteRequest> AwaitingLoad { get; } = [];
 
     /// <summary>UTC ticks of this turn: the time its events carry.</summary>
     public long Now { get; set; }
@@ -73,11 +73,11 @@ internal sealed class PartitionContext
     public void Load(StreamHead head, AggregateModel model) =>
         Outbox.Load(new StateLoad(head, new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, null), model));
 
-    /// <summary>Asks for the keys that a command needs.</summary>
-    public void LoadKeys(WriteRequest request, LoadNeededException missing)
+    /// <summary>Asks for what the transform needs to store the values of a command.</summary>
+    public void Load(WriteRequest request, LoadNeededException missing)
     {
-        AwaitingKeys.Add(request);
-        Outbox.Load(new KeyLoad(request, missing));
+        AwaitingLoad.Add(request);
+        Outbox.Load(new TransformLoad(request, missing));
     }
 
     /// <summary>Releases a stream, and forgets it if it has no events.</summary>
@@ -92,10 +92,8 @@ internal sealed class PartitionContext
     /// <summary>Raises the format of the open entry, and of later recovery points, if it has sealed values outside events.</summary>
     public void MarkSealedForms()
     {
-        if (!Model.Codec.Transforms || !new SealedForms(Model.Codec.Transform).AreIn(Batches.Open.Entry.Bytes.Span))
-            return;
-        Batches.Open.Entry.Encoder.Require(EntryFrame.PersonalFormat);
-        State.NoteFormat(EntryFrame.PersonalFormat);
+        if (Model.Codec.Transforms)
+            new SealedForms(Model.Codec.Transform).Mark(Batches.Open.Entry, State);
     }
 
     /// <summary>Has the open entry written.</summary>

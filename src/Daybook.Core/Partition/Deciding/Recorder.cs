@@ -90,7 +90,7 @@ internal sealed class Recorder(PartitionContext context)
     public void SnapshotIfDue(StreamHead head, AggregateModel model, object state)
     {
         var hot = head.Hot!;
-        if (context.Limits.SnapshotEvery == 0 || model.HoldsPersonalData
+        if (context.Limits.SnapshotEvery == 0 || model.Dependency is not null
             || head.Version - head.SnapshotVersion < context.Limits.SnapshotEvery || head.Version < hot.SnapshotDueAt)
             return;
         hot.SnapshotDueAt = head.Version + context.Limits.SnapshotEvery;
@@ -109,16 +109,13 @@ internal sealed class Recorder(PartitionContext context)
         }
     }
 
-    /// <summary>Writes the state of a stream, which is in use.</summary>
-    public void Snapshot(StreamHead head, AggregateModel model, object state) => Snapshot(head, model, state, isOptional: false);
-
-    /// <summary>An optional snapshot is dropped if it turns out too large for the events since the last one.</summary>
+    /// <summary>Writes the state of a stream in use. An optional snapshot is dropped if it is too large for the events since the last
+    /// one.</summary>
     /// <returns>Its size in bytes.</returns>
-    private int Snapshot(StreamHead head, AggregateModel model, object state, bool isOptional)
+    public int Snapshot(StreamHead head, AggregateModel model, object state, bool isOptional = false)
     {
-        if (model.HoldsPersonalData)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"'{model.StateType}' holds personal data, which must not be stored outside of events");
+        if (model.Dependency is { } dependency)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"'{model.StateType}' {dependency.WhyNoSnapshot}");
         using var record = Begin(RecordKind.Snapshot);
         context.Watch.Enter(null);
         try

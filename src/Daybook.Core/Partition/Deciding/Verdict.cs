@@ -15,8 +15,8 @@ internal enum VerdictKind
     /// <summary>The decision involves aggregates that are not locked. It is made again once they are.</summary>
     NeedsStreams,
 
-    /// <summary>A value cannot be stored until keys are loaded. The command releases its locks and starts again after that.</summary>
-    NeedsKeys,
+    /// <summary>A value cannot be stored until something is loaded. The command releases its locks and starts again after that.</summary>
+    NeedsLoad,
 }
 
 /// <summary>The result of an attempt to decide a command. Nothing has been recorded yet.</summary>
@@ -37,8 +37,8 @@ internal readonly record struct Verdict(VerdictKind Kind)
     /// <summary>If rejected: its detail as it is recorded.</summary>
     public string? RecordedDetail { get; init; }
 
-    /// <summary>If keys are needed: which.</summary>
-    public LoadNeededException MissingKeys { get; private init; } = null!;
+    /// <summary>If a load is needed: of what.</summary>
+    public LoadNeededException Missing { get; private init; } = null!;
 
     public static Verdict Accepted(List<StreamWrite> writes, object? result) =>
         new(VerdictKind.Accepted) { Writes = writes, RecordedResult = result };
@@ -46,5 +46,5 @@ internal readonly record struct Verdict(VerdictKind Kind)
     public static Verdict Rejected(Rejection rejection) =>
         new(VerdictKind.Rejected) { Rejection = rejection, RecordedDetail = rejection.Detail };
 
-    public static Verdict NeedsKeys(LoadNeededException missing) => new(VerdictKind.NeedsKeys) { MissingKeys = missing };
+    public static Verdict NeedsLoad(LoadNeededException missing) => new(VerdictKind.NeedsLoad) { Missing = missing };
 }

@@ -16,7 +16,7 @@ internal abstract class AppendRequest(Target target, ExpectedVersion expected, u
     public override ExpectedVersion Expected => expected;
 
     /// <summary>Makes the request for a stream, which may be that of an aggregate.</summary>
-    /// <exception cref="LoadNeededException">An event has personal data, and the key is not loaded.</exception>
+    /// <exception cref="LoadNeededException">An event cannot be sealed until something is loaded.</exception>
     public static AppendRequest For(
         BookModel model, StreamId stream, ExpectedVersion expected, ReadOnlySpan<EventData> events, CommandId id, CommandOptions options)
     {

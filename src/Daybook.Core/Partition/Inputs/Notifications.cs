@@ -35,10 +35,10 @@ internal sealed class StateLoaded(StreamHead head, AggregateModel model, object?
     public DaybookException? Error { get; } = error;
 }
 
-/// <summary>Keys were loaded, or could not be.</summary>
-internal sealed class KeysLoaded(KeyLoad[] loads, DaybookException? error) : PartitionInput
+/// <summary>What the transform was missing was loaded, or could not be.</summary>
+internal sealed class TransformLoaded(TransformLoad[] loads, DaybookException? error) : PartitionInput
 {
-    public KeyLoad[] Loads { get; } = loads;
+    public TransformLoad[] Loads { get; } = loads;
 
     public DaybookException? Error { get; } = error;
 }
@@ -61,8 +61,8 @@ internal sealed class PeerUp(PartitionId peer, Epoch epoch) : PartitionInput
     public Epoch Epoch { get; } = epoch;
 }
 
-/// <summary>The key of a data subject was erased: states that hold personal data are folded again.</summary>
-internal sealed class SubjectForgotten : PartitionInput;
+/// <summary>A <see cref="FoldDependency"/> has changed: states that have one are folded again.</summary>
+internal sealed class DependencyChanged : PartitionInput;
 
 /// <summary>The book switches to another model. States that it would not make are forgotten; commands in flight keep the model that they
 /// began with.</summary>

@@ -103,7 +103,7 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <exception cref="DaybookException">It has no stored form (<see cref="ErrorCode.InvalidArgument"/>).</exception>
     public abstract void Write(RecordEncoder encoder, EventCodec codec);
 
-    /// <summary>The header as it is recorded, without readable personal data.</summary>
+    /// <summary>The header as it is recorded, after the <see cref="IValueTransform"/>.</summary>
     /// <param name="timeTicks">When it was decided.</param>
     /// <param name="result">See <see cref="Verdict.RecordedResult"/>.</param>
     public CommandHeader Header(long timeTicks, object? result = null) =>

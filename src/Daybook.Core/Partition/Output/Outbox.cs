@@ -64,8 +64,8 @@ internal sealed class Outbox(Ownership ownership, BatchQueue batches, PartitionL
             _heldLoads.Enqueue(load);
     }
 
-    /// <summary>Has keys loaded, which depends on no record.</summary>
-    public void Load(KeyLoad load) => Output.KeyLoads.Add(load);
+    /// <summary>Starts a load that depends on no record.</summary>
+    public void Load(TransformLoad load) => Output.TransformLoads.Add(load);
 
     /// <summary>Asks for the next ledger. Everything decided so far must be durable.</summary>
     public void RollLedger() => Output.NextLedgerFrom = batches.Open.Entry.Next;

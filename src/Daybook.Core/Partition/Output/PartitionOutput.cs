@@ -25,8 +25,8 @@ internal sealed class PartitionOutput
     /// <summary>States to fold from durable events. Each is reported back as <see cref="StateLoaded"/>.</summary>
     public List<StateLoad> Loads { get; } = [];
 
-    /// <summary>Keys to load, together. They are reported back as <see cref="KeysLoaded"/>.</summary>
-    public List<KeyLoad> KeyLoads { get; } = [];
+    /// <summary>Loads for the transform, done together. They are reported back as <see cref="TransformLoaded"/>.</summary>
+    public List<TransformLoad> TransformLoads { get; } = [];
 
     /// <summary>Messages to other partitions. Each may be lost, doubled or late.</summary>
     public List<TransactionMessage> Messages { get; } = [];
@@ -54,7 +54,5 @@ internal readonly record struct RecordLookup(Request<Outcome> Request, Location 
 /// <param name="Model">How it folds.</param>
 internal readonly record struct StateLoad(StreamHead Head, StreamView View, AggregateModel Model);
 
-/// <summary>Keys to be loaded.</summary>
-/// <param name="Request">The command that waits for them.</param>
-/// <param name="Missing">Names and loads them.</param>
-internal readonly record struct KeyLoad(WriteRequest Request, LoadNeededException Missing);
+/// <summary>A command that waits for something that the <see cref="IValueTransform"/> needs and does not have in memory.</summary>
+internal readonly record struct TransformLoad(WriteRequest Request, LoadNeededException Missing);

@@ -2,7 +2,7 @@ namespace Daybook.Core.Partition;
 
 /// <summary>
 /// Measures how long the commands of a partition have been waiting without any of them completing, whatever they wait for: a write, a
-/// read, a lock, a key or another process. A command that the store fails has not completed, so retries continue the same wait.
+/// read, a lock, a load or another process. A command that the store fails has not completed, so retries continue the same wait.
 /// </summary>
 internal sealed class CommandProgress(TimeProvider time)
 {

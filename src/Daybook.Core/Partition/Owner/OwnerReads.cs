@@ -3,7 +3,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>What an owner reads outside its turns: states, keys, and the records that answer retries.</summary>
+/// <summary>What an owner reads outside its turns: states, what the transform is missing, and the records that answer retries.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="journal">Its journal.</param>
 /// <param name="services">What the partitions share.</param>
@@ -40,19 +40,18 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, Partiti
         }
     }
 
-    /// <summary>Loads keys that the machine asked for. Never throws.</summary>
-    public async Task<KeysLoaded> LoadAsync(KeyLoad[] loads)
+    /// <summary>Loads what the transform is missing. Never throws.</summary>
+    public async Task<TransformLoaded> LoadAsync(TransformLoad[] loads)
     {
-        await services.Scheduler.YieldAsync().ConfigureAwait(false); // a key store is user code, and may block
+        await services.Scheduler.YieldAsync().ConfigureAwait(false); // a load may run user code, which may block
         try
         {
             await LoadNeededException.LoadAsync(Array.ConvertAll(loads, load => load.Missing), ended).ConfigureAwait(false);
-            return new KeysLoaded(loads, null);
+            return new TransformLoaded(loads, null);
         }
         catch (Exception e)
         {
-            return new KeysLoaded(loads, e as DaybookException
-                ?? new DaybookException(ErrorCode.Unavailable, $"The keys of data subjects cannot be loaded: {ExceptionText.Of(e)}", e));
+            return new TransformLoaded(loads, e as DaybookException ?? loads[0].Missing.LoadFailed(e));
         }
     }
 

@@ -101,7 +101,7 @@ internal sealed class PartitionMachine
             .. _context.Locks.Holders.Select(holder => holder.Request),
             .. _roll.Held.OfType<Request>(),
             .. _context.PendingRedecisions.Select(pending => pending.Request),
-            .. _context.AwaitingKeys,
+            .. _context.AwaitingLoad,
             _requests.Running,
         ];
         foreach (var request in waiting.OfType<Request>())
@@ -134,7 +134,7 @@ internal sealed class PartitionMachine
             case EntryDurable: _outbox.OnEntryDurable(); _context.Cache.Durable = _context.Batches.Durable; break;
             case ReadRequest read: Read(read); break;
             case StateLoaded loaded: Loaded(loaded); break;
-            case KeysLoaded loaded: Loaded(loaded); break;
+            case TransformLoaded loaded: Loaded(loaded); break;
             case OutcomeRequest request: Find(request); break;
             case ResolutionRequest request: Find(request); break;
             case SnapshotRequest snapshot: _requests.Begin(snapshot, _context.State.Streams.GetOrAdd(snapshot.Stream.Value)); break;
@@ -147,7 +147,7 @@ internal sealed class PartitionMachine
             case LedgerAged: _roll.Begin(); break;
             case LedgerChanged changed: Continue(changed.Ledger); break;
             case ModelChanged changed: _context.Adopt(changed.Model); _decider.Forget(); break;
-            case SubjectForgotten: _context.Cache.ForgetPersonalData(); break;
+            case DependencyChanged: _context.Cache.Invalidate(); break;
             case OwnershipBegan: _participant.Start(); _coordinator.Start(); break;
             case Tick: break;
             default: throw new InvalidOperationException($"No step for {input.GetType().Name}.");
@@ -218,11 +218,11 @@ internal sealed class PartitionMachine
             _requests.Run(holder.Request!, loaded.Head);
     }
 
-    private void Loaded(KeysLoaded loaded)
+    private void Loaded(TransformLoaded loaded)
     {
         foreach (var (request, _) in loaded.Loads)
         {
-            _context.AwaitingKeys.Remove(request);
+            _context.AwaitingLoad.Remove(request);
             if (loaded.Error is { } error)
                 _outbox.Fail(request, error);
             else

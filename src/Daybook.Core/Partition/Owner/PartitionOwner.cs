@@ -199,9 +199,9 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         foreach (var load in _output.Loads)
             _ = PostAsync(Reads.LoadAsync(load));
         _output.Loads.Clear();
-        if (_output.KeyLoads.Count > 0)
-            _ = PostAsync(Reads.LoadAsync([.. _output.KeyLoads]));
-        _output.KeyLoads.Clear();
+        if (_output.TransformLoads.Count > 0)
+            _ = PostAsync(Reads.LoadAsync([.. _output.TransformLoads]));
+        _output.TransformLoads.Clear();
         foreach (var lookup in _output.Lookups)
             _ = _sender.SendAsync(Reads.AnswerAsync(lookup));
         _output.Lookups.Clear();

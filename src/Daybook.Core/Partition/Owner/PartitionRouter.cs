@@ -101,8 +101,8 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <summary>Has all partitions that are owned here go on with another model. A later owner begins with it.</summary>
     public void Adopt(BookModel model) => PostToOwners(() => new ModelChanged(model));
 
-    /// <summary>Has all partitions that are owned here forget the states that hold personal data.</summary>
-    public void ForgetPersonalData() => PostToOwners(() => new SubjectForgotten());
+    /// <summary>Has all partitions that are owned here unload the states that have a <see cref="FoldDependency"/>.</summary>
+    public void Invalidate() => PostToOwners(() => new DependencyChanged());
 
     /// <summary>Ends every ownership here. Each partition is taken over again as soon as this process may own one.</summary>
     public void StepDown(DaybookException why) => PostToOwners(() => new OwnershipEnding(why));

@@ -228,9 +228,9 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
             case VerdictKind.NeedsStreams:
                 Widen(transaction);
                 break;
-            case VerdictKind.NeedsKeys:
+            case VerdictKind.NeedsLoad:
                 ReleaseLocks(transaction, committed: false);
-                context.LoadKeys(transaction.Request, verdict.MissingKeys);
+                context.Load(transaction.Request, verdict.Missing);
                 break;
         }
     }

@@ -31,7 +31,7 @@ internal static class PreparedStates
     private static StreamWrite Fold(PartitionContext context, StreamHead head, StreamWrite write)
     {
         // A state that is not storable may be changed in place, and the transaction may still abort.
-        if (write.Model is not { HoldsPersonalData: false } model || !StateCache.TryGet(head, model, out var state)
+        if (write.Model is not { Dependency: null } model || !StateCache.TryGet(head, model, out var state)
             || !model.Form.IsStorable(state))
             return write;
         context.Watch.Enter(null);

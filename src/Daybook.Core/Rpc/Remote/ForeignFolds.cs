@@ -45,10 +45,8 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
         }
     }
 
-    /// <summary>
-    /// The same for a read, on which nothing is decided. A client may lack an event type or the keys of personal data. It then uses the
-    /// owner's state if that has every member of its own type.
-    /// </summary>
+    /// <summary>The same for a read, on which nothing is decided. A client may lack an event type or a <see cref="FoldDependency"/>. It
+    /// then uses the owner's state if that has every member of its own type.</summary>
     public async ValueTask<object?> ReadAsync(
         StreamId stream, AggregateModel model, long version, ForeignState sent, CancellationToken cancellationToken)
     {
@@ -87,10 +85,10 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
         return state;
     }
 
-    /// <summary>Personal data is never cached: this process may not learn that its subject was forgotten.</summary>
+    /// <summary>A state with a dependency is never cached: this process may not learn that the dependency has changed.</summary>
     private Folded CacheOf(StreamId stream, AggregateModel model, long version)
     {
-        if (version < LongStream || model.HoldsPersonalData)
+        if (version < LongStream || model.Dependency is not null)
             return new Folded(scheduler);
         var streams = _cache.GetOrCreateValue(model);
         if (!streams.ContainsKey(stream) && streams.Count >= MostCached)

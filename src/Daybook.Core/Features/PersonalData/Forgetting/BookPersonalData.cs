@@ -21,7 +21,7 @@ internal sealed class BookPersonalData(CheckedBook book, IEventStore streams, IR
         RequestCheck.Stream(subject);
         var forgotten = await Keys.EraseAsync(subject.Value, book.Time.GetUtcNow(), cancellationToken).ConfigureAwait(false);
         Keys.Forget([forgotten]);
-        router.ForgetPersonalData();
+        router.Invalidate();
         if (Keys.Store.IsShared)
             // until all others have done the same
             await book.Scheduler.DelayAsync(ForgottenSubjects.Bound, book.Time, cancellationToken).ConfigureAwait(false);

@@ -39,7 +39,7 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
             else if (time.GetElapsedTime(known) + s_interval + s_timeout > Bound)
             {
                 keys.Clear();
-                router.ForgetPersonalData();
+                router.Invalidate();
             }
             await scheduler.DelayAsync(s_interval, time, stopping).ConfigureAwait(false);
         }
@@ -54,7 +54,7 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
             if (forgotten.Count > 0)
             {
                 keys.Forget(forgotten);
-                router.ForgetPersonalData();
+                router.Invalidate();
             }
             _seen += forgotten.Count;
             return true;

@@ -21,6 +21,9 @@ internal sealed class KeysNeededException(SubjectKeyRing keys, IReadOnlyCollecti
 
     protected override object BatchKey => (keys, isWriting);
 
+    public override DaybookException LoadFailed(Exception cause) =>
+        new(ErrorCode.Unavailable, $"The keys of data subjects cannot be loaded: {ExceptionText.Of(cause)}", cause);
+
     protected override ValueTask LoadBatchAsync(IEnumerable<LoadNeededException> batch, CancellationToken cancellationToken)
     {
         var all = batch.Cast<KeysNeededException>().SelectMany(needed => needed.Subjects).ToHashSet(StringComparer.Ordinal);
