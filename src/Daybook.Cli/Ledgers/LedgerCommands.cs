@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Reports;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Ledgers;
 
@@ -19,7 +20,7 @@ internal static class LedgerCommands
     private static Command List()
     {
         var place = new BookPlace();
-        var report = new Report<LedgerReport>(
+        var report = new Report<LedgerRow>(
             ("partition", each => each.Partition), ("ledger", each => $"{each.Ledger}"), ("first record", each => each.First),
             ("entries", each => each.Entries),
             ("state", each => each.IsClosed ? "closed" : "open"),
@@ -32,7 +33,9 @@ internal static class LedgerCommands
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var found = await LedgerReport.ReadAllAsync(book.Stored, book.Own, token).ConfigureAwait(false);
+            var found = new List<LedgerRow>();
+            await foreach (var ledger in LedgerReport.ReadAllAsync(book.Stored, token).ConfigureAwait(false))
+                found.Add(LedgerRow.Of(ledger, await book.Ledgers.OpenAsync(ledger.Ledger, token).ConfigureAwait(false)));
             await report.WriteAsync(words, found).ConfigureAwait(false);
             return found.Exists(each => each.Gone is { Count: > 0 } || each.MissingCopies > 0) ? 1 : 0;
         });
@@ -43,7 +46,7 @@ internal static class LedgerCommands
     {
         var place = new BookPlace();
         var ledger = new Argument<long>("ledger") { Description = "Its id, as 'daybook ledgers list' shows it." };
-        var report = new Report<FragmentReport>(
+        var report = new Report<FragmentRow>(
             ("first entry", each => each.First), ("bookies", each => string.Join(", ", each.Bookies)),
             ("gone", each => each.Gone.Count > 0 ? string.Join(", ", each.Gone) : null),
             ("lacking", each => each.Lacking.Count > 0 ? string.Join(", ", each.Lacking) : null),
@@ -55,8 +58,9 @@ internal static class LedgerCommands
         {
             await using var stores = await ClusterOf(place, words).Choose().Setup.OpenStoresAsync(token).ConfigureAwait(false);
             var id = new LedgerId(words.GetValue(ledger));
-            var fragments = await FragmentReport.ReadAsync(stores.Ledgers, id, readsAll: true, token).ConfigureAwait(false)
-                ?? throw new DaybookException(ErrorCode.InvalidArgument, $"There is no ledger {id} on these bookies.");
+            var fragments = FragmentRow.AllOf(await LedgerReport.ReadAsync(stores, id, readsAll: true, token).ConfigureAwait(false));
+            if (fragments.Count == 0)
+                throw new DaybookException(ErrorCode.InvalidArgument, $"There is no ledger {id} on these bookies.");
             await report.WriteAsync(words, fragments).ConfigureAwait(false);
             return fragments.Exists(each => each.Gone.Count > 0 || each.MissingCopies > 0) ? 1 : 0;
         });

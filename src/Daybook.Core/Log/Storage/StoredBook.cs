@@ -122,14 +122,14 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
         }
     }
 
-    /// <summary>The ledgers of all journals with the offsets of their first records, and the recovery points, which have none.</summary>
-    public async ValueTask<IEnumerable<(PartitionId Partition, LedgerId Ledger, JournalOffset? First)>> ListLedgersAsync(
+    /// <summary>The ledgers of all journals with their links in the chain, and the recovery points, which have none.</summary>
+    public async ValueTask<IEnumerable<(PartitionId Partition, LedgerId Ledger, JournalLedger? Link)>> ListLedgersAsync(
         CancellationToken cancellationToken)
     {
-        var found = new List<(PartitionId, LedgerId, JournalOffset?)>();
+        var found = new List<(PartitionId, LedgerId, JournalLedger?)>();
         foreach (var (key, manifest) in await LedgerAudit.ReadManifestsAsync(Coordinator, cancellationToken).ConfigureAwait(false))
         {
-            found.AddRange(manifest.Ledgers.Select(link => (BookKeys.PartitionOf(key), link.Stored, (JournalOffset?)link.First)));
+            found.AddRange(manifest.Ledgers.Select(link => (BookKeys.PartitionOf(key), link.Stored, (JournalLedger?)link)));
             if (manifest.RecoveryPoint is { } point)
                 found.Add((BookKeys.PartitionOf(key), point.Ledger, null));
         }

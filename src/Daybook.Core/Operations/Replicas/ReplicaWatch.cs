@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Ledgers;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Operations;
@@ -43,38 +42,26 @@ internal sealed class ReplicaWatch(TimeProvider time)
 
     private async Task<ReplicaReport> LookAsync(StoredBook? storage, CancellationToken cancellationToken)
     {
-        if (storage?.Replicas is not { } replicas)
+        if (storage?.Replicas is null)
             return new ReplicaReport(null, [], 0);
         using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_looked != 0 && time.GetElapsedTime(_looked) < _keeps)
             return _last;
         var began = time.GetTimestamp();
-        _last = await LookAsync(storage, replicas, cancellationToken).ConfigureAwait(false);
+        _last = await CheckAsync(storage, cancellationToken).ConfigureAwait(false);
         _looked = time.GetTimestamp();
         _keeps = s_fresh + (10 * time.GetElapsedTime(began, _looked));
         return _last;
     }
 
-    private static async Task<ReplicaReport> LookAsync(StoredBook storage, IReplicatedLedgers replicas,
-        CancellationToken cancellationToken)
+    private static async Task<ReplicaReport> CheckAsync(StoredBook storage, CancellationToken cancellationToken)
     {
-        var (ledgers, missing) = (0, new List<FragmentRow>());
-        await foreach (var journal in storage.ReadJournalsAsync(cancellationToken).ConfigureAwait(false))
-        {
-            var partition = journal.Partition.Value;
-            foreach (var link in await journal.ReadLedgersAsync(cancellationToken).ConfigureAwait(false))
-            {
-                var fragments = await replicas.LocateAsync(link.Stored, cancellationToken).ConfigureAwait(false);
-                var copies = replicas is ICopyChecker checker
-                    ? await checker.CheckCopiesAsync(link.Stored, readsAll: false, cancellationToken).ConfigureAwait(false)
-                    : CopyCheck.Complete;
-                var lacking = copies.Missing.ToLookup(each => each.First, each => each.Bookie);
-                missing.AddRange(fragments.Where(fragment => fragment.Gone.Count > 0 || lacking.Contains(fragment.First)).Select(fragment =>
-                    FragmentRow.Of(partition, link.Id, fragment) with { Lacking = [.. lacking[fragment.First].OfType<string>()] }));
-                ledgers++;
-            }
-        }
-        return new ReplicaReport(ledgers, [.. missing.OrderBy(row => row.Partition).ThenBy(row => row.Ledger).Take(MostRows)],
+        var ledgers = await LedgerReport.ReadAllAsync(storage, cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
+        var missing = ledgers.SelectMany(ledger => ledger.Fragments
+            .Where(each => each.Gone.Count > 0 || ledger.Missing.Contains(each.First))
+            .Select(each => FragmentRow.Of(ledger.Link.Partition, ledger.Link.Id, each) with { Lacking = [.. ledger.Lacking(each)] }))
+            .ToList();
+        return new ReplicaReport(ledgers.Count, [.. missing.OrderBy(row => row.Partition).ThenBy(row => row.Ledger).Take(MostRows)],
             missing.Count);
     }
 }
