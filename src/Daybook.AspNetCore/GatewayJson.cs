@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Daybook.Core.Operations;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
@@ -72,17 +73,8 @@ internal sealed class GatewayJson
         (services.GetService<IOptions<JsonOptions>>()?.Value ?? new JsonOptions()).SerializerOptions;
 
     /// <summary>Stored bytes as JSON; as text in base 64 if they are not JSON.</summary>
-    public static JsonElement OfStored(ReadOnlyMemory<byte> data)
-    {
-        try
-        {
-            return JsonElement.Parse(data.Span);
-        }
-        catch (JsonException)
-        {
-            return JsonSerializer.SerializeToElement(data);
-        }
-    }
+    public static JsonElement OfStored(ReadOnlyMemory<byte> data) =>
+        EventJson.ParseBody(data.Span) ?? JsonSerializer.SerializeToElement(data);
 
     /// <summary>The application's own resolvers come first, then the book's. Plain reflection knows every type, so it comes last.</summary>
     private static IJsonTypeInfoResolver ResolverOf(JsonSerializerOptions application, IJsonTypeInfoResolver? book)

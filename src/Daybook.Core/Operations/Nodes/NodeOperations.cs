@@ -59,8 +59,8 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
         {
             var page = await RunAsync(RecordPage.OfStream, [("stream", stream.Value), ("from", Text(version))], cancellationToken)
                 .ConfigureAwait(false);
-            foreach (var recorded in page.Events)
-                yield return recorded;
+            foreach (var sent in page.Events)
+                yield return sent.ToEvent();
             next = page.Next;
         }
     }
@@ -114,7 +114,7 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
         {
             var page = await RunAsync(RecordPage.OfPartition, arguments, cancellationToken).ConfigureAwait(false);
             if (page.Next != from.Value)
-                return new FeedBatch(from, new JournalOffset(page.Next!.Value), page.Events);
+                return new FeedBatch(from, new JournalOffset(page.Next!.Value), [.. page.Events.Select(sent => sent.ToEvent())]);
         }
     }
 

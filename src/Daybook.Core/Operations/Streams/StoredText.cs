@@ -15,14 +15,9 @@ internal static class StoredText
     {
         if (body.Length > MostBytes)
             return $"{body.Length} bytes, too many to be shown";
-        try
-        {
-            return Of(JsonElement.Parse(body));
-        }
-        catch (JsonException)
-        {
-            return $"{body.Length} bytes: {Convert.ToHexStringLower(body[..Math.Min(body.Length, 64)])}{(body.Length > 64 ? "…" : "")}";
-        }
+        return EventJson.ParseBody(body) is { } json
+            ? Of(json)
+            : $"{body.Length} bytes: {Convert.ToHexStringLower(body[..Math.Min(body.Length, 64)])}{(body.Length > 64 ? "…" : "")}";
     }
 
     public static string Of(JsonElement value)
