@@ -105,6 +105,7 @@ public sealed class PageTests
             var page = await browser.OpenAsync(new Uri(shop.Address, address), width);
             await Expect(page.Locator(seen).First).ToBeVisibleAsync();
             Assert.Empty(await page.EvaluateAsync<string[]>(SticksOut));
+            await page.CloseAsync(); // an open page keeps polling and drawing
         }
     }
 }

@@ -16,10 +16,11 @@ internal static class FolderUses
         "global using System; global using System.Collections.Generic; global using System.Linq; global using System.Threading; global " +
         "using System.Threading.Tasks;");
 
-    private static readonly ConcurrentDictionary<string, Dictionary<string, Dictionary<string, string>>> Known = new();
+    private static readonly ConcurrentDictionary<string, Lazy<Dictionary<string, Dictionary<string, string>>>> Known = new();
 
     /// <summary>For each folder the folders that it uses, each with one place as an example.</summary>
-    public static Dictionary<string, Dictionary<string, string>> Of(string project) => Known.GetOrAdd(project, Find);
+    public static Dictionary<string, Dictionary<string, string>> Of(string project) =>
+        Known.GetOrAdd(project, key => new(() => Find(key))).Value;
 
     public static IEnumerable<string> TypeNamesIn(SyntaxTree tree) => tree.GetRoot()
         .DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or TypeDeclarationSyntax)

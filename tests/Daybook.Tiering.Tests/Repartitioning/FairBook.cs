@@ -72,9 +72,10 @@ internal sealed class FairBook(int seed = 1) : IDisposable
     {
         var due = _sent.Count(sent => sent is { Command: Lend { IsDue: true }, Outcome: Outcome.Accepted });
         var filter = new EventFilter { Types = ["daybook.timers-ended.v1"] };
-        while (await book.Streams.ReadAllAsync(filter: filter).Select(ended => ((TimersEnded)ended.Deserialize()).Timers.Length)
-            .SumAsync() < due)
-            await Task.Yield();
+        await Wait.UntilAsync(
+            async () => await book.Streams.ReadAllAsync(filter: filter).Select(ended => ((TimersEnded)ended.Deserialize()).Timers.Length)
+                .SumAsync() >= due,
+            "the timers have ended");
     }
 
     /// <summary>Sends all commands again: each has the outcome that it had.</summary>

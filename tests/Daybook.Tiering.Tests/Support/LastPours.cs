@@ -8,14 +8,16 @@ internal sealed class LastPours
 {
     private readonly ConcurrentQueue<(CommandId Id, Pour Command)> _unanswered = new();
     private readonly ConcurrentQueue<CommandId> _acknowledged = new();
+    private readonly TaskCompletionSource _busy = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _clients = Task.CompletedTask;
 
+    private static int Answers => Tier.Size(500, soak: 2000);
+
     /// <summary>Begins, and waits for some commands to be answered.</summary>
-    public async Task BeginAsync(Book book, int answers = 2000)
+    public async Task BeginAsync(Book book)
     {
         _clients = Task.WhenAll(Enumerable.Range(0, 8).Select(client => Task.Run(() => PourAsync(book, client))));
-        while (_acknowledged.Count < answers)
-            await Task.Yield();
+        Assert.Same(_busy.Task, await Task.WhenAny(_busy.Task, _clients));
     }
 
     /// <summary>Waits until the book is closed.</summary>
@@ -44,6 +46,8 @@ internal sealed class LastPours
                     _acknowledged.Enqueue(id);
                 else
                     _unanswered.Enqueue((id, command));
+                if (_acknowledged.Count >= Answers)
+                    _busy.TrySetResult();
             }
             catch (DaybookException)
             {
