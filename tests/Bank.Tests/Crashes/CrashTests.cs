@@ -7,5 +7,5 @@ public sealed class CrashTests(ITestOutputHelper output) : BankCrashes(output)
 {
     protected override int ImportKills => 20;
 
-    protected override int TransferKills => Tier.Size(3, soak: 35);
+    protected override int TransferKills => Tier.Size(2, soak: 35);
 }

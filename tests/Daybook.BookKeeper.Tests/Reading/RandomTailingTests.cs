@@ -14,7 +14,7 @@ public sealed class RandomTailingTests
     [InlineData(1, 1, 1)]
     public async Task L19_what_is_read_is_a_prefix_in_order_and_never_beyond_what_was_acknowledged(int ensemble, int write, int ack)
     {
-        for (var seed = 0; seed < 150; seed++)
+        for (var seed = 0; seed < Tier.Size(40, soak: 150); seed++)
         {
             var run = new Run(new QuorumSizes(ensemble, write, ack), seed);
             await run.PlayAsync();

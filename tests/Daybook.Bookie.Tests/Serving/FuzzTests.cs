@@ -47,12 +47,12 @@ public sealed class FuzzTests
         Assert.Equal(BookieStatus.Ok, (await honest.AddAsync(7, 0, payload: new byte[1024 * 1024])).Status);
         using var greedy = await bookie.ConnectAsync();
         var before = GC.GetTotalMemory(forceFullCollection: true);
-        var read = new ReadRequest(new LedgerId(7), new EntryId(0));
-        for (var i = 0; i < 2000; i++)
+        var (read, requests) = (new ReadRequest(new LedgerId(7), new EntryId(0)), Tier.Size(500, soak: 2000));
+        for (var i = 0; i < requests; i++)
             await greedy.WriteAsync(output => BookKeeper.Wire.V3.V3Requests.WriteRead(output, 1, read));
         Assert.Equal(BookieStatus.Ok, (await honest.ReadAsync(7, 0)).Status);
         Assert.InRange(GC.GetTotalMemory(forceFullCollection: true) - before, long.MinValue, 64L * 1024 * 1024);
-        for (var i = 0; i < 2000; i++)
+        for (var i = 0; i < requests; i++)
             Assert.True((await greedy.ReceiveAsync()).Length > 1024 * 1024);
     }
 

@@ -10,7 +10,9 @@ public sealed class RebuiltIndexTests
     private const int Segment = 1024 * 1024;
     private static readonly BlockLogOptions s_smallLogs = new() { LogBytes = 150_000, CacheBytes = 100_000 };
 
-    [Theory, InlineData(1), InlineData(2), InlineData(3)]
+    public static TheoryData<int> Seeds => Tier.Range(1, 3, sample: [1]);
+
+    [Theory, MemberData(nameof(Seeds))]
     public async Task S4_what_is_rebuilt_is_what_there_was(int seed)
     {
         var files = new SimulatedFileSystem(seed);

@@ -52,7 +52,7 @@ public sealed class SharingTests
             mailers.Add(Start(shared.Owner, seen));
         await shared.UntilAsync(() => seen.Count == Rounds * Each, "every event was handled");
         await Task.WhenAll(mailers.Select(mailer => mailer.StopAsync()));
-    }, seeds: Tier.Size(10, soak: 50));
+    }, seeds: Tier.Size(5, soak: 50));
 
     [Fact]
     public void F4_partitions_of_a_dead_subscriber_move_within_a_session_and_repeat_its_last_events_only() => SharedBook.Run(async shared =>

@@ -16,7 +16,7 @@ public sealed class DcbExampleTests
 
     private static Scenario SignUps => Scenario.For(typeof(SignUpHandlers));
 
-    private static int Seeds => Tier.Size(15, soak: 100);
+    private static int Seeds => Tier.Size(8, soak: 100);
 
     [Fact]
     public async Task Course_is_defined_once_and_changes_its_capacity()

@@ -10,7 +10,7 @@ public sealed class UniqueTests
 
     private static Scenario Members => Scenario.For(typeof(MemberHandlers));
 
-    private static int Seeds => Tier.Size(15, soak: 100);
+    private static int Seeds => Tier.Size(8, soak: 100);
 
     [Fact]
     public async Task Value_of_another_aggregate_is_rejected_until_it_is_free()

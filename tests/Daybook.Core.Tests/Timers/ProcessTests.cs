@@ -7,7 +7,7 @@ public sealed class ProcessTests
 {
     [Fact]
     public void J5_order_ends_paid_and_shipped_or_failed_and_refunded() => SimulatedCluster.Explore(
-        Tier.Size(8, soak: 60), book => book.AddHandlers(typeof(OrderHandlers)).AddReaction<OrderSteps>().AddTimers(), async cluster =>
+        Tier.Size(4, soak: 60), book => book.AddHandlers(typeof(OrderHandlers)).AddReaction<OrderSteps>().AddTimers(), async cluster =>
         {
             await cluster.RunClientsAsync(4, async client =>
             {

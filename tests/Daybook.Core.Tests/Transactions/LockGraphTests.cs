@@ -8,9 +8,9 @@ public sealed class LockGraphTests
     private static readonly string[] s_accounts = ["amy", "abe", "bob", "ben", "cat", "cara"];
 
     [Fact]
-    public async Task T10_no_lock_graph_of_a_thousand_is_a_deadlock()
+    public async Task T10_no_random_lock_graph_is_a_deadlock()
     {
-        for (var seed = 0; seed < 1000; seed++)
+        for (var seed = 0; seed < Tier.Size(200, soak: 1000); seed++)
         {
             var (random, book) = (new Random(seed), new TranscriptBook());
             await book.StartAsync();

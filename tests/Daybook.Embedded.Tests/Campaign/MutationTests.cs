@@ -11,7 +11,7 @@ public sealed class MutationTests(MutationTests.Shared shared) : IClassFixture<M
 {
     private const int Groups = 8;
 
-    private static int Mutations => Tier.Size(24, soak: 560);
+    private static int Mutations => Tier.Size(16, soak: 560);
 
     /// <summary>One book for all groups.</summary>
     public sealed class Shared : IAsyncLifetime

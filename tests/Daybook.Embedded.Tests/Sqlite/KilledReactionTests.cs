@@ -6,7 +6,7 @@ namespace Daybook.Embedded.Tests.Sqlite;
 [Integration]
 public sealed class KilledReactionTests
 {
-    private static int Kills => Tier.Size(3, soak: 12);
+    private static int Kills => Tier.Size(2, soak: 12);
 
     [Fact]
     public async Task J5_process_killed_again_and_again_reacts_to_all_acknowledged_in_order_and_repeats_one_record_a_partition_at_most()

@@ -6,7 +6,7 @@ namespace Daybook.Orleans.Tests.Silos;
 
 /// <summary>
 /// A book on real silos, bookies, ZooKeeper servers and a PostgreSQL that fail every few seconds while clients use it. DAYBOOK_STORM sets
-/// the number of transactions, with four faults for each 10,000; DAYBOOK_CHAOS_SEED sets the seed of the faults.
+/// the number of transactions, with four faults for each 10,000 and at least four; DAYBOOK_CHAOS_SEED sets the seed of the faults.
 /// </summary>
 [Integration]
 public sealed class StormTests(ITestOutputHelper output)
@@ -18,7 +18,7 @@ public sealed class StormTests(ITestOutputHelper output)
     [SkippableFact(typeof(MissingToolException))]
     public async Task T1_T13_F1_F4_O3_O5_commands_happen_once_and_in_order_whatever_fails()
     {
-        var transactions = Setting.Number("DAYBOOK_STORM", Tier.Size(TransactionsPerFault, soak: 100_000));
+        var transactions = Setting.Number("DAYBOOK_STORM", Tier.Size(5_000, soak: 100_000));
         var seed = Setting.Number("DAYBOOK_CHAOS_SEED", 20_261_221);
         await using var cluster = await SiloCluster.StartAsync();
         var (payments, lists, storm) = (new Payments(cluster.Book, purses: 1_000), new Lists(cluster.Book),
@@ -28,7 +28,7 @@ public sealed class StormTests(ITestOutputHelper output)
         using var over = new CancellationTokenSource();
         var working = Task.WhenAll(payments.MakeAsync(clients: 200, over.Token), lists.UseAsync(clients: 8, over.Token));
 
-        await storm.RageAsync(transactions / TransactionsPerFault, async part =>
+        await storm.RageAsync(Math.Max(1, transactions / TransactionsPerFault), async part =>
         {
             while (!working.IsCompleted && Made() < part * transactions)
                 await GoOnAsync(Made() + Progress);

@@ -7,7 +7,7 @@ namespace Daybook.Postgres.Tests.Faults;
 [Integration]
 public sealed class CrashTests
 {
-    private static int Rounds => Tier.Size(4, soak: 50);
+    private static int Rounds => Tier.Size(2, soak: 50);
 
     [SkippableFact(typeof(MissingToolException))]
     public async Task F8_read_model_is_the_fold_of_its_checkpoints_after_kills_of_projector_and_server_at_random_points()

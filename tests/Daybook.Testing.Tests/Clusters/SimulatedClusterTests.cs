@@ -9,7 +9,7 @@ public sealed class SimulatedClusterTests
 {
     /// <summary>Set DAYBOOK_SEEDS to look further.</summary>
     private static readonly int s_seeds =
-        int.TryParse(Environment.GetEnvironmentVariable("DAYBOOK_SEEDS"), out var seeds) ? seeds : Tier.Size(100, soak: 1500);
+        int.TryParse(Environment.GetEnvironmentVariable("DAYBOOK_SEEDS"), out var seeds) ? seeds : Tier.Size(70, soak: 1500);
 
     [Fact]
     public void T13_histories_of_a_failing_cluster_are_strictly_serializable() =>

@@ -16,12 +16,12 @@ public sealed class SeatScenarioTests
         .After(TimeSpan.FromMinutes(14)).When(new Hold("a1", "bob")).ThenRejected("taken")
         .At(s_noon + s_quarter).When(new Hold("a1", "bob")).ThenResult(new Ticket(2)).ThenState<Seat>("a1", seat => seat.Holder == "bob")
         .When(new Hold("a1", "bob")).Then("a1", new Held("bob", s_noon + (2 * s_quarter))).ThenResult(new Ticket(3))
-        .UnderFaults(seeds: 200);
+        .UnderFaults(seeds: Tier.Size(40, soak: 200));
 
     [Fact]
     public async Task Events_are_given_between_commands() => await HeldByAnn
         .After(TimeSpan.Zero).Given("a1", new Held("eve", s_noon)).When(new Hold("a1", "bob")).ThenResult(new Ticket(3))
-        .UnderFaults(seeds: 50);
+        .UnderFaults(seeds: Tier.Size(20, soak: 50));
 
     [Fact]
     public async Task Later_command_that_ends_otherwise_is_named_with_its_time()

@@ -14,7 +14,7 @@ public sealed class UnderFaultsTests
             .When(new Transfer(Alice, Bob, 30))
             .Then(Alice, new Withdrawn(30)).And(Bob, new Deposited(30))
             .ThenState<Purse>(Alice, purse => purse.Amount == 70)
-            .UnderFaults(seeds: Tier.Size(100, soak: 1000));
+            .UnderFaults(seeds: Tier.Size(40, soak: 1000));
 
     [Fact]
     public async Task T1_transaction_over_many_streams_is_all_or_nothing_under_faults()
@@ -24,7 +24,7 @@ public sealed class UnderFaultsTests
         given = names.Aggregate(given, (scenario, name) => scenario.And(name, new Opened("EUR")));
         var then = given.When(new Share(Alice, names, 10)).Then(Alice, new Withdrawn(60));
         then = names.Aggregate(then, (scenario, name) => scenario.And(name, new Deposited(10)));
-        await then.UnderFaults(seeds: 200);
+        await then.UnderFaults(seeds: Tier.Size(40, soak: 200));
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class UnderFaultsTests
             .Given(Alice, new Opened("EUR")).And(Bob, new Opened("EUR"))
             .When(new Transfer(Alice, Bob, 30))
             .ThenRejected("insufficient-funds")
-            .UnderFaults(seeds: 200);
+            .UnderFaults(seeds: Tier.Size(40, soak: 200));
 
     [Theory]
     [InlineData(typeof(ForgetfulHandlers))]

@@ -20,7 +20,7 @@ public sealed class BackupTests : IDisposable
         {
             await JarBooks.FillAsync(book);
             await using var load = new Pouring(book);
-            for (var backup = 0; backup < 5; backup++)
+            for (var backup = 0; backup < Tier.Size(2, soak: 5); backup++)
             {
                 await load.PourAsync(500);
                 before = [.. load.Acknowledged];

@@ -43,7 +43,7 @@ public sealed class EarlierStateTests : IDisposable
         {
             await JarBooks.FillAsync(book);
             await using var load = new Pouring(book);
-            for (var i = 0; i < 5; i++)
+            for (var i = 0; i < Tier.Size(2, soak: 5); i++)
             {
                 await load.PourAsync(200);
                 CommandId[] before = [.. load.Acknowledged];

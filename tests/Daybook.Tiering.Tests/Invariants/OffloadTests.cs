@@ -14,7 +14,7 @@ public sealed class OffloadTests
     [InlineData(true)]
     public async Task K5_crash_at_any_step_leaves_the_ledger_and_nothing_that_stays(bool isStepDone)
     {
-        for (var step = 1; ; step += Tier.Size(2, soak: 1)) // a crash after one step is much like one before the next
+        for (var step = 1; ; step += Tier.Size(3, soak: 1)) // a crash after one step is much like one before the next
         {
             var (attic, steps) = (new Attic(), new Steps());
             var ledger = await attic.WriteAsync(Entries);

@@ -25,7 +25,7 @@ public sealed class RepartitionTests
         IReadOnlyList<string> all, models;
         await using (var book = await fair.Open("book", before).OpenAsync())
         {
-            await fair.TradeAsync(book, 400);
+            await fair.TradeAsync(book, Tier.Size(200, soak: 400));
             await fair.SettleAsync(book);
             (all, models) = (await FairBook.ReadAsync(book), await FairBook.ReadModelsAsync(book));
             await book.RepartitionAsync(fair.Open("new", after), after);

@@ -12,7 +12,7 @@ public class SeededListBugTests
     [Fact]
     public void No_history_of_a_right_store_is_rejected()
     {
-        for (var seed = 0; seed < 5 * Seeds; seed++)
+        for (var seed = 0; seed < Tier.Size(Seeds, soak: 5 * Seeds); seed++)
         {
             var history = new ListWorkload(seed, ListFault.None, clients: 2 + seed % 9, keys: 1 + seed % 5).Run();
             var result = StrictSerializabilityChecker.Check(history);
