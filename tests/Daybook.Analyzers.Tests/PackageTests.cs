@@ -10,7 +10,7 @@ public sealed class PackageTests
 {
     private static readonly string s_version = typeof(Book).Assembly.GetName().Version!.ToString(3);
 
-    [Fact]
+    [Fact, Soak]
     public async Task Application_that_refers_to_Daybook_has_the_analyzers_and_the_generator_and_its_lock_file_is_compared()
     {
         using var folder = await PackageFolder.WithAsync("Daybook", "Daybook.Abstractions", "Daybook.Core", "Daybook.Embedded",

@@ -27,7 +27,7 @@ public sealed class ObjectStoreTests : IDisposable
             $"AWS_ENDPOINT_URL_S3={address}");
     }
 
-    [SkippableFact(typeof(MissingToolException)), Integration]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Book_is_backed_up_into_a_container_and_restored()
     {
         var key = Convert.ToBase64String("the key of a test account"u8);

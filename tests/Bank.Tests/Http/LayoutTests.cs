@@ -62,7 +62,7 @@ public sealed class LayoutTests
         Assert.Empty(await page.EvaluateAsync<string[]>(SticksOut));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task An_account_of_several_currencies_shows_its_name_in_each_row()
     {
         await using var bank = await BankWithPayrollAsync();

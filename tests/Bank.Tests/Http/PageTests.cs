@@ -49,7 +49,7 @@ public sealed class PageTests
         await Expect(Amount(page, "alice")).ToHaveTextAsync("1\u202f000.50");
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_balance_that_changes_after_its_movement_was_counted_is_shown()
     {
         await using var bank = await BankWithAccountsAsync();

@@ -24,8 +24,11 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact, Soak]
+    public Task Second_bank_on_a_folder_takes_over_from_one_that_stops_in_order() =>
+        Second_bank_on_a_folder_serves_read_models_refuses_writes_and_takes_over("SIGTERM");
+
     [Theory]
-    [InlineData("SIGTERM")]
     [InlineData("SIGKILL")]
     public async Task Second_bank_on_a_folder_serves_read_models_refuses_writes_and_takes_over(string signal)
     {
@@ -74,7 +77,7 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
         await bank.TerminateAsync();
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Bank_starts_while_all_bookies_are_down_and_serves_when_they_are_up()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

@@ -48,7 +48,7 @@ public sealed class ToolOnClusterTests : IDisposable
             each => Assert.Equal((3, 0), (each.GetProperty("bookies").GetArrayLength(), each.GetProperty("gone").GetArrayLength())));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Tail_follows_the_events_of_a_book_that_is_in_use()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

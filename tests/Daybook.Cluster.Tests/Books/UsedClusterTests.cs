@@ -18,7 +18,7 @@ public sealed class UsedClusterTests(ThreeBookies bookies) : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly PassingLoad _load = new(seed: 54);
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Promotion_works_after_doctor_and_after_failed_attempts()
     {
         var cluster = await bookies.StartedAsync();

@@ -81,7 +81,7 @@ public sealed class LostBookieTests
         Assert.Equal(2, (await BookieProcess.RunAsync("replicate", "--zk", cluster.Servers.ConnectString)).ExitCode);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task L23_a_frozen_bookie_stops_neither_its_own_ledgers_nor_others()
     {
         await using var cluster = await FaultyCluster.StartAsync(4);

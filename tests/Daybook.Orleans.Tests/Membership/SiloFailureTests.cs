@@ -43,7 +43,7 @@ public sealed class SiloFailureTests(MembershipServer server)
         await using var three = await StartAsync();
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Silo_that_is_stopped_says_so_itself()
     {
         await using var one = await StartAsync();

@@ -15,22 +15,23 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     [Theory]
     [InlineData(nameof(ClusterBug.SkippedFlush), true, ByClients)]
     [InlineData(nameof(ClusterBug.SkippedFlush), false, ByClients)]
-    [InlineData(nameof(ClusterBug.FalseOrder), false, ByClients)]
     [InlineData(nameof(ClusterBug.RenamedRetry), null, ByClients)]
     [InlineData(nameof(ClusterBug.ForgottenVote), null, ByClients)]
     [InlineData(nameof(ClusterBug.ForgottenDecision), null, ByClients)]
     [InlineData(nameof(ClusterBug.EarlyCommit), null, ByClients)]
     [InlineData(nameof(ClusterBug.EarlyUnlock), null, ByClients)]
     [InlineData(nameof(ClusterBug.StaleGrant), null, ByClients)]
-    [InlineData(nameof(ClusterBug.NoResend), null, ByTheLimit)]
     [InlineData(nameof(ClusterBug.CutRecoveryPoint), null, ByClients)]
     [InlineData(nameof(ClusterBug.CutRecoveryPoint), null, ByTheJournals)]
     public void T13_seeded_bug_is_found_in_a_cluster(string name, bool? isOrdered, string how) =>
         Find(name, how, isOrdered, SimulatedClusterTests.Register, SimulatedClusterTests.Short);
 
-    [Fact, Soak]
-    public void T13_dropped_fence_is_found_in_a_cluster() =>
-        Find(nameof(ClusterBug.DroppedFence), ByClients, null, SimulatedClusterTests.Register, SimulatedClusterTests.Short);
+    [Theory, Soak]
+    [InlineData(nameof(ClusterBug.DroppedFence), null, ByClients)]
+    [InlineData(nameof(ClusterBug.FalseOrder), false, ByClients)]
+    [InlineData(nameof(ClusterBug.NoResend), null, ByTheLimit)]
+    public void T13_seeded_bug_that_needs_a_long_search_is_found_in_a_cluster(string name, bool? isOrdered, string how) =>
+        T13_seeded_bug_is_found_in_a_cluster(name, isOrdered, how);
 
     [Theory, Soak]
     [InlineData(nameof(ClusterBug.DroppedFence))]

@@ -57,10 +57,13 @@ public sealed class BadBackupTests : IDisposable
         Assert.Equal(JarBooks.Jars, await JarBooks.SumAsync(_books.Book("second")));
     }
 
+    [Fact, Soak]
+    public Task Backup_chain_with_a_missing_link_is_not_cloned() =>
+        Backup_chain_with_a_missing_link_is_refused_with_an_error_that_names_object_place_and_cure(clones: true);
+
     /// <summary>The second backup has copied something that the third one shares.</summary>
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
     public async Task Backup_chain_with_a_missing_link_is_refused_with_an_error_that_names_object_place_and_cure(bool clones)
     {
         var (backups, copies) = (new List<string>(), new List<HashSet<string>>());

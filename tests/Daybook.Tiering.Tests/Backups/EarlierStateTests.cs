@@ -131,7 +131,7 @@ public sealed class EarlierStateTests : IDisposable
     }
 
     /// <summary>What stands for the truncated events was written when they were truncated.</summary>
-    [Fact]
+    [Fact, Soak]
     public async Task Book_is_restored_to_before_it_was_truncated_with_all_states_or_not_at_all()
     {
         var positions = new List<(BookPosition Position, int Each)>();

@@ -20,6 +20,9 @@ public sealed class AzureBlobUnderStoreTests(SharedAzurite shared) : ServiceUnde
 {
     private readonly string _container = $"c{Guid.NewGuid():N}";
 
+    [SkippableFact(typeof(MissingToolException)), Soak]
+    public Task Long_listing_is_complete() => RunAsync(nameof(Listing_is_complete_over_many_objects));
+
     [SkippableTheory(typeof(MissingToolException)), Integration]
     [InlineData(HttpStatusCode.Forbidden, "AuthenticationFailed", "Renew or correct the credentials, or set the clock of this machine.")]
     [InlineData(HttpStatusCode.Forbidden, "AuthorizationPermissionMismatch",

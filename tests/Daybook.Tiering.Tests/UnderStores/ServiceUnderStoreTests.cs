@@ -16,7 +16,9 @@ public abstract class ServiceUnderStoreTests : UnderStoreCompliance
 
     private int? _port;
 
-    public static TheoryData<string> Statements => [.. StatementsOf<UnderStoreCompliance>()];
+    /// <summary>The long listing takes seconds, so each service chooses its tier.</summary>
+    public static TheoryData<string> Statements =>
+        [.. StatementsOf<UnderStoreCompliance>().Where(statement => statement != nameof(Listing_is_complete_over_many_objects))];
 
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Statements))]
     public Task Holds(string statement) => RunAsync(statement);
