@@ -13,7 +13,8 @@ public sealed class PageTests
         () => [...document.querySelectorAll('main *, header *')].filter(node => {
           const box = node.getBoundingClientRect();
           return box.width > 0 && !node.closest('svg') && (box.right > innerWidth + 1 || box.left < -1);
-        }).map(node => node.outerHTML.slice(0, 120)).concat(document.documentElement.scrollWidth > innerWidth ? ['the page scrolls sideways'] : [])
+        }).map(node => node.outerHTML.slice(0, 120))
+          .concat(document.documentElement.scrollWidth > innerWidth ? ['the page scrolls sideways'] : [])
         """;
 
     [SkippableFact(typeof(MissingToolException))]

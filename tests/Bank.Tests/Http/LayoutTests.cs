@@ -12,9 +12,11 @@ public sealed class LayoutTests
     // All that reaches beyond its card, or beyond the page.
     private const string SticksOut = """
         () => [...document.querySelectorAll('.card *, header *')].filter(node => {
-          const card = (node.closest('.scroll') ?? node.closest('.card, header')).getBoundingClientRect(), box = node.getBoundingClientRect();
+          const card = (node.closest('.scroll') ?? node.closest('.card, header')).getBoundingClientRect();
+          const box = node.getBoundingClientRect();
           return box.width > 0 && !node.closest('svg') && (box.right > card.right + 1 || box.left < card.left - 1);
-        }).map(node => node.outerHTML.slice(0, 120)).concat(document.documentElement.scrollWidth > innerWidth ? ['the page scrolls sideways'] : [])
+        }).map(node => node.outerHTML.slice(0, 120))
+          .concat(document.documentElement.scrollWidth > innerWidth ? ['the page scrolls sideways'] : [])
         """;
 
     // Words of account names that stand on more than one line.
