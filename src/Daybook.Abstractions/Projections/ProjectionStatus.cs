@@ -47,6 +47,9 @@ public sealed record ProjectionStatus
     /// <summary>The event at which it is parked; null when it is not, or not because of one event.</summary>
     public RecordedEvent? ParkedAt { get; init; }
 
+    /// <summary>The event that a reaction is retrying, which can be skipped; null when there is none.</summary>
+    public RecordedEvent? RetryingAt { get; init; }
+
     /// <summary>How many attempts in a row have failed; 0 when the last one went well.</summary>
     public int FailedAttempts { get; init; }
 

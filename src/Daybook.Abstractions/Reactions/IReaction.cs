@@ -14,7 +14,7 @@ namespace Daybook.Reactions;
 /// <remarks>
 /// After a crash, a lost owner or a failed write of the progress, the last record is delivered again, with the same
 /// <see cref="ReactionContext.Id"/>. An owner that was overtaken may still have the effect it was at; the id is what makes it one. Called
-/// from one thread at a time for each partition.
+/// from one thread at a time for each partition, unless <see cref="Concurrency"/> is raised.
 /// </remarks>
 public interface IReaction
 {
@@ -22,9 +22,8 @@ public interface IReaction
     bool Concerns(ProjectedEvent projected);
 
     /// <summary>
-    /// Has the effect. When it throws something that passes (<see cref="IsTransient"/>), it is called again after a pause that doubles up
-    /// to 30 s, as often as it takes; when it throws anything else, the reaction parks at the event, visibly,
-    /// until a person retries or skips it.
+    /// Has the effect. When it throws, <see cref="IsTransient"/> and <see cref="Retry"/> decide what follows. By default a transient
+    /// failure is retried without a limit, and any other parks the reaction at the event until an operator retries or skips it.
     /// </summary>
     /// <param name="context">The event, its idempotency id, and the way to send commands.</param>
     /// <param name="cancellationToken">Cancelled when the host stops, the partition is lost or the <see cref="Deadline"/> has passed; the
@@ -37,6 +36,12 @@ public interface IReaction
     /// so that an effect that hangs holds up its partition.
     /// </summary>
     TimeSpan Deadline => Timeout.InfiniteTimeSpan;
+
+    /// <summary>How failures are retried, and what happens when the reaction gives up. Read once, when the book opens.</summary>
+    RetryPolicy Retry => RetryPolicy.Default;
+
+    /// <summary>How many events of a partition may be handled at once; those of one stream stay in order. Read once. Default 1.</summary>
+    int Concurrency => 1;
 
     /// <summary>
     /// Whether an error may pass without anybody doing anything. Default: what Daybook calls transient or in doubt, timeouts, lost

@@ -12,6 +12,10 @@ internal sealed class ScopedReaction(InjectedClass injected, IServiceProvider? s
 
     public TimeSpan Deadline => _asked.Deadline;
 
+    public RetryPolicy Retry => _asked.Retry;
+
+    public int Concurrency => _asked.Concurrency;
+
     public bool Concerns(ProjectedEvent projected) => _asked.Concerns(projected);
 
     public bool IsTransient(Exception error) => _asked.IsTransient(error);
