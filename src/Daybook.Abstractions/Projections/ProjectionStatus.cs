@@ -57,6 +57,9 @@ public sealed record ProjectionStatus
     /// and gone only with the read model.</summary>
     public int Skipped { get; init; }
 
+    /// <summary>How many dead letters of a reaction wait in this partition to be replayed or dropped.</summary>
+    public int DeadLetters { get; init; }
+
     /// <summary>Whether it has been starting or retrying for longer than it should: a reason for an alarm. Default false.</summary>
     public bool IsOverdue { get; init; }
 }

@@ -38,6 +38,12 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>The projections: their progress, and what is to be done with parked ones.</summary>
     public IProjections Projections => field ??= new RoutedProjections(this);
 
+    /// <summary>The events that reactions have given up on.</summary>
+    public IDeadLetters DeadLetters => field ??= new RoutedDeadLetters(this);
+
+    /// <summary>The same, without access to the partitions of other processes.</summary>
+    internal LocalDeadLetters LocalLetters => _engine.DeadLetters;
+
     /// <summary>What its events have about whom, and how somebody is forgotten.</summary>
     public IPersonalData PersonalData { get; internal set; } = null!;
 
@@ -194,6 +200,8 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     ISupervisedSink? IBookHost.Builds => ReadModels.Builds;
 
     ValueTask<BookClient> IBookHost.ConnectedAsync(CancellationToken cancellationToken) => new(_client);
+
+    LocalDeadLetters IReactingBook.DeadLetters => LocalLetters;
 
     StreamId IReactingBook.OwnStreamIn(PartitionId partition) => _engine.Router.Map.OwnStreamOf(partition);
 

@@ -38,5 +38,8 @@ internal static class Catalog
         OwnerQueries.Register(StatusQuery.Number, StatusQuery.Read);
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
+        OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);
+        OwnerQueries.Register(ReplayLetterQuery.Number, ReplayLetterQuery.Read);
+        OwnerQueries.Register(DropLetterQuery.Number, DropLetterQuery.Read);
     }
 }

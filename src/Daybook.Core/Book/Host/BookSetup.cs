@@ -5,6 +5,7 @@ using System.Text.Json;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Projections;
+using Daybook.Reactions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -113,6 +114,7 @@ internal sealed class BookSetup(DaybookBuilder builder)
         Add<Func<ReadModels>>(host => () => host.ReadModels);
         Add(host => host.Streams);
         Add<IProjections>(host => new RoutedProjections(host));
+        Add<IDeadLetters>(host => new RoutedDeadLetters(host));
         builder.Projections.Services.ForEach(add => add(services, key));
 
         void Add<T>(Func<BookHost, T> of)

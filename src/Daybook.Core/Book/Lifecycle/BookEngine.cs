@@ -2,6 +2,9 @@ using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
+using Daybook.Projections;
+using Daybook.Reactions;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook;
 
@@ -25,10 +28,11 @@ internal sealed class BookEngine
         Projections = Parts.Own(new BookProjections(new ProjectionSet(readModels, Storage), options.Partitions, _closing));
         Services = NewServices();
         Router = Parts.Own(new PartitionRouter(Services, Projections.Attach));
+        Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
             new JournalTruncation(Router, Services, Projections.SettleAsync), _agreement,
-            new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time)));
+            new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time))) { DeadLetters = DeadLetters };
         Feeds = new BookFeeds(Storage, _closing, options.Partitions, Router.HeadOf, scheduler, time);
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
@@ -52,6 +56,8 @@ internal sealed class BookEngine
 
     /// <summary>Reaches the partitions that this process owns.</summary>
     public LocalPartitionClient Local { get; }
+
+    public LocalDeadLetters DeadLetters { get; }
 
     public BookFeeds Feeds { get; }
 
@@ -87,6 +93,12 @@ internal sealed class BookEngine
         Transport = Plan.Seams.Transport(new NetworkTransport(_codec, Send, Plan.Seams.Carry)),
         Logging = Plan.Logging,
     };
+
+    private LocalDeadLetters NewDeadLetters() => new(
+        new LetterContext(
+            Storage, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Scheduler, Plan.Time,
+            Plan.Logging.CreateLogger<ProjectionHost>()),
+        Projections.ReplayTargetOf);
 
     private BookNode NewNode(RemotePartitions? remote)
     {

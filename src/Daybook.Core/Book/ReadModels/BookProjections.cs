@@ -19,7 +19,11 @@ internal sealed class BookProjections(ProjectionSet own, int partitions, BookClo
 
     public IReadOnlyList<ProjectionId> Registered => [.. _sets.SelectMany(set => set.Host?.Registered ?? [])];
 
-    public IReadOnlyList<ProjectionStatus> Status => [.. _sets.SelectMany(set => set.Host?.Status ?? []), .. Unsent?.Status ?? []];
+    public IReadOnlyList<ProjectionStatus> Status =>
+        [.. _sets.SelectMany(set => set.Host?.Status ?? []).Select(DeadLetters.Annotate), .. Unsent?.Status ?? []];
+
+    /// <summary>Set before the book starts.</summary>
+    public LocalDeadLetters DeadLetters { get; set; } = null!;
 
     /// <summary>Reports pending timers in a book that sends none; null in one that does.</summary>
     public UnsentTimers? Unsent { get; set; }
@@ -46,6 +50,18 @@ internal sealed class BookProjections(ProjectionSet own, int partitions, BookClo
     {
         RequestCheck.Position(position, partitions);
         SetOf(projection).Models.Opened().Host.Skip(projection, position);
+    }
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: there is no such reaction.</exception>
+    public ReplayTarget ReplayTargetOf(string reaction)
+    {
+        var name = ProjectionId.ReactionPrefix + reaction;
+        var models = SetOf(name).Models;
+        var open = models.Opened().Projections.FirstOrDefault(each => each.Writer.Projection.Name == name);
+        return open is { Writer: IRedelivering writer }
+            ? new ReplayTarget(name, writer, models.Decoder, open.Audience)
+            : throw new DaybookException(ErrorCode.UnknownType,
+                $"No reaction '{reaction}' is registered in this process, so its dead letters can only be dropped.");
     }
 
     /// <summary>Starts every projection on a partition, now or when its sink is open. A later feed of the partition replaces it.</summary>

@@ -34,6 +34,9 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
         "read models' store", token => OpenProjections.OpenAsync(plan, time, logging, token), readiness, plan.Scheduler, time,
         logging.CreateLogger<Book>());
 
+    /// <inheritdoc cref="ReadModelPlan.Decoder"/>
+    public IEventDecoder Decoder => plan.Decoder;
+
     /// <summary>Builds them anew while they are read; null where nothing can, and while their store is not open.</summary>
     public ISupervisedSink? Builds => Opening.Value?.Sink as ISupervisedSink;
 

@@ -27,6 +27,14 @@ public sealed record ProjectionOptions
     /// Default 30 s.</summary>
     public TimeSpan OverdueAfter { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>How many dead letters a reaction may have; an event counts once for each 16 KiB. At the limit the reaction parks. From 1 to
+    /// 10,000. Default 1,000.</summary>
+    public int MaxDeadLetters { get; init; } = 1000;
+
+    /// <summary>How long a replayed dead letter is kept for restores to a time before the replay, unless new letters need its place.
+    /// Default 7 days.</summary>
+    public TimeSpan ReplayedLetterRetention { get; init; } = TimeSpan.FromDays(7);
+
     /// <summary>Checks the values.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
     public void Validate()
@@ -37,6 +45,8 @@ public sealed record ProjectionOptions
         Require(MaxRetryDelay >= FirstRetryDelay, nameof(MaxRetryDelay), $"must not be shorter than {nameof(FirstRetryDelay)}");
         Require(AttemptsBeforeParking >= 1, nameof(AttemptsBeforeParking), "must be at least 1");
         Require(OverdueAfter > TimeSpan.Zero, nameof(OverdueAfter), "must be longer than zero");
+        Require(MaxDeadLetters is >= 1 and <= 10_000, nameof(MaxDeadLetters), "must be from 1 to 10,000");
+        Require(ReplayedLetterRetention >= TimeSpan.Zero, nameof(ReplayedLetterRetention), "must not be negative");
     }
 
     internal int RecordsOf(long behind) => behind >= CatchUpRecords ? Math.Max(BatchRecords, CatchUpRecords) : BatchRecords;

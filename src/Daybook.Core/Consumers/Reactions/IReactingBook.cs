@@ -8,6 +8,9 @@ internal interface IReactingBook : IDaybook
     /// <summary>What runs beside them.</summary>
     IProjections Projections { get; }
 
+    /// <summary>Takes the events that reactions give up on.</summary>
+    LocalDeadLetters DeadLetters { get; }
+
     /// <summary>The stream that <see cref="RecordAsync"/> writes to in a partition.</summary>
     StreamId OwnStreamIn(PartitionId partition);
 

@@ -40,7 +40,8 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
         await incoming.RecordAsync(cut.Ends.Count, cancellationToken).ConfigureAwait(false);
 
         var end = BookImage.PositionAt(id, cut.Ends);
-        await _book.CarryAsync(image.Carried(), subscription => Rewind(subscription, end), cancellationToken).ConfigureAwait(false);
+        var carried = LetterCopies.Restore(image.Carried(), cut.Ends, Time, keepsReplays: Position is null);
+        await _book.CarryAsync(carried, subscription => Rewind(subscription, end), cancellationToken).ConfigureAwait(false);
         foreach (var (partition, journal) in cut.Journals)
         {
             var raised = journal with { Epoch = new Epoch(journal.Epoch.Value + NewBook.EpochGap) };

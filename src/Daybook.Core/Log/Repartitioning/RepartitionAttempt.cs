@@ -116,6 +116,7 @@ internal sealed class RepartitionAttempt(
             .ConfigureAwait(false);
         await (former with { Reactions = starts }).WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
         var carried = await BookKeys.ReadCarriedAsync(from.Coordinator, CopyKind.Repartition, cancellationToken).ConfigureAwait(false);
-        await Book.CarryAsync(carried, consumers.Move, cancellationToken).ConfigureAwait(false);
+        await Book.CarryAsync(LetterCopies.Move(carried, former, new PartitionMap(options.Partitions)), consumers.Move, cancellationToken)
+            .ConfigureAwait(false);
     }
 }

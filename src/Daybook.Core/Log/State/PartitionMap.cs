@@ -19,8 +19,14 @@ internal sealed class PartitionMap(int count)
     }
 
     /// <summary>The same for a stream's name in UTF-8.</summary>
-    public PartitionId Of(ReadOnlySpan<byte> stream) =>
-        Of(Crc32C.Compute(stream) * 0x9E3779B1u); // CRC bits are linear in the input; multiplying spreads them before the high bits choose
+    public PartitionId Of(ReadOnlySpan<byte> stream) => Of(HashOf(stream));
+
+    /// <summary>The partition of the streams with a <see cref="HashOf"/>.</summary>
+    public PartitionId Of(uint hash) => new((int)((hash * (ulong)Count) >> 32));
+
+    /// <summary>The hash of a stream's name in UTF-8, which does not depend on the number of partitions.</summary>
+    public static uint HashOf(ReadOnlySpan<byte> stream) =>
+        Crc32C.Compute(stream) * 0x9E3779B1u; // CRC bits are linear in the input; multiplying spreads them before the high bits choose
 
     /// <summary>The partitions of a map that may have streams of a partition of this one: each has a stretch of the hashes.</summary>
     public IEnumerable<PartitionId> Overlapping(PartitionId partition, PartitionMap other)
@@ -40,8 +46,6 @@ internal sealed class PartitionMap(int count)
     private StreamId[] FindOwnStreams() => [.. Enumerable.Range(0, int.MaxValue)
         .Select(i => new StreamId(string.Create(CultureInfo.InvariantCulture, $"daybook.timers/{i}")))
         .DistinctBy(stream => Of(stream)).Take(Count).OrderBy(stream => Of(stream))];
-
-    private PartitionId Of(uint hash) => new((int)((hash * (ulong)Count) >> 32));
 
     private ulong FirstHashOf(int partition) => (((ulong)partition << 32) + (ulong)Count - 1) / (ulong)Count;
 }

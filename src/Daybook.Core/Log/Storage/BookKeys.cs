@@ -30,6 +30,7 @@ internal static class BookKeys
     public const string ChainPages = "chains";
     public const string Shapes = "shapes";
     public const string Subscriptions = "subscriptions";
+    public const string DeadLetters = "dead-letters";
     public const string Offloaded = "offloaded";
 
     // Leases.
@@ -47,6 +48,9 @@ internal static class BookKeys
     private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
     [
         (Subscriptions, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
+
+        // After the progress of reactions: a letter is written before the progress passes its event.
+        (DeadLetters, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
         (Naming, false, CopyKind.BeforeCut | CopyKind.Promotion), // re-partitioning rebuilds it
         (Shapes, true, CopyKind.AfterCut | CopyKind.Promotion | CopyKind.Repartition),
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),

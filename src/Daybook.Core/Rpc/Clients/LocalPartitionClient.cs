@@ -4,6 +4,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Projections;
+using Daybook.Reactions;
 
 namespace Daybook.Core.Rpc;
 
@@ -27,6 +28,8 @@ internal sealed class LocalPartitionClient(
     public PartitionRouter Router => router;
 
     public IProjections Projections => projections;
+
+    public required IDeadLetters DeadLetters { get; init; }
 
     public JournalTruncation Truncation => truncation;
 

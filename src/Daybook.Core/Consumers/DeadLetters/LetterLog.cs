@@ -1,0 +1,28 @@
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Reactions;
+
+/// <summary>What dead letters log.</summary>
+internal static partial class LetterLog
+{
+    [LoggerMessage(1330, LogLevel.Warning,
+        "Reaction '{Reaction}' dead-lettered version {Version} of stream '{Stream}' after {Attempts} attempts: {Error}")]
+    public static partial void DeadLettered(
+        this ILogger logger, string reaction, StreamId stream, StreamVersion version, int attempts, string error);
+
+    [LoggerMessage(1331, LogLevel.Warning,
+        "The dead letters of reaction '{Reaction}' take {Used} of {Limit} places. Replay or drop some; at the limit the reaction parks")]
+    public static partial void LettersNearLimit(this ILogger logger, string reaction, int used, int limit);
+
+    [LoggerMessage(1332, LogLevel.Information,
+        "The dead letter of reaction '{Reaction}' for version {Version} of stream '{Stream}' was replayed")]
+    public static partial void LetterReplayed(this ILogger logger, string reaction, StreamId stream, StreamVersion version);
+
+    [LoggerMessage(1333, LogLevel.Warning,
+        "Replaying the dead letter of reaction '{Reaction}' for version {Version} of stream '{Stream}' failed: {Error}")]
+    public static partial void ReplayFailed(this ILogger logger, string reaction, StreamId stream, StreamVersion version, string error);
+
+    [LoggerMessage(1334, LogLevel.Warning,
+        "The dead letter of reaction '{Reaction}' for version {Version} of stream '{Stream}' was dropped")]
+    public static partial void LetterDropped(this ILogger logger, string reaction, StreamId stream, StreamVersion version);
+}

@@ -1,0 +1,111 @@
+using System.Collections.Concurrent;
+using Daybook.Core.Log;
+using Daybook.Projections;
+
+namespace Daybook.Reactions;
+
+/// <summary>The dead letters of a book in a process that has its stores. It lists all, and changes those of its partitions.</summary>
+internal sealed class LocalDeadLetters : IDeadLetters
+{
+    private readonly LetterContext _context;
+    private readonly Func<string, ReplayTarget> _targetOf;
+    private readonly LetterIndex _index;
+    private readonly LetterIntake _intake;
+    private readonly ConcurrentDictionary<LetterKey, bool> _busy = new();
+
+    /// <param name="context">The book.</param>
+    /// <param name="targetOf">Finds a reaction by its name, or throws.</param>
+    public LocalDeadLetters(LetterContext context, Func<string, ReplayTarget> targetOf)
+    {
+        (_context, _targetOf, _index) = (context, targetOf, new LetterIndex(context));
+        _intake = new LetterIntake(context, _index);
+    }
+
+    /// <summary>Counts the letters for <see cref="Annotate"/>. A reaction that uses them calls this as it starts on a partition.</summary>
+    public async ValueTask LoadAsync(CancellationToken cancellationToken) =>
+        await _index.LoadAsync(cancellationToken).ConfigureAwait(false);
+
+    /// <inheritdoc cref="LetterIndex.Annotate"/>
+    public ProjectionStatus Annotate(ProjectionStatus status) => _index.Annotate(status);
+
+    /// <summary>Stores a letter durably, which must happen before the reaction's progress passes the event. Can be repeated.</summary>
+    /// <param name="reaction">The name of the reaction, without its prefix.</param>
+    /// <param name="recorded">The event.</param>
+    /// <param name="attempts">How many attempts have failed.</param>
+    /// <param name="error">What the last one threw.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="PoisonEventException">The reaction has reached its limit of letters, and must park.</exception>
+    public ValueTask AddAsync(
+        string reaction, RecordedEvent recorded, int attempts, Exception error, CancellationToken cancellationToken) =>
+        _intake.AddAsync(reaction, recorded, attempts, error, cancellationToken);
+
+    public ValueTask<IReadOnlyList<DeadLetter>> ListAsync(string? reaction = null, CancellationToken cancellationToken = default) =>
+        _context.Router.Closing.EndsAsync(
+            async (name, token) =>
+                await (await _context.OpenStoreAsync(token).ConfigureAwait(false)).ReadPendingAsync(name, token).ConfigureAwait(false),
+            reaction, cancellationToken);
+
+    public ValueTask<ReplayResult> ReplayAsync(
+        string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken = default) =>
+        ActAsync(reaction, stream, version, async (entry, token) => entry switch
+        {
+            { IsPending: true } => await DeliverAsync(entry.Key, token).ConfigureAwait(false),
+            { ReplayedAt: not null } => new ReplayResult(Error: null),
+            _ => throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Reaction '{reaction}' has no dead letter for version {version} of stream '{stream}'."),
+        }, cancellationToken);
+
+    public ValueTask<bool> DropAsync(
+        string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken = default) =>
+        ActAsync(reaction, stream, version, async (entry, token) =>
+        {
+            if (entry is not { IsPending: true })
+                return false;
+            await _index.ChangeAsync((store, _) => store.DeleteAsync(entry, token), token).ConfigureAwait(false);
+            _context.Logger.LetterDropped(reaction, stream, version);
+            return true;
+        }, cancellationToken);
+
+    /// <summary>Runs an operator's action on the owner of the letter's partition, and no other action on that letter meanwhile.</summary>
+    private ValueTask<T> ActAsync<T>(
+        string reaction, StreamId stream, StreamVersion version, Func<LetterEntry?, CancellationToken, ValueTask<T>> act,
+        CancellationToken cancellationToken) => _context.Router.Closing.EndsAsync(
+        async (key, token) =>
+        {
+            _ = _context.Router.OwnerOf(_context.Router.Map.Of(stream));
+            if (!_busy.TryAdd(key, true))
+                throw new DaybookException(ErrorCode.Unavailable,
+                    $"The dead letter for version {version} of stream '{stream}' is being replayed or dropped; try again.");
+            try
+            {
+                var entries = await _index.LoadAsync(token).ConfigureAwait(false);
+                return await act(entries.Find(entry => entry.Key == key), token).ConfigureAwait(false);
+            }
+            finally
+            {
+                _busy.TryRemove(key, out _);
+            }
+        },
+        LetterKey.Of(reaction, stream, version), cancellationToken);
+
+    /// <summary>Once the attempt has ended, its result is recorded even if the caller has stopped waiting.</summary>
+    private async ValueTask<ReplayResult> DeliverAsync(LetterKey key, CancellationToken cancellationToken)
+    {
+        var target = _targetOf(key.Reaction);
+        var store = await _context.OpenStoreAsync(cancellationToken).ConfigureAwait(false);
+        var letter = await store.ReadAsync(key, cancellationToken).ConfigureAwait(false)
+            ?? throw new DaybookException(ErrorCode.InvalidArgument, "The dead letter has just been dropped.");
+        var recorded = await store.ReadEventAsync(key, letter, cancellationToken).ConfigureAwait(false);
+        if (await target.DeliverAsync(recorded, letter.Attempts + 1, cancellationToken).ConfigureAwait(false) is { } error)
+        {
+            var failure = _context.FailureOf(recorded, letter.Attempts + 1, error);
+            _context.Logger.ReplayFailed(key.Reaction, recorded.Stream, recorded.Version, failure.Error);
+            await store.RecordFailureAsync(key, failure, CancellationToken.None).ConfigureAwait(false);
+            return new ReplayResult(failure.Error);
+        }
+        await store.MarkReplayedAsync(key, _context.Time.GetUtcNow(), CancellationToken.None).ConfigureAwait(false);
+        _context.Logger.LetterReplayed(key.Reaction, recorded.Stream, recorded.Version);
+        await _index.LoadAsync(CancellationToken.None).ConfigureAwait(false);
+        return new ReplayResult(Error: null);
+    }
+}

@@ -1,0 +1,46 @@
+using Daybook.Coordination;
+
+namespace Daybook.Core.Log;
+
+/// <summary>Adapts the dead letters among the records that a copy of a book carries. Other records pass unchanged.</summary>
+internal static class LetterCopies
+{
+    /// <summary>The records for a restored book: no letters of events beyond its end, and no marks of replays that it may lack.</summary>
+    /// <param name="records">Those of the backup.</param>
+    /// <param name="ends">The offset after the last record of each restored partition.</param>
+    /// <param name="time">The time that the book is restored to; null for none.</param>
+    /// <param name="keepsReplays">False for a restore to a position, which does not tell which replays came before it.</param>
+    public static IEnumerable<CoordinationRecord> Restore(
+        IEnumerable<CoordinationRecord> records, IReadOnlyList<long> ends, DateTimeOffset? time, bool keepsReplays)
+    {
+        var all = records.ToList();
+        var byKey = all.ToDictionary(record => record.Key, StringComparer.Ordinal);
+        var kept = LetterEntry.In(byKey.Keys).Where(IsRestored).SelectMany(entry => entry.Records)
+            .Where(key => LetterKey.ReplayTimeIn(key) is not { } replayed || (keepsReplays && (time is null || replayed <= time)))
+            .ToHashSet(StringComparer.Ordinal);
+        return all.Where(record => LetterKey.Parse(record.Key) is null || kept.Contains(record.Key));
+
+        // A letter that lacks records was being deleted while the backup read it.
+        bool IsRestored(LetterEntry entry) => entry.Exists && LetterRecord.Parse(byKey[entry.Key.Head]) is var letter
+            && entry.Size >= letter.Parts && IsBefore(letter, ends.ElementAtOrDefault(letter.Partition), time);
+    }
+
+    /// <summary>The records for a re-partitioned book, in which each letter has a position at or before its event.</summary>
+    /// <param name="records">Those of the former book.</param>
+    /// <param name="former">Translates its positions.</param>
+    /// <param name="map">The partitions of the new book.</param>
+    public static IEnumerable<CoordinationRecord> Move(IEnumerable<CoordinationRecord> records, FormerPositions former, PartitionMap map) =>
+        records.Select(record => LetterKey.Parse(record.Key) is { } key && key.Head == record.Key
+            ? record with { Value = Move(LetterRecord.Parse(record), former, key.PartitionIn(map)).ToBytes() }
+            : record);
+
+    private static LetterRecord Move(LetterRecord letter, FormerPositions former, PartitionId partition)
+    {
+        var mark = former.Marks.LastOrDefault(mark => mark[letter.Partition] <= letter.Offset) ?? former.Marks[0];
+        return letter with { Partition = partition.Value, Offset = mark[former.Partitions + partition.Value], Moved = true };
+    }
+
+    /// <summary>The event of a moved letter may have been truncated, and its partition may be empty since.</summary>
+    private static bool IsBefore(LetterRecord letter, long end, DateTimeOffset? time) =>
+        letter.Moved ? letter.Offset <= end && (time is null || letter.Time <= time) : letter.Offset < end;
+}

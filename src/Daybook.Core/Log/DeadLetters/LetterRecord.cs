@@ -1,0 +1,117 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Daybook.Coordination;
+using Daybook.Reactions;
+
+namespace Daybook.Core.Log;
+
+/// <summary>The coordination record of a dead letter. Its layout is in docs/journal-format.md.</summary>
+internal sealed record LetterRecord
+{
+    public const int NewestFormat = 1;
+
+    private const int MostErrorChars = 1000;
+
+    public required int Format { get; init; }
+
+    public required string Reaction { get; init; }
+
+    public required string Stream { get; init; }
+
+    public required long Version { get; init; }
+
+    public required int Partition { get; init; }
+
+    /// <summary>Where the event is in its partition; see <see cref="Moved"/>.</summary>
+    public required long Offset { get; init; }
+
+    /// <summary>Whether the book was re-partitioned since. The event is then at or after <see cref="Offset"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Moved { get; init; }
+
+    public required string Type { get; init; }
+
+    /// <summary>When the event was decided.</summary>
+    public required DateTimeOffset Time { get; init; }
+
+    /// <inheritdoc cref="DeadLetter.Id"/>
+    public required Guid Id { get; init; }
+
+    public required int Attempts { get; init; }
+
+    public required DateTimeOffset FailedAt { get; init; }
+
+    public required string Error { get; init => field = value is { Length: > MostErrorChars } ? value[..MostErrorChars] : value; }
+
+    /// <summary>How many parts the <see cref="LetterContent"/> has.</summary>
+    public required int Parts { get; init; }
+
+    /// <summary>The first of them.</summary>
+    public required string Content { get; init; }
+
+    /// <param name="reaction">The name of the reaction.</param>
+    /// <param name="recorded">The event.</param>
+    /// <param name="parts">Its <see cref="LetterContent"/>.</param>
+    /// <param name="failure">What the last attempt has left.</param>
+    public static LetterRecord Of(string reaction, RecordedEvent recorded, IReadOnlyList<string> parts, LetterFailure failure) => new()
+    {
+        Format = NewestFormat,
+        Reaction = reaction,
+        Stream = recorded.Stream.Value,
+        Version = recorded.Version.Value,
+        Partition = recorded.Position.Partition.Value,
+        Offset = recorded.Position.Offset.Value,
+        Type = recorded.Type,
+        Time = recorded.Metadata.Time,
+        Id = IdempotencyId.Of(reaction, recorded).Value,
+        Attempts = failure.Attempts,
+        FailedAt = failure.At,
+        Error = failure.Error,
+        Parts = parts.Count,
+        Content = parts[0],
+    };
+
+    /// <exception cref="DaybookException">The record is damaged, or of a later format.</exception>
+    public static LetterRecord Parse(CoordinationRecord record) =>
+        VersionedRecord.Parse(record.Key, record.Value.Span, NewestFormat, LetterJson.Default.LetterRecord) is
+            { Format: NewestFormat, Version: > 0, Partition: >= 0, Offset: >= 0, Attempts: >= 0, Parts: > 0 } letter
+            ? letter
+            : throw VersionedRecord.Damaged(record.Key, "It holds no dead letter.");
+
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, LetterJson.Default.LetterRecord);
+
+    public DeadLetter Describe() => new()
+    {
+        Reaction = Reaction,
+        Stream = new StreamId(Stream),
+        Version = new StreamVersion(Version),
+        Type = Type,
+        Id = Id,
+        Attempts = Attempts,
+        FailedAt = FailedAt,
+        Error = Error,
+    };
+}
+
+/// <summary>The failed attempts at an event.</summary>
+/// <param name="Attempts">How many there were.</param>
+/// <param name="At">When the last one failed.</param>
+/// <param name="Error">Its error, redacted.</param>
+internal readonly record struct LetterFailure(int Attempts, DateTimeOffset At, string Error);
+
+/// <summary>The record of a further part of a letter's event. The mark of a replay is one without content.</summary>
+internal sealed record LetterPart(int Format, string Content)
+{
+    public static byte[] ToBytes(string content) =>
+        JsonSerializer.SerializeToUtf8Bytes(new LetterPart(LetterRecord.NewestFormat, content), LetterJson.Default.LetterPart);
+
+    /// <exception cref="DaybookException">The record is damaged, or of a later format.</exception>
+    public static string ContentOf(CoordinationRecord record) =>
+        VersionedRecord.Parse(record.Key, record.Value.Span, LetterRecord.NewestFormat, LetterJson.Default.LetterPart)?.Content
+        ?? throw VersionedRecord.Damaged(record.Key, "It holds no part of a dead letter.");
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true)]
+[JsonSerializable(typeof(LetterRecord))]
+[JsonSerializable(typeof(LetterPart))]
+internal sealed partial class LetterJson : JsonSerializerContext;

@@ -1,0 +1,88 @@
+using Daybook.Coordination;
+using Daybook.Reactions;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// The dead letters in the coordinator of a book. A letter exists while its own record does, which is therefore written after its parts
+/// and deleted before them. Every write can be repeated after a failure.
+/// </summary>
+internal sealed class LetterStore(ICoordinator coordinator)
+{
+    /// <summary>The letters of all reactions, replayed ones included. Reads no record.</summary>
+    public async ValueTask<List<LetterEntry>> ListAsync(CancellationToken cancellationToken) =>
+        LetterEntry.In(await coordinator.ListAsync(BookKeys.DeadLetters, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>The letters that wait for an operator, ordered by reaction, stream and version.</summary>
+    /// <param name="reaction">Whose letters; null for all.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async ValueTask<IReadOnlyList<DeadLetter>> ReadPendingAsync(string? reaction, CancellationToken cancellationToken)
+    {
+        var letters = new List<DeadLetter>();
+        foreach (var entry in await ListAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (entry.IsPending && (reaction is null || entry.Key.Reaction == reaction)
+                && await ReadAsync(entry.Key, cancellationToken).ConfigureAwait(false) is { } letter)
+                letters.Add(letter.Describe());
+        }
+        return [.. letters.OrderBy(each => each.Reaction, StringComparer.Ordinal).ThenBy(each => each.Stream).ThenBy(each => each.Version)];
+    }
+
+    /// <returns>Null if there is no such letter.</returns>
+    public async ValueTask<LetterRecord?> ReadAsync(LetterKey key, CancellationToken cancellationToken) =>
+        await coordinator.ReadAsync(key.Head, cancellationToken).ConfigureAwait(false) is { } record ? LetterRecord.Parse(record) : null;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: a part is missing or damaged.</exception>
+    public async ValueTask<RecordedEvent> ReadEventAsync(LetterKey key, LetterRecord letter, CancellationToken cancellationToken)
+    {
+        List<string> parts = [letter.Content];
+        for (var number = 1; number < letter.Parts; number++)
+        {
+            parts.Add(LetterPart.ContentOf(await coordinator.ReadAsync(key.Part(number), cancellationToken).ConfigureAwait(false)
+                ?? throw VersionedRecord.Damaged(key.Head, $"Part {number} of its event is missing.")));
+        }
+        return LetterContent.Join(key, letter, parts);
+    }
+
+    /// <summary>Writes those records of a letter that do not exist yet.</summary>
+    public async ValueTask CreateAsync(LetterKey key, LetterRecord letter, IReadOnlyList<string> parts, CancellationToken cancellationToken)
+    {
+        for (var number = 1; number < parts.Count; number++)
+            await EnsureAsync(key.Part(number), LetterPart.ToBytes(parts[number]), cancellationToken).ConfigureAwait(false);
+        await EnsureAsync(key.Head, letter.ToBytes(), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Records a failed replay, unless the letter is gone.</summary>
+    public async ValueTask RecordFailureAsync(LetterKey key, LetterFailure failure, CancellationToken cancellationToken)
+    {
+        if (await coordinator.ReadAsync(key.Head, cancellationToken).ConfigureAwait(false) is not { } record)
+            return;
+        var letter = LetterRecord.Parse(record) with { Attempts = failure.Attempts, FailedAt = failure.At, Error = failure.Error };
+        await SettledWrite.WriteAsync(coordinator, key.Head, letter.ToBytes(), record.Version, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Ends a letter, but keeps its records for a restore to a time before the replay.</summary>
+    public ValueTask MarkReplayedAsync(LetterKey key, DateTimeOffset at, CancellationToken cancellationToken) =>
+        EnsureAsync(key.Replayed(at), LetterPart.ToBytes(""), cancellationToken);
+
+    public async ValueTask DeleteAsync(LetterEntry entry, CancellationToken cancellationToken)
+    {
+        foreach (var key in entry.Records.OrderBy(key => key != entry.Key.Head))
+        {
+            if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
+                await coordinator.DeleteAsync(key, record.Version, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask EnsureAsync(string key, byte[] value, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await SettledWrite.WriteAsync(coordinator, key, value, null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+        {
+            // An earlier attempt has written it.
+        }
+    }
+}
