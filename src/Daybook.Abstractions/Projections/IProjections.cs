@@ -33,9 +33,10 @@ public interface IProjections
     void Retry(string projection, PartitionId partition);
 
     /// <summary>Sets a parked projection, every build that is parked there, going after the one event it is parked at.
-    /// That event is then missing from its read model.</summary>
+    /// That event is then missing from its read model. Also skips the event that a reaction is retrying, unless an attempt in flight
+    /// succeeds.</summary>
     /// <param name="projection">The name of the projection.</param>
-    /// <param name="position">Where it is parked, so that nobody skips an event that they have not looked at.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is not parked at an event there.</exception>
+    /// <param name="position">Where it is parked or retrying, so that nobody skips an event that they have not looked at.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is neither parked at an event there nor retrying one.</exception>
     void Skip(string projection, Position position);
 }

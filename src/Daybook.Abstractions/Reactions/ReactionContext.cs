@@ -28,7 +28,7 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     /// <summary>
     /// Sends a command whose id follows from <see cref="Id"/> and the step, so that a second delivery of the event has no second effect, as
     /// long as it comes within the command window of the command's partition (invariant J5). The event's correlation and tenant go on with
-    /// it; its command is the cause.
+    /// it; its command is the cause. If it is rejected as <c>not-found</c> and the attempt fails next, the retry sends it as a new command.
     /// </summary>
     /// <param name="command">A command that a registered handler takes.</param>
     /// <param name="step">Distinguishes several commands of one reaction; a step is sent once in a delivery.</param>
@@ -47,9 +47,11 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The reaction to {Recorded.Position} sends two commands as step '{step}'; they would share one command id, and the " +
                 "second would do nothing. Name the steps.");
-        var outcome = await SendAsync(command, id.ToCommandId(step), options ?? FromEvent, cancellationToken).ConfigureAwait(false);
+        ValueTask<Outcome> SendWithAsync(CommandId commandId) => SendAsync(command, commandId, options ?? FromEvent, cancellationToken);
+        var outcome = SendStep is null ? await SendWithAsync(id.ToCommandId(step)).ConfigureAwait(false)
+            : await SendStep(step, SendWithAsync, cancellationToken).ConfigureAwait(false);
         if (outcome is Outcome.Rejected rejected)
-            (Rejections ??= []).Add((command.GetType(), id.ToCommandId(step), rejected.Reason));
+            (Rejections ??= []).Add((command.GetType(), rejected.CommandId, rejected.Reason));
         return outcome is Outcome.InDoubt doubt
             ? throw new InDoubtException(ErrorCode.NotOwner,
                 $"It is not known whether command {doubt.CommandId} took effect: {doubt.Cause}")
@@ -74,6 +76,9 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     }
 
     internal List<(Type Command, CommandId Id, string Reason)>? Rejections { get; private set; }
+
+    /// <summary>Sends a step with the id that the engine chooses; null to always use its first id.</summary>
+    internal Func<string, Func<CommandId, ValueTask<Outcome>>, CancellationToken, ValueTask<Outcome>>? SendStep { get; init; }
 
     /// <summary>Whether the reaction was parked at this event and was told to try again.</summary>
     internal bool IsResumed { get; init; }

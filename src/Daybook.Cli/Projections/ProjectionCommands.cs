@@ -110,7 +110,7 @@ internal sealed class ProjectionCommands
             Description = "The event, as the status shows it: 2@57.", CustomParser = PositionOf,
         };
         return Running(
-            new Command("skip", "Skip the event that it is parked at, and go on.") { _name, position, _build },
+            new Command("skip", "Skip the event that it is parked at or retrying, and go on.") { _name, position, _build },
             (operations, words, token) => operations.SkipAsync(
                 words.GetRequiredValue(_name), words.GetValue(position), words.GetValue(_build), token),
             (node, words, token) => node.SkipAsync(words.GetRequiredValue(_name), words.GetValue(position), token));

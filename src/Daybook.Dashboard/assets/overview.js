@@ -47,8 +47,8 @@ function haltRow(halt, may, refresh) {
     el('b', null, `${halt.title} `), `is ${stateOf(halt.state)} on partition ${halt.partition}`,
     halt.stream ? el('p.event', null, 'at ', linkTo(halt), el('span.mono.soft', null, `  ${halt.type}`)) : null,
     halt.error ? el('p.why', { title: halt.error }, halt.error) : null,
-    may('resume') && halt.state === 'Parked' ? el('div.acts', null,
-      el('button', { type: 'button', click: () => askToResume(halt, false, refresh) }, 'Retry'),
+    may('resume') && (halt.state === 'Parked' || halt.offset !== null) ? el('div.acts', null,
+      halt.state === 'Parked' ? el('button', { type: 'button', click: () => askToResume(halt, false, refresh) }, 'Retry') : null,
       halt.offset === null ? null : el('button.danger', { type: 'button', click: () => askToResume(halt, true, refresh) }, 'Skip')) : null);
 }
 

@@ -14,15 +14,17 @@ internal sealed class RunBoard(SchemaName schema, string node, TimeProvider time
     // An overtaken node must not overwrite its successor's row, nor recreate one that was dropped.
     private readonly string _publish =
         $"""
-        insert into {schema}.runs as r (projection, version, build, partition, epoch, node, state, head, rate, head_rate, error, parked_at, parked_event, skipped)
-        select n.projection, n.version, n.build, n.partition, c.epoch, $5, n.state, n.head, n.rate, n.head_rate, n.error, n.parked_at, n.parked_event, n.skipped
+        insert into {schema}.runs as r
+            (projection, version, build, partition, epoch, node, state, head, rate, head_rate, error, parked_at, parked_event, skipped)
+        select n.projection, n.version, n.build, n.partition, c.epoch, $5, n.state, n.head, n.rate, n.head_rate,
+            n.error, n.parked_at, n.parked_event, n.skipped
         from unnest($1, $2, $3, $4, $6, $7, $8, $9, $10, $11, $12, $13, $14)
             as n (projection, version, build, partition, epoch, state, head, rate, head_rate, error, parked_at, parked_event, skipped)
-        join {schema}.checkpoints c on c.projection = n.projection and c.version = n.version and c.build = n.build and c.partition = n.partition
-            and (c.epoch <= n.epoch or n.state = 'Stopped')
-        on conflict (projection, version, build, partition) do update set epoch = excluded.epoch, node = excluded.node, state = excluded.state,
-            head = excluded.head, rate = excluded.rate, head_rate = excluded.head_rate, error = excluded.error, parked_at = excluded.parked_at,
-            parked_event = excluded.parked_event, skipped = excluded.skipped, seen_at = now()
+        join {schema}.checkpoints c on c.projection = n.projection and c.version = n.version and c.build = n.build
+            and c.partition = n.partition and (c.epoch <= n.epoch or n.state = 'Stopped')
+        on conflict (projection, version, build, partition) do update set epoch = excluded.epoch, node = excluded.node,
+            state = excluded.state, head = excluded.head, rate = excluded.rate, head_rate = excluded.head_rate, error = excluded.error,
+            parked_at = excluded.parked_at, parked_event = excluded.parked_event, skipped = excluded.skipped, seen_at = now()
         where r.epoch <= excluded.epoch or (excluded.state = 'Stopped' and r.seen_at < now() - interval '3 seconds')
         """;
 
@@ -47,8 +49,8 @@ internal sealed class RunBoard(SchemaName schema, string node, TimeProvider time
         Add(command, NpgsqlDbType.Double, rates.ConvertAll(r => r.Applied));
         Add(command, NpgsqlDbType.Double, rates.ConvertAll(r => r.Head));
         Add(command, NpgsqlDbType.Text, runs.ConvertAll(s => StorableText.Cleaned(s.Error)));
-        Add(command, NpgsqlDbType.Bigint, runs.ConvertAll(s => s.ParkedAt?.Position.Offset.Value));
-        Add(command, NpgsqlDbType.Text, runs.ConvertAll(s => s.ParkedAt is { } at ? ShadowEvents.Describe(at) : null));
+        Add(command, NpgsqlDbType.Bigint, runs.ConvertAll(s => (s.ParkedAt ?? s.RetryingAt)?.Position.Offset.Value));
+        Add(command, NpgsqlDbType.Text, runs.ConvertAll(s => (s.ParkedAt ?? s.RetryingAt) is { } at ? ShadowEvents.Describe(at) : null));
         Add(command, NpgsqlDbType.Integer, runs.ConvertAll(s => s.Skipped));
         await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
     }

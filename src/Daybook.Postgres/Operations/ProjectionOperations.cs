@@ -83,7 +83,7 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         return isSound;
     }
 
-    /// <summary>Skips the event that a projection is parked at, and goes on.</summary>
+    /// <summary>Skips the event that a projection is parked at or a reaction is retrying, and goes on.</summary>
     /// <param name="projection">The projection.</param>
     /// <param name="position">The event, as the status shows it.</param>
     /// <param name="build">One build; null for all that are parked there.</param>

@@ -41,6 +41,8 @@ internal static class RunLines
             text += $"; {skipped} events skipped";
         if (run.Error is not null)
             text += $"\n    {run.Error.ReplaceLineEndings("\n    ")}";
+        if (run is { IsRetrying: true, ParkedAt: not null })
+            return $"{text}\n    Event: {run.ParkedEvent}\n    To leave it out: projections skip {build.Projection.Name} {run.Position}";
         return run.IsParked && !isReplaced ? $"{text}\n    {Advice(build, same)}" : text;
     }
 

@@ -11,7 +11,7 @@ namespace Daybook.Postgres.Operations;
 /// <param name="Head">The end of the journal; the checkpoint when no node has reported.</param>
 /// <param name="State">Its state; null when no node has reported.</param>
 /// <param name="Error">The fault, if any.</param>
-/// <param name="ParkedAt">The offset of the event at which it is parked; null when it is not parked at an event.</param>
+/// <param name="ParkedAt">The offset of the event that it is parked at or retrying; null when there is none.</param>
 /// <param name="ParkedEvent">A description of that event.</param>
 /// <param name="Skipped">How many events operators have skipped.</param>
 /// <param name="Node">The node that runs it.</param>
@@ -24,6 +24,8 @@ internal sealed record RunRow(
     private const double SilentSeconds = 10;
 
     internal bool IsParked => State == nameof(ProjectionState.Parked);
+
+    internal bool IsRetrying => State == nameof(ProjectionState.Retrying);
 
     /// <summary>Whether its node, which reports every second, has been silent for a while.</summary>
     internal bool IsSilent => State is null || Age > SilentSeconds;

@@ -27,7 +27,7 @@ internal static class Unparking
         if (runs.Count == 0)
             await context.BuildsAsync(connection, name, cancellationToken).ConfigureAwait(false);
         var meant = runs.FindAll(r => (number is null || r.Build.Number == number) && (partition is null || r.Partition == partition));
-        var parked = meant.FindAll(r => r.IsParked && (at is null || r.ParkedAt == at.Value.Value));
+        var parked = meant.FindAll(r => at is null ? r.IsParked : (r.IsParked || r.IsRetrying) && r.ParkedAt == at.Value.Value);
         if (parked.Count == 0)
             throw NotParked(name, partition, at, meant);
         foreach (var run in parked)

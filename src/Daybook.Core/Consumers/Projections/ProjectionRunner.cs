@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Reactions;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
@@ -21,10 +22,12 @@ internal sealed class ProjectionRunner
     private readonly RunnerMachine _machine;
     private readonly Random _random;
     private readonly CheckpointWaiters _waiters;
+    private readonly ReactionWindow? _window;
     private readonly ReadAhead _ahead = new();
     private readonly Lock _lock = new();
     private volatile bool _caughtUp;
     private Promise<bool>? _parked;
+    private FailingEvent? _retried;
     private Task<bool> _resumed = Task.FromResult(false);
     private DecodedBatch _read = DecodedBatch.Nothing;
     private long _troubledSince;
@@ -44,6 +47,7 @@ internal sealed class ProjectionRunner
         _audience = context.Audiences.GetValueOrDefault(_writer.Projection.Name, EventAudience.Default);
         _waiters = new CheckpointWaiters(context.Scheduler);
         _machine = new RunnerMachine(_writer.Projection, feed.Partition, context.Options);
+        _window = (_writer as ReactionWriter)?.WindowOn(feed, context, random, ReleaseWaiters);
         _status = Snapshot();
         _troubledSince = context.Time.GetTimestamp();
     }
@@ -63,7 +67,8 @@ internal sealed class ProjectionRunner
                 status = status with { State = ProjectionState.Retrying, Error = trouble.Reason, Code = ErrorCode.Unavailable };
                 overdue = trouble.Lasting > _context.Options.OverdueAfter;
             }
-            return status with { Head = _feed.Head, IsOverdue = overdue };
+            status = status with { Head = _feed.Head, IsOverdue = overdue };
+            return _window?.Show(status) ?? status;
         }
     }
 
@@ -90,11 +95,15 @@ internal sealed class ProjectionRunner
             }
             catch (Exception error)
             {
-                input = new RunnerInput.Failed(error, _random.NextDouble());
+                input = _retried is { IsSkipped: true } skipped && !skipped.IsPassedBy(error)
+                    ? new RunnerInput.Resumed(Skip: true)
+                    : new RunnerInput.Failed(error, _random.NextDouble());
             }
             step = _machine.On(input);
             Publish(step);
         }
+        if (_window is not null)
+            await _window.DisposeAsync().ConfigureAwait(false);
         await _ahead.EndAsync().ConfigureAwait(false);
         _tail?.Dispose();
         if (_writer is ISideEffectWriter effects)
@@ -102,23 +111,30 @@ internal sealed class ProjectionRunner
         End();
     }
 
-    /// <summary>Sets a parked runner going.</summary>
+    /// <summary>Sets a parked runner going, or skips the event that a reaction is retrying.</summary>
     /// <param name="skip">The position of the event to leave out; null to try it again.</param>
     internal void Resume(JournalOffset? skip)
     {
         lock (_lock)
         {
-            var status = Volatile.Read(ref _status);
-            if (_parked is null)
-                throw Refused(status, "is not parked");
-            if (skip is not null && status.ParkedAt?.Position.Offset != skip)
-                throw Refused(status, $"is not parked at an event at offset {skip}");
-            _waiters.Pass(status.Checkpoint);
-            Volatile.Write(ref _troubledSince, _context.Time.GetTimestamp());
-            Volatile.Write(ref _status, status with { State = ProjectionState.Starting, Error = null, Code = null, ParkedAt = null });
-            _parked.TrySetResult(skip is not null);
-            _parked = null;
+            if (_retried is { } retried && retried.Recorded.Position.Offset == skip)
+                retried.Resume(skip: true);
+            else if (_window?.TryResume(skip) != true)
+                Unpark(skip);
+            ReleaseWaiters();
         }
+    }
+
+    private void Unpark(JournalOffset? skip)
+    {
+        if (_parked is null)
+            throw Refused(Status, "is not parked");
+        if (skip is not null && _status.ParkedAt?.Position.Offset != skip)
+            throw Refused(Status, $"is not parked at an event at offset {skip}");
+        Volatile.Write(ref _troubledSince, _context.Time.GetTimestamp());
+        Volatile.Write(ref _status, _status with { State = ProjectionState.Starting, Error = null, Code = null, ParkedAt = null });
+        _parked.TrySetResult(skip is not null);
+        _parked = null;
     }
 
     private async ValueTask<RunnerInput> PerformAsync(RunnerStep step, CancellationToken stop)
@@ -141,6 +157,10 @@ internal sealed class ProjectionRunner
                 _caughtUp = true;
                 await _writer.CaughtUpAsync(_feed.Partition, _feed.Epoch, stop).ConfigureAwait(false);
                 return new RunnerInput.CaughtUpTold();
+            case RunnerAct.Pause when _retried is { } retried:
+                return await retried.WaitAsync(step.Pause, stop).ConfigureAwait(false)
+                    ? new RunnerInput.Resumed(Skip: true)
+                    : new RunnerInput.Paused();
             case RunnerAct.Pause:
                 await _context.Scheduler.DelayAsync(step.Pause, _context.Time, stop).ConfigureAwait(false);
                 return new RunnerInput.Paused();
@@ -150,7 +170,7 @@ internal sealed class ProjectionRunner
     }
 
     private ValueTask<JournalOffset> StartAsync(CancellationToken stop) => _writer is ISideEffectWriter effects
-        ? effects.StartAsync(_feed, stop)
+        ? _window?.StartAsync(stop) ?? effects.StartAsync(_feed, stop)
         : _writer.StartAsync(_feed.Partition, _feed.Epoch, stop);
 
     private async ValueTask<RunnerInput> ReadAsync(JournalOffset from, CancellationToken stop)
@@ -214,7 +234,10 @@ internal sealed class ProjectionRunner
     private async Task<JournalOffset> ApplyAsync(ProjectionBatch batch, CancellationToken stop)
     {
         using var activity = _writer is ISideEffectWriter ? null : BookTelemetry.Project(_writer.Projection, batch);
-        await _writer.ApplyAsync(batch, stop).ConfigureAwait(false);
+        if (_window is null)
+            await _writer.ApplyAsync(batch, stop).ConfigureAwait(false);
+        else
+            await _window.AddAsync(batch, stop).ConfigureAwait(false);
         return batch.Next;
     }
 
@@ -228,11 +251,10 @@ internal sealed class ProjectionRunner
                 Volatile.Write(ref _troubledSince, _context.Time.GetTimestamp());
             if (step.Act == RunnerAct.Park)
                 _resumed = (_parked = new Promise<bool>(_context.Scheduler)).Task;
+            if (_retried?.Is(status.RetryingAt) != true)
+                _retried = status.RetryingAt is { } recorded ? new FailingEvent(recorded, _context.Scheduler, _context.Time) : null;
             Volatile.Write(ref _status, status);
-            if (step.Act is RunnerAct.Park or RunnerAct.Stop)
-                _waiters.Halt(Halted(status, _machine.Error));
-            else
-                _waiters.Pass(status.Checkpoint);
+            ReleaseWaiters();
         }
         if (before != status.State || step.Act == RunnerAct.Pause)
             _context.Logger.StateChanged(
@@ -240,15 +262,33 @@ internal sealed class ProjectionRunner
                 ExceptionText.Readable(_machine.Error));
     }
 
+    /// <summary>Completes the waits that progress has passed, and fails the others if it cannot move by itself.</summary>
+    private void ReleaseWaiters()
+    {
+        lock (_lock)
+        {
+            var checkpoint = _window?.Checkpoint ?? _status.Checkpoint;
+            var isHalted = _status.State == ProjectionState.Stopped || (_parked is not null && checkpoint >= _status.Checkpoint);
+            var cause = _window?.HaltedBy;
+            if (!isHalted || checkpoint <= _feed.Head) // a checkpoint beyond the head counts records that the journal has lost
+                _waiters.Pass(checkpoint);
+            if (isHalted || cause is not null)
+                _waiters.Halt(Halted(_window?.Show(_status) ?? _status, cause ?? _machine.Error));
+        }
+    }
+
     private void End()
     {
         lock (_lock)
         {
-            _parked = null;
+            (_parked, _retried) = (null, null);
             if (_machine.State != ProjectionState.Stopped)
                 Volatile.Write(ref _status,
-                    _status with { State = ProjectionState.Stopped, Error = "the host was stopped", Code = ErrorCode.Closed });
-            _waiters.Halt(Halted(_status, _machine.Error));
+                    _status with
+                    {
+                        State = ProjectionState.Stopped, Error = "the host was stopped", Code = ErrorCode.Closed, RetryingAt = null,
+                    });
+            ReleaseWaiters();
         }
     }
 
@@ -260,9 +300,12 @@ internal sealed class ProjectionRunner
         State = _machine.State,
         Checkpoint = _machine.Checkpoint,
         Head = _feed.Head,
-        Error = _machine.Error is { } error ? _context.Decoder.Redact(_machine.ParkedAt, ExceptionText.Of(error)) : null,
+        Error = _machine.Error is { } error
+            ? _context.Decoder.Redact(_machine.ParkedAt ?? _machine.RetryingAt, ExceptionText.Of(error))
+            : null,
         Code = (_machine.Error as DaybookException)?.Code,
         ParkedAt = _machine.ParkedAt,
+        RetryingAt = _machine.RetryingAt,
         FailedAttempts = _machine.FailedAttempts,
         Skipped = _machine.Skipped,
     };

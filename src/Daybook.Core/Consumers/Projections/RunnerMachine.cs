@@ -1,3 +1,4 @@
+using Daybook.Reactions;
 using Daybook.Scheduling;
 
 namespace Daybook.Projections;
@@ -9,7 +10,7 @@ namespace Daybook.Projections;
 /// </summary>
 internal sealed class RunnerMachine(ProjectionId projection, PartitionId partition, ProjectionOptions options)
 {
-    private readonly HashSet<(StreamId, StreamVersion)> _skip = [];
+    private readonly HashSet<(StreamId Stream, StreamVersion Version, JournalOffset Offset)> _skip = [];
     private JournalOffset _limit;
     private JournalOffset _headAtRead;
     private PoisonEventException? _poison;
@@ -32,9 +33,11 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
 
     internal RecordedEvent? ParkedAt => State == ProjectionState.Parked ? (Error as PoisonEventException)?.Recorded : null;
 
+    internal RecordedEvent? RetryingAt => State == ProjectionState.Retrying ? (Error as RetryEventException)?.Recorded : null;
+
     internal bool SkipsAny => _skip.Count > 0;
 
-    internal bool Skips(RecordedEvent recorded) => _skip.Count > 0 && _skip.Contains((recorded.Stream, recorded.Version));
+    internal bool Skips(RecordedEvent recorded) => _skip.Count > 0 && _skip.Contains(KeyOf(recorded));
 
     internal RunnerStep On(RunnerInput input) => input switch
     {
@@ -51,12 +54,10 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     private RunnerStep OnStarted(RunnerInput.Started started)
     {
         _skippedBefore = started.Skipped;
-        if (started.Checkpoint > Checkpoint)
-        {
+        if (started.Checkpoint > (RetryingAt?.Position.Offset ?? Checkpoint))
             Recovered(); // part of the batch that failed was done, so this is another failure, not the same once more
-            _skip.Clear();
-        }
         Checkpoint = started.Checkpoint;
+        DropPassedSkips();
         if (Checkpoint > started.Head)
             return Park(new DaybookException(ErrorCode.Corrupted,
                 $"The checkpoint {Checkpoint} of projection {projection} lies beyond the head {started.Head} of " +
@@ -76,8 +77,7 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     {
         Checkpoint = _limit;
         Recovered();
-        _skippedBefore += _skip.Count;
-        _skip.Clear();
+        _skippedBefore += DropPassedSkips();
         if (_poison is not null)
             return Park(_poison);
         return Checkpoint >= _headAtRead && !_reachedHead ? TellCaughtUp() : Read();
@@ -92,8 +92,8 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
 
     private RunnerStep OnResumed(RunnerInput.Resumed resumed)
     {
-        if (resumed.Skip && ParkedAt is { } recorded)
-            _skip.Add((recorded.Stream, recorded.Version));
+        if (resumed.Skip && (ParkedAt ?? RetryingAt) is { } recorded)
+            _skip.Add(KeyOf(recorded));
         _poison = null;
         Recovered();
         State = ProjectionState.Starting;
@@ -129,8 +129,10 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     private RunnerStep PauseAfter(RunnerInput.Failed failed)
     {
         (State, Error) = (ProjectionState.Retrying, failed.Error);
-        var backoff = new Backoff(options.FirstRetryDelay, options.MaxRetryDelay);
-        return new RunnerStep(RunnerAct.Pause, Pause: backoff.After(++FailedAttempts, failed.Jitter));
+        (FailedAttempts, var backoff) = failed.Error is RetryEventException retry
+            ? (retry.Failures, ReactionSettings.DelaysOf(retry.Policy, options))
+            : (FailedAttempts + 1, new Backoff(options.FirstRetryDelay, options.MaxRetryDelay));
+        return new RunnerStep(RunnerAct.Pause, Pause: backoff.After(FailedAttempts, failed.Jitter));
     }
 
     private RunnerStep Park(Exception error)
@@ -147,6 +149,11 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     }
 
     private RunnerStep TellCaughtUp() => new(RunnerAct.TellCaughtUp, Checkpoint);
+
+    private int DropPassedSkips() => _skip.Count == 0 ? 0 : _skip.RemoveWhere(skipped => skipped.Offset < Checkpoint);
+
+    private static (StreamId, StreamVersion, JournalOffset) KeyOf(RecordedEvent recorded) =>
+        (recorded.Stream, recorded.Version, recorded.Position.Offset);
 
     private void Recovered() => (FailedAttempts, _unknownFailures, Error) = (0, 0, null);
 }

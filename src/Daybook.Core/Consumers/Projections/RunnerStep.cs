@@ -15,7 +15,7 @@ internal enum RunnerAct
     /// <summary>Notify the sink that the partition has caught up; answer <see cref="RunnerInput.CaughtUpTold"/>.</summary>
     TellCaughtUp,
 
-    /// <summary>Wait for the pause; answer <see cref="RunnerInput.Paused"/>.</summary>
+    /// <summary>Wait for the pause; answer <see cref="RunnerInput.Paused"/>, or <see cref="RunnerInput.Resumed"/> to skip.</summary>
     Pause,
 
     /// <summary>Wait for a person; answer <see cref="RunnerInput.Resumed"/>.</summary>

@@ -1,132 +1,106 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Common;
-using Daybook.Core.Partition;
 using Daybook.Projections;
 using Daybook.Scheduling;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.Reactions;
 
-/// <summary>Runs a reaction. Its progress is recorded record by record: what was reacted to is not delivered again because something after
-/// it failed.</summary>
-internal sealed partial class ReactionWriter(ProjectionId id, IReaction reaction, ReactionStart start, ICheckpoints checkpoints,
-    TimeProvider time, Scheduler scheduler)
-    : SideEffectWriter(id, start, checkpoints, scheduler)
+/// <summary>
+/// Runs a reaction one event at a time, and records its progress after each record: what was handled is not delivered again because
+/// something after it failed. A concurrent reaction runs in a <see cref="ReactionWindow"/>, and only records its progress here.
+/// </summary>
+internal sealed class ReactionWriter : SideEffectWriter, IRedelivering
 {
-    private readonly Promise<IDaybook> _book = new(scheduler);
-    private readonly ConcurrentDictionary<PartitionId, Position> _parkedAt = new();
+    private readonly ConcurrentDictionary<PartitionId, PartitionDeliveries> _partitions = new();
+    private readonly ReactionCaller _caller;
+    private readonly Deliverer _deliverer;
+    private readonly Scheduler _scheduler;
+    private readonly int _concurrency;
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: its policy or concurrency is out of range.</exception>
+    public ReactionWriter(ProjectionId id, IReaction reaction, ReactionStart start, ICheckpoints checkpoints, TimeProvider time,
+        Scheduler scheduler)
+        : base(id, start, checkpoints, scheduler)
+    {
+        var policy = reaction.Retry;
+        (_concurrency, _scheduler) = (reaction.Concurrency, scheduler);
+        ReactionSettings.Check(id, policy, _concurrency);
+        _caller = new ReactionCaller(Name, reaction, time, scheduler, () => Logger);
+        _deliverer = new Deliverer(id, _caller, policy, time);
+    }
 
     /// <summary>Few, since the progress that people and waiters see moves with each batch.</summary>
     public override int BatchRecords => 128;
 
     /// <summary>Until then the reaction waits.</summary>
-    internal override void Bind(IReactingBook book) => _book.TrySetResult(book);
+    internal override void Bind(IReactingBook book) => _caller.Bind(book);
+
+    /// <summary>The window of a concurrent reaction on a partition; null if it handles one event at a time.</summary>
+    /// <param name="feed">The partition's feed.</param>
+    /// <param name="context">What its runner uses.</param>
+    /// <param name="random">Seeds the jitter of its delays.</param>
+    /// <param name="changed">Called when the window's progress or state may have changed.</param>
+    internal ReactionWindow? WindowOn(IEventFeed feed, ProjectionRunnerContext context, Random random, Action changed) => _concurrency == 1
+        ? null
+        : new ReactionWindow(this, feed, _deliverer, DeliveriesOf(feed.Partition, feed.Epoch).Slots,
+            new WindowContext(Projection, context, _scheduler.NewRandom(random)), changed);
+
+    public async ValueTask RedeliverAsync(ProjectedEvent projected, int attempt, CancellationToken cancellationToken)
+    {
+        var slots = DeliveriesOf(projected.Recorded.Position.Partition, default).Slots;
+        var delivery = new Delivery { Attempts = attempt, IsResumed = true };
+        try
+        {
+            await _caller.CallAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception) when (delivery.Commands is { WouldResend: true })
+        {
+            // It failed on the recorded rejection of an earlier attempt. Only the next call sends that command again.
+            await _caller.CallAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    protected override ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken) =>
+        _deliverer.PrepareAsync(cancellationToken);
 
     protected override async ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken)
     {
-        for (var at = 0; at < batch.Events.Count;)
+        var deliveries = DeliveriesOf(batch.Partition, batch.Epoch);
+        foreach (var record in batch.Events.Where(e => e.Recorded.Position.Offset >= progress.Next && _caller.MayConcern(e))
+            .GroupBy(e => e.Recorded.Position.Offset))
         {
-            var offset = batch.Events[at].Recorded.Position.Offset;
-            var end = at + 1;
-            while (end < batch.Events.Count && batch.Events[end].Recorded.Position.Offset == offset)
-                end++;
-            if (offset >= progress.Next && await ReactAsync(batch.Events, at, end, cancellationToken).ConfigureAwait(false))
-                await AdvanceAsync(batch, progress, offset.Plus(1)).ConfigureAwait(false);
-            at = end;
-        }
-    }
-
-    /// <summary>Reacts to the events of one record.</summary>
-    /// <returns>Whether there was any of concern.</returns>
-    private async ValueTask<bool> ReactAsync(IReadOnlyList<ProjectedEvent> events, int at, int end, CancellationToken cancellationToken)
-    {
-        var any = false;
-        for (; at < end; at++)
-        {
-            var projected = events[at];
-            try
+            // Progress passes a skipped event first, so that it is counted once if this record fails.
+            if (batch.Skipped.Count > 0 && record.Key > progress.Next)
+                await AdvanceAsync(batch, progress, record.Key).ConfigureAwait(false);
+            foreach (var projected in record)
             {
-                if (!reaction.Concerns(projected))
-                    continue;
-                any = true;
-                cancellationToken.ThrowIfCancellationRequested();
-                var book = await _book.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-                var context = ContextOf(projected, book);
-                using var activity = BookTelemetry.React(Name, projected.Recorded);
-                using var current = CurrentReaction.Enter(context);
-                await ReactAsync(context, cancellationToken).ConfigureAwait(false);
-                await LogUnrecordedAsync(context, cancellationToken).ConfigureAwait(false);
+                await _deliverer.DeliverAsync(projected, deliveries.Of(projected.Recorded), deliveries.Slots, cancellationToken)
+                    .ConfigureAwait(false);
             }
-            catch (Exception error) when (!(error is OperationCanceledException && cancellationToken.IsCancellationRequested))
-            {
-                var meaning = Meaning(projected.Recorded, error);
-                if (meaning is PoisonEventException)
-                    _parkedAt[projected.Recorded.Position.Partition] = projected.Recorded.Position;
-                throw meaning;
-            }
+            await AdvanceAsync(batch, progress, record.Key.Plus(1)).ConfigureAwait(false);
         }
-        return any;
     }
 
-    /// <summary>An operator's retry begins a new chain of commands: otherwise one that was stopped as endless could only be
-    /// skipped.</summary>
-    private ReactionContext ContextOf(ProjectedEvent projected, IDaybook book)
+    /// <summary>A later owner starts afresh: a call that an earlier one left hanging must not keep its slot.</summary>
+    private PartitionDeliveries DeliveriesOf(PartitionId partition, Epoch epoch) => _partitions.AddOrUpdate(partition,
+        _ => new PartitionDeliveries(epoch, new Slots(_concurrency, _scheduler)),
+        (_, known) => known.Epoch >= epoch ? known : new PartitionDeliveries(epoch, new Slots(_concurrency, _scheduler)));
+
+    /// <summary>The slots of a partition, and the deliveries of the record that its runner is at.</summary>
+    private sealed class PartitionDeliveries(Epoch epoch, Slots slots)
     {
-        var recorded = projected.Recorded;
-        var context = new ReactionContext(projected, IdempotencyId.Of(Name, recorded), book)
-        {
-            IsResumed = _parkedAt.TryGetValue(recorded.Position.Partition, out var parked) && parked == recorded.Position,
-        };
-        if (!context.IsResumed)
-            context.FromEvent = context.FromEvent with { Headers = CommandChain.After(recorded.Metadata) };
-        return context;
-    }
+        private readonly ConcurrentDictionary<(StreamId, StreamVersion), Delivery> _deliveries = new(1, 1);
+        private JournalOffset _record;
 
-    /// <summary>The book does not record a rejection by a behavior, so the log is its only trace.</summary>
-    private async ValueTask LogUnrecordedAsync(ReactionContext context, CancellationToken cancellationToken)
-    {
-        foreach (var (command, commandId, reason) in context.Rejections?.ToArray() ?? [])
+        public Epoch Epoch => epoch;
+
+        public Slots Slots => slots;
+
+        public Delivery Of(RecordedEvent recorded)
         {
-            try
-            {
-                if (Logger.IsEnabled(LogLevel.Warning)
-                    && await context.Book.OutcomeOfAsync(commandId, cancellationToken: cancellationToken).ConfigureAwait(false) is null)
-                    LogUnrecorded(Logger, command.Name, Name, context.Recorded.Position, reason);
-            }
-            catch (Exception e) when (e is DaybookException or OperationCanceledException)
-            {
-                // The reaction has done its work, which must not be repeated for the sake of a log line.
-            }
+            if (recorded.Position.Offset != _record)
+                _deliveries.Clear();
+            _record = recorded.Position.Offset;
+            return _deliveries.GetOrAdd((recorded.Stream, recorded.Version), static _ => new Delivery());
         }
     }
-
-    /// <exception cref="TimeoutException">The deadline has passed.</exception>
-    private async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
-    {
-        if (reaction.Deadline is var span && span == Timeout.InfiniteTimeSpan)
-        {
-            await reaction.ReactAsync(context, cancellationToken).ConfigureAwait(false);
-            return;
-        }
-        using var late = new CancellationTokenSource(span, time);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
-        try
-        {
-            await reaction.ReactAsync(context, ended.Token).AsTask().WaitAsync(ended.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException e) when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
-        {
-            throw new TimeoutException($"It did not end before its deadline of {span.TotalSeconds:0.###} s.", e);
-        }
-    }
-
-    private DaybookException Meaning(RecordedEvent recorded, Exception error) => reaction.IsTransient(error)
-        ? new DaybookException(ErrorCode.Unavailable,
-            $"Reaction '{Name}' did not get through with event '{recorded.Type}' at {recorded.Position} of stream " +
-            $"'{recorded.Stream}': {ExceptionText.Of(error)}", error)
-        : new PoisonEventException(Projection.Name, recorded, error);
-
-    [LoggerMessage(1117, LogLevel.Warning,
-        "A behavior rejected the command {Command} that reaction '{Reaction}' sent for the event at {Position}: {Reason}")]
-    private static partial void LogUnrecorded(ILogger logger, string command, string reaction, Position position, string reason);
 }

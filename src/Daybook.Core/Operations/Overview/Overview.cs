@@ -62,10 +62,13 @@ internal static class Overview
                 builds.Sum(status => status.Skipped));
     }
 
-    private static HaltReport HaltOf(ProjectionStatus status) => new(
-        status.Projection.Name, NameOf(status.Projection), status.Build, status.State.ToString(), status.Partition.Value,
-        status.ParkedAt?.Position.Offset.Value,
-        status.ParkedAt?.Stream.Value, status.ParkedAt?.Version.Value, status.ParkedAt?.Type, status.Error, status.FailedAttempts);
+    private static HaltReport HaltOf(ProjectionStatus status)
+    {
+        var at = status.ParkedAt ?? status.RetryingAt;
+        return new HaltReport(
+            status.Projection.Name, NameOf(status.Projection), status.Build, status.State.ToString(), status.Partition.Value,
+            at?.Position.Offset.Value, at?.Stream.Value, at?.Version.Value, at?.Type, status.Error, status.FailedAttempts);
+    }
 
     private static CommandReport RateOf(string name, CommandRate rate) => new(
         name, (rate.Accepted + rate.Refused + rate.Failed) / (double)MeasuredSeconds, rate.Refused / (double)MeasuredSeconds,

@@ -23,6 +23,9 @@ internal sealed record ProjectionRun(
     public static Query<IReadOnlyList<ProjectionRun>> All { get; } =
         Query.OfRunningBook("api/projections", ProjectionRunJson.Default.IReadOnlyListProjectionRun, ListAsync);
 
+    /// <summary>The position of the event that a reaction is retrying; null when there is none.</summary>
+    public string? RetryingAt { get; init; }
+
     /// <summary>Whether it is one of a reaction.</summary>
     public bool IsReaction => Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
 
@@ -31,7 +34,10 @@ internal sealed record ProjectionRun(
 
     private static ProjectionRun Of(ProjectionStatus status) => new(
         status.Projection.Name, status.Projection.Version, status.Build, status.IsCurrent, status.Partition.Value, status.State.ToString(),
-        status.Checkpoint.Value, status.Head.Value, status.Skipped, status.ParkedAt?.Position.ToString(), status.Error);
+        status.Checkpoint.Value, status.Head.Value, status.Skipped, status.ParkedAt?.Position.ToString(), status.Error)
+    {
+        RetryingAt = status.RetryingAt?.Position.ToString(),
+    };
 }
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]

@@ -23,7 +23,9 @@ internal static class SentStatus
         IsOverdue = 4,
         Error = 8,
         Code = 16,
-        Parked = 32,
+
+        /// <summary>The event that it is parked at, or that it is retrying; its state says which.</summary>
+        Event = 32,
     }
 
     public static void Write(RecordEncoder encoder, ProcessStatus status)
@@ -83,7 +85,7 @@ internal static class SentStatus
         var parts = (before?.Projection == status.Projection && before.Build == status.Build ? Parts.SameBuild : 0) | (status.IsCurrent
             ? Parts.IsCurrent : 0)
             | (status.IsOverdue ? Parts.IsOverdue : 0) | (status.Error is null ? 0 : Parts.Error) | (status.Code is null ? 0 : Parts.Code)
-            | (status.ParkedAt is null ? 0 : Parts.Parked);
+            | ((status.ParkedAt ?? status.RetryingAt) is null ? 0 : Parts.Event);
         encoder.WriteByte((byte)parts);
         if ((parts & Parts.SameBuild) == 0)
         {
@@ -101,10 +103,10 @@ internal static class SentStatus
             encoder.WriteText(error);
         if (status.Code is { } code)
             encoder.WriteVarint((int)code);
-        if (status.ParkedAt is { } parked)
+        if ((status.ParkedAt ?? status.RetryingAt) is { } recorded)
         {
-            encoder.WriteText(parked.Stream.Value);
-            SentEvent.Write(encoder, parked);
+            encoder.WriteText(recorded.Stream.Value);
+            SentEvent.Write(encoder, recorded);
         }
     }
 
@@ -115,7 +117,7 @@ internal static class SentStatus
             ? (before.Projection, before.Build)
             : (new ProjectionId(decoder.ReadText(), decoder.ReadCount()), decoder.ReadCount());
         var partition = new PartitionId(decoder.ReadCount());
-        return new ProjectionStatus
+        var status = new ProjectionStatus
         {
             Projection = projection,
             Build = build,
@@ -130,7 +132,8 @@ internal static class SentStatus
             Skipped = decoder.ReadCount(),
             Error = (parts & Parts.Error) != 0 ? decoder.ReadText() : null,
             Code = (parts & Parts.Code) != 0 ? (ErrorCode)decoder.ReadCount() : null,
-            ParkedAt = (parts & Parts.Parked) != 0 ? SentEvent.Read(ref decoder, partition, decoder.ReadStream()) : null,
         };
+        var recorded = (parts & Parts.Event) != 0 ? SentEvent.Read(ref decoder, partition, decoder.ReadStream()) : null;
+        return status.State == ProjectionState.Retrying ? status with { RetryingAt = recorded } : status with { ParkedAt = recorded };
     }
 }

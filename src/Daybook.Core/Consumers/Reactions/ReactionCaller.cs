@@ -1,0 +1,110 @@
+using Daybook.Core.Common;
+using Daybook.Core.Partition;
+using Daybook.Projections;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Reactions;
+
+/// <summary>Calls the code of a reaction, with its context, its deadline and its trace.</summary>
+internal sealed partial class ReactionCaller(string name, IReaction reaction, TimeProvider time, Scheduler scheduler, Func<ILogger> logger)
+{
+    private readonly Promise<IReactingBook> _book = new(scheduler);
+
+    /// <summary>The reaction's name, without its prefix.</summary>
+    public string Name => name;
+
+    public void Bind(IReactingBook book) => _book.TrySetResult(book);
+
+    public Task<IReactingBook> BookAsync(CancellationToken cancellationToken) => _book.Task.WaitAsync(cancellationToken);
+
+    public bool IsTransient(Exception error) => reaction.IsTransient(error);
+
+    /// <summary>Whether an event is delivered. It is if the reaction throws when asked, so that its policy handles the failure.</summary>
+    public bool MayConcern(ProjectedEvent projected)
+    {
+        try
+        {
+            return reaction.Concerns(projected);
+        }
+        catch (Exception)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>Makes one attempt as soon as a slot is free, and throws what the reaction throws.</summary>
+    public async ValueTask CallAsync(ProjectedEvent projected, Delivery delivery, Slots slots, CancellationToken cancellationToken)
+    {
+        var book = await BookAsync(cancellationToken).ConfigureAwait(false);
+        using var slot = await slots.TakeAsync(cancellationToken).ConfigureAwait(false);
+        if (delivery.Attempts == 1)
+            delivery.Began = time.GetTimestamp();
+        if (!reaction.Concerns(projected))
+            return;
+        cancellationToken.ThrowIfCancellationRequested();
+        var context = ContextOf(projected, delivery, book);
+        using var activity = BookTelemetry.React(name, projected.Recorded);
+        using var current = CurrentReaction.Enter(context);
+        await ReactAsync(context, cancellationToken).ConfigureAwait(false);
+        await LogUnrecordedAsync(context, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>An operator's retry begins a new chain of commands: otherwise one that was stopped as endless could only be
+    /// skipped.</summary>
+    private ReactionContext ContextOf(ProjectedEvent projected, Delivery delivery, IDaybook book)
+    {
+        var id = IdempotencyId.Of(name, projected.Recorded);
+        var commands = delivery.Commands ??= new CommandAttempts(id, book);
+        commands.BeginAttempt();
+        var context = new ReactionContext(projected, id, book)
+        {
+            Attempt = delivery.Attempts, IsResumed = delivery.IsResumed, SendStep = commands.SendAsync,
+        };
+        if (!context.IsResumed)
+            context.FromEvent = context.FromEvent with { Headers = CommandChain.After(projected.Recorded.Metadata) };
+        return context;
+    }
+
+    /// <exception cref="TimeoutException">The deadline has passed.</exception>
+    private async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
+    {
+        if (reaction.Deadline is var span && span == Timeout.InfiniteTimeSpan)
+        {
+            await reaction.ReactAsync(context, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+        using var late = new CancellationTokenSource(span, time);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
+        try
+        {
+            await reaction.ReactAsync(context, ended.Token).AsTask().WaitAsync(ended.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException e) when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw new TimeoutException($"It did not end before its deadline of {span.TotalSeconds:0.###} s.", e);
+        }
+    }
+
+    /// <summary>The book does not record a rejection by a behavior, so the log is its only trace.</summary>
+    private async ValueTask LogUnrecordedAsync(ReactionContext context, CancellationToken cancellationToken)
+    {
+        foreach (var (command, commandId, reason) in context.Rejections?.ToArray() ?? [])
+        {
+            try
+            {
+                if (logger() is var log && log.IsEnabled(LogLevel.Warning)
+                    && await context.Book.OutcomeOfAsync(commandId, cancellationToken: cancellationToken).ConfigureAwait(false) is null)
+                    LogUnrecorded(log, command.Name, name, context.Recorded.Position, reason);
+            }
+            catch (Exception e) when (e is DaybookException or OperationCanceledException)
+            {
+                // The reaction has done its work, which must not be repeated for the sake of a log line.
+            }
+        }
+    }
+
+    [LoggerMessage(1117, LogLevel.Warning,
+        "A behavior rejected the command {Command} that reaction '{Reaction}' sent for the event at {Position}: {Reason}")]
+    private static partial void LogUnrecorded(ILogger logger, string command, string reaction, Position position, string reason);
+}
