@@ -29,7 +29,7 @@ public static class EmbeddedBuilderExtensions
             .UseCoordinator(async token => await LocalCoordinator.OpenAsync(
                 Path.Combine(folder, "coordination"), scheduler: builder.Scheduler, cancellationToken: token).ConfigureAwait(false))
             .UseSubjectKeysByDefault(new SqliteSubjectKeyStore(Path.Combine(folder, ReadOnlyFolder.KeysFile)))
-            .UseSqliteProjections(Path.Combine(folder, "read-models.db"));
+            .UseSqliteProjections(Path.Combine(folder, ReadOnlyFolder.ReadModelsFile));
     }
 
     /// <summary>Keeps read models in an SQLite file; the file is opened, and checked, with the book.</summary>

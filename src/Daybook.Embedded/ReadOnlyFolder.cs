@@ -12,6 +12,9 @@ internal static class ReadOnlyFolder
     /// <summary>The file in a book's folder that holds the keys of personal data.</summary>
     public const string KeysFile = "subject-keys.db";
 
+    /// <summary>The file in a book's folder that holds the read models, unless the application has chosen another place.</summary>
+    public const string ReadModelsFile = "read-models.db";
+
     /// <inheritdoc cref="ReadOnlyLedgerStore.Open"/>
     public static ReadOnlyLedgerStore OpenLedgers(string folder) => ReadOnlyLedgerStore.Open(Path.GetFullPath(folder));
 

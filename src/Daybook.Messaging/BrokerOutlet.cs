@@ -4,7 +4,7 @@ using Daybook.Projections;
 namespace Daybook.Messaging;
 
 /// <summary>
-/// Publishes the events of each partition. The log at the broker shows what is published; the checkpoint in the sink, which moves once for
+/// Publishes the events of each partition. The log at the broker shows what is published; the checkpoint, which moves once for
 /// each batch, bounds what is read again after a crash, and is all there is where the broker has deleted old messages.
 /// </summary>
 internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker broker, Func<ProjectedEvent, Message?> select)
@@ -19,7 +19,7 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
             await claim.Publisher.DisposeAsync().ConfigureAwait(false);
     }
 
-    protected override async ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken)
+    protected override async ValueTask<(JournalOffset Offset, Guid Id)?> ClaimAsync(IEventFeed feed, CancellationToken cancellationToken)
     {
         var partition = feed.Partition;
         await ReleaseAsync(partition, feed.Epoch).ConfigureAwait(false);
@@ -34,17 +34,20 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
             await publisher.DisposeAsync().ConfigureAwait(false);
             throw;
         }
-        _claims[partition] = new Claim(producer, publisher, feed) { Last = publisher.Last };
+        var claim = _claims[partition] = new Claim(producer, publisher, feed) { Last = publisher.Last };
+        return claim.End = publisher.Last is { } last ? (last.Offset, last.Id) : null;
     }
 
-    protected override async ValueTask PublishAsync(ProjectionBatch batch, JournalOffset checkpoint, CancellationToken cancellationToken)
+    protected override async ValueTask<(JournalOffset Offset, Guid Id)?> PublishAsync(
+        ProjectionBatch batch, CancellationToken cancellationToken)
     {
-        if (_claims[batch.Partition].IsSpent)
-            await ClaimAsync(_claims[batch.Partition].Feed, cancellationToken).ConfigureAwait(false);
+        if (_claims[batch.Partition] is { IsSpent: true } spent
+            && (await ClaimAsync(spent.Feed, cancellationToken).ConfigureAwait(false))?.Offset < spent.End?.Offset)
+            throw new DaybookException(ErrorCode.Unavailable, $"The broker has lost the last messages of partition {batch.Partition}.");
         var claim = _claims[batch.Partition];
-        var messages = Messages(claim, batch, checkpoint);
+        var messages = Messages(claim, batch);
         if (messages.Count == 0)
-            return;
+            return claim.End;
         claim.IsSpent = true;
         try
         {
@@ -55,15 +58,14 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
             throw new PoisonEventException(outlet.Name, refused.Refused.Recorded, refused);
         }
         claim.IsSpent = false;
+        return claim.End = (messages[^1].Recorded.Position.Offset, messages[^1].Id);
     }
 
     /// <summary>What is to be published of a batch, without what is in the log of the broker already.</summary>
-    private List<OutgoingMessage> Messages(Claim claim, ProjectionBatch batch, JournalOffset next)
+    private List<OutgoingMessage> Messages(Claim claim, ProjectionBatch batch)
     {
         var at = 0;
-        while (at < batch.Events.Count && batch.Events[at].Recorded.Position.Offset < next)
-            at++;
-        if (claim.Last is { } last && last.Offset >= next)
+        if (claim.Last is { } last && last.Offset >= batch.First)
         {
             if (last.Offset >= batch.Next)
                 return [];
@@ -111,6 +113,9 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
 
         /// <summary>The last message that was there before, until the events up to it have been passed.</summary>
         public LastMessage? Last { get; set; }
+
+        /// <summary>The last message in the log, as far as this claim knows.</summary>
+        public (JournalOffset Offset, Guid Id)? End { get; set; }
 
         /// <summary>Whether an error has ended the publisher.</summary>
         public bool IsSpent { get; set; }

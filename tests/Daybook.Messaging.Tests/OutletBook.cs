@@ -34,6 +34,8 @@ internal sealed class OutletBook(IBroker broker, Func<ProjectedEvent, Message?>?
     internal async Task OpenAsync()
     {
         await DisposeAsync();
+        foreach (var key in await _coordinator.ListAsync("reactions"))
+            await _coordinator.DeleteAsync(key, (await _coordinator.ReadAsync(key))!.Version);
         _book = await new DaybookBuilder()
             .UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator)).UseProjectionSink(_ => new(new MemoryProjections()))
             .Configure(o => o.Partitions = Partitions)

@@ -32,11 +32,14 @@ internal static class BackupCommands
                     $"A backup in the book's own folder '{own.Folder}' would be lost with it. Name another place by --to.");
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var under = UnderPlace.Open(words.GetRequiredValue(to));
+            var reactions = await SinkProgress.TryReadAsync(words, book, place.Find(words)!, token).ConfigureAwait(false);
             var made = await ProgressBar.RunAsync(words, "entries", () => ToCopyAsync(book, under, token), meter =>
             {
                 var ledgers = new MeteredLedgers(book.Ledgers, meter);
-                return new BookBackup(ledgers, book.Coordinator, _ => null, Scheduler.ThreadPool,
-                    TimeProvider.System).RunAsync(under, token).AsTask();
+                return new BookBackup(ledgers, book.Coordinator, _ => null, Scheduler.ThreadPool, TimeProvider.System)
+                {
+                    SinkProgress = reactions,
+                }.RunAsync(under, token).AsTask();
             }).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(
                 string.Create(CultureInfo.InvariantCulture, $"Backup {made.Name} is whole. {made.CopiedBytes:N0} bytes were copied."))

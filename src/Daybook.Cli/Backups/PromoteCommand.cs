@@ -26,11 +26,12 @@ internal static class PromoteCommand
             var folder = new BookAddress.InFolder(Path.GetFullPath(words.GetRequiredValue(data)));
             await using var closed = await AttachedBook.OpenWritableAsync(folder, token).ConfigureAwait(false);
             var book = await closed.WithTiersAsync(words.GetValue(under), token).ConfigureAwait(false);
+            var reactions = await SinkProgress.ReadAsync(words, book, folder, token).ConfigureAwait(false);
+            var stored = book.Stored.Adopting(reactions, TimeProvider.System);
             await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Ledgers, null, token), async meter =>
             {
                 await PromotionExtensions.PromoteClosedAsync(
-                    new MeteredLedgers(book.Ledgers, meter), book.Coordinator,
-                    place.Choose(), token).ConfigureAwait(false);
+                    stored with { Ledgers = new MeteredLedgers(book.Ledgers, meter) }, place.Choose(), token).ConfigureAwait(false);
                 return meter.Done;
             }).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync("The book has moved. Open it with UseBookKeeper from now on.")

@@ -37,11 +37,14 @@ internal static class RepartitionCommand
             var readModels = words.GetValue(postgres) is { Length: > 0 } connection
                 ? new PostgresProjectionOptions { ConnectionString = connection, Schema = words.GetRequiredValue(schema) }
                 : null;
+            var inFolder = readModels is null
+                ? await SinkProgress.ReadAsync(words, book, from.Find(words)!, token).ConfigureAwait(false)
+                : [];
             await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Ledgers, null, token), async meter =>
             {
                 await RepartitionExtensions.RepartitionAsync(
                     new MeteredLedgers(book.Ledgers, meter), book.Coordinator, address.Choose(), count,
-                    () => ReactionsAsync(book, readModels, token),
+                    () => readModels is null ? Task.FromResult(inFolder) : ReactionsAsync(book, readModels, token),
                     ProgressBar.IsShown(words) ? null : new Tenths(output), token).ConfigureAwait(false);
                 return meter.Done;
             }).ConfigureAwait(false);
@@ -53,11 +56,9 @@ internal static class RepartitionCommand
     }
 
     /// <summary>How far the reactions are, as their processes have recorded it in PostgreSQL.</summary>
-    private static async Task<IReadOnlyList<ReactionProgress>> ReactionsAsync(AttachedBook book, PostgresProjectionOptions? readModels,
+    private static async Task<IReadOnlyList<ReactionProgress>> ReactionsAsync(AttachedBook book, PostgresProjectionOptions readModels,
         CancellationToken cancellationToken)
     {
-        if (readModels is null)
-            return [];
         await using var database = new PostgresProjections(readModels);
         database.Bind((await book.Stored.IdentifyAsync(Scheduler.ThreadPool, cancellationToken).ConfigureAwait(false)).Id);
         return await database.ReadProgressAsync(cancellationToken).ConfigureAwait(false);

@@ -1,8 +1,9 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 
 namespace Daybook.Cli.Projections;
 
-/// <summary><c>daybook reactions</c>: how far the reactions of a book are.</summary>
+/// <summary><c>daybook reactions</c>: how far the reactions of a book are, and retiring one.</summary>
 internal static class ReactionCommands
 {
     /// <param name="variable">Looks up an environment variable.</param>
@@ -17,6 +18,24 @@ internal static class ReactionCommands
             var runs = await place.RunsAsync(words, null, token).ConfigureAwait(false);
             await report.WriteAsync(words, [.. runs.Where(run => run.IsReaction)]).ConfigureAwait(false);
         });
-        return new Command("reactions", "Look at the reactions of a book.") { list };
+        return new Command("reactions", "Look at the reactions of a book, and retire old ones.") { list, Retire() };
+    }
+
+    private static Command Retire()
+    {
+        var (place, name) = (new BookPlace { IsWritable = true }, new Argument<string>("name") { Description = "The reaction or outlet." });
+        var retire = new Command("retire", "Give up the events that a removed reaction has not handled, so that they can be deleted.")
+        {
+            name,
+        };
+        place.AddTo(retire);
+        retire.SetAction(async (words, token) =>
+        {
+            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
+            await book.Stored.RetireReactionAsync(words.GetRequiredValue(name), token).ConfigureAwait(false);
+            await words.InvocationConfiguration.Output.WriteLineAsync($"'{words.GetRequiredValue(name)}' is retired.")
+                .ConfigureAwait(false);
+        });
+        return retire;
     }
 }

@@ -7,7 +7,8 @@ public static class BackupExtensions
 {
     /// <summary>
     /// Backs the book up while it runs. What was acknowledged before the call is in the backup, and no transaction is in it in part.
-    /// Ledgers that an earlier backup of the same book has copied are not copied again. Read models are not part of it.
+    /// Ledgers that an earlier backup of the same book has copied are not copied again. It has the progress of reactions, and no read
+    /// models.
     /// </summary>
     /// <param name="book">The book; any process that has opened it, also one that stands by.</param>
     /// <param name="under">Where the backup goes.</param>
@@ -19,6 +20,7 @@ public static class BackupExtensions
     {
         ArgumentNullException.ThrowIfNull(under);
         var hosted = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);
+        await hosted.RecordProgressAsync(cancellationToken).ConfigureAwait(false);
         return await new BookBackup(hosted.Storage.Ledgers, hosted.Storage.Coordinator, hosted.HeadOf, hosted.Scheduler, hosted.Time)
             .RunAsync(under, cancellationToken).ConfigureAwait(false);
     }

@@ -1,6 +1,7 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
+using Daybook.Reactions;
 using Daybook.Scheduling;
 
 namespace Daybook.Tiering.Backups;
@@ -14,10 +15,13 @@ namespace Daybook.Tiering.Backups;
 internal sealed class BookBackup(
     ILedgerStore ledgers, ICoordinator coordinator, Func<PartitionId, JournalOffset?> owned, Scheduler scheduler, TimeProvider time)
 {
+    /// <summary>The checkpoints of reactions in the sink of a closed book, for the backup to adopt.</summary>
+    public IReadOnlyList<ReactionProgress> SinkProgress { get; init; } = [];
+
     /// <exception cref="DaybookException">The under-store or the book's store failed. Earlier backups are not affected.</exception>
     public async ValueTask<Backup> RunAsync(IUnderStore under, CancellationToken cancellationToken)
     {
-        var book = new StoredBook(ledgers, coordinator);
+        var book = new StoredBook(ledgers, coordinator).Adopting(SinkProgress, time);
         book = book with { Id = await BookImage.IdOfAsync(book, cancellationToken).ConfigureAwait(false) };
         var place = new BackupObjects(under);
         var name = await place.BeginAsync(time.GetUtcNow(), scheduler.NewId(), cancellationToken).ConfigureAwait(false);

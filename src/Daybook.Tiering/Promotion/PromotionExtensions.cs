@@ -1,6 +1,4 @@
-using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Ledgers;
 
 namespace Daybook.Tiering;
 
@@ -9,8 +7,8 @@ public static class PromotionExtensions
 {
     /// <summary>
     /// Moves a book from a folder to other stores, such as those of <c>UseBookKeeper</c>. It works on while its ledgers are copied, and is
-    /// closed for the last of them. Then open it by <paramref name="target"/>. It is the same book: positions, outcomes of commands and
-    /// subscriptions stay, and read models in PostgreSQL go on.
+    /// closed for the last of them. Then open it by <paramref name="target"/>. It is the same book: positions, outcomes of commands,
+    /// subscriptions and the progress of reactions stay, and read models in PostgreSQL go on.
     /// </summary>
     /// <param name="book">The book, which this process owns. It is closed when the task completes,
     /// also when it fails after the partitions have stopped.</param>
@@ -33,13 +31,11 @@ public static class PromotionExtensions
     }
 
     /// <summary>The same for a book that no process has open. A promotion that was interrupted at its last step is only finished.</summary>
-    internal static async ValueTask PromoteClosedAsync(
-        ILedgerStore ledgers, ICoordinator records, DaybookBuilder target, CancellationToken cancellationToken)
+    internal static async ValueTask PromoteClosedAsync(StoredBook closed, DaybookBuilder target, CancellationToken cancellationToken)
     {
         var stores = await target.Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
         await using var opened = stores.ConfigureAwait(false);
-        if (await new StoredBook(ledgers, records).ResumeMoveAsync(stores, target.Scheduler, cancellationToken).ConfigureAwait(false)
-            is { } book)
+        if (await closed.ResumeMoveAsync(stores, target.Scheduler, cancellationToken).ConfigureAwait(false) is { } book)
             await book.PromoteAsync(stores, static () => Task.CompletedTask, static () => Task.CompletedTask, cancellationToken)
                 .ConfigureAwait(false);
     }

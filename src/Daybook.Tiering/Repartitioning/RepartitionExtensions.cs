@@ -11,7 +11,7 @@ public static class RepartitionExtensions
     /// <summary>
     /// Makes a new book of this one, with another number of partitions. The book works on while its events are placed anew, and is closed
     /// for the last of them. Then open the new one by <paramref name="target"/> and with as many partitions. It has the same streams,
-    /// versions, outcomes of commands and timers; subscriptions with a name go on. Read models are made anew.
+    /// versions, outcomes of commands and timers; reactions and named subscriptions continue. Read models are made anew.
     /// </summary>
     /// <remarks>On a cluster, other processes may own partitions. They lose them for good when the new book begins,
     /// and get them back when this fails.</remarks>
@@ -46,7 +46,7 @@ public static class RepartitionExtensions
     /// <param name="records">Its records.</param>
     /// <param name="target">As above.</param>
     /// <param name="partitions">As above.</param>
-    /// <param name="stop">Ends the ownership of the partitions that this process has, and returns how far the reactions are.</param>
+    /// <param name="stop">Ends the ownership of the partitions that this process has, and returns the sink's checkpoints.</param>
     /// <param name="progress">As above.</param>
     /// <param name="cancellationToken">As above.</param>
     internal static async ValueTask RepartitionAsync(

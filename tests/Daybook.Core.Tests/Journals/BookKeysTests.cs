@@ -10,14 +10,15 @@ public sealed class BookKeysTests
     [
         "book/id", "book/partitions", "book/naming", "book/former", "book/former/0", "plugins", "under-store", "places",
         "checks/subject-keys", "checks/unique-values", "journals/0", "chains/0-1-ab", "shapes/0", "subscriptions/mail", "offloaded/7",
+        "reactions/pay.0",
     ];
 
     [Theory]
-    [InlineData("BeforeCut", "subscriptions/mail book/naming")]
+    [InlineData("BeforeCut", "subscriptions/mail reactions/pay.0 book/naming")]
     [InlineData("AfterCut", "shapes/0")]
-    [InlineData("Backup", "subscriptions/mail book/naming shapes/0")]
-    [InlineData("Promotion", "subscriptions/mail book/naming shapes/0 plugins")]
-    [InlineData("Repartition", "subscriptions/mail shapes/0 plugins")]
+    [InlineData("Backup", "subscriptions/mail reactions/pay.0 book/naming shapes/0")]
+    [InlineData("Promotion", "subscriptions/mail reactions/pay.0 book/naming shapes/0 plugins book/former/0 book/former")]
+    [InlineData("Repartition", "subscriptions/mail reactions/pay.0 shapes/0 plugins")]
     public async Task Each_kind_of_copy_carries_its_records(string name, string expected)
     {
         var kind = Enum.Parse<CopyKind>(name);

@@ -35,7 +35,11 @@ public sealed class ProcessManagerTests : IAsyncDisposable
         var sent = Bonus.Sent.Count;
 
         // The effect is there, the progress is not: everything is delivered again.
+        await DisposeAsync();
+        _book = null;
         _sink.Forget();
+        foreach (var key in await _coordinator.ListAsync("reactions"))
+            await _coordinator.DeleteAsync(key, (await _coordinator.ReadAsync(key))!.Version);
         await OpenAsync<Bonus>();
         await _book!.Projections.WaitForAsync("reaction:bonus", paid.Position, Runs.Limit);
 

@@ -188,7 +188,8 @@ internal sealed class InterruptedRecords(LocalCoordinator inner) : ICoordinator,
 
     public ValueTask<CoordinationRecord> UpdateAsync(string key, ReadOnlyMemory<byte> value, long expectedVersion,
         CancellationToken cancellationToken = default) =>
-        StopUpdating ? throw new DaybookException(ErrorCode.StoreFailed, "The power went.")
+        StopUpdating && !key.StartsWith("reactions/", StringComparison.Ordinal) // progress is recorded before the step under test
+            ? throw new DaybookException(ErrorCode.StoreFailed, "The power went.")
             : inner.UpdateAsync(key, value, expectedVersion, cancellationToken);
 
     public ValueTask DeleteAsync(string key, long expectedVersion, CancellationToken cancellationToken = default) =>

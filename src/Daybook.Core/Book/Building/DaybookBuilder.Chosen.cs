@@ -97,6 +97,7 @@ public sealed partial class DaybookBuilder
             Projections = (sink, time) => [.. projections.Open(sink, new ProjectionParts(services, scheduler, time))],
             Options = _projectionOptions,
             Documents = projections.Documents,
+            Reactions = projections.Starts,
             SendsTimers = projections.SendsTimers,
             Decoder = decoder,
             Scheduler = scheduler,

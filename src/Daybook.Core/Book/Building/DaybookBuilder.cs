@@ -184,9 +184,10 @@ public sealed partial class DaybookBuilder : IStorageBuilder
 
     /// <summary>Adds side effects that no class of the application names; <paramref name="kind"/> stands for them where classes are
     /// listed.</summary>
-    internal DaybookBuilder AddSideEffects(string name, Type kind, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffectWriter> open)
+    internal DaybookBuilder AddSideEffects(
+        string name, Type kind, ReactionStart start, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffectWriter> open)
     {
-        Projections.AddSideEffects(ProjectionId.OfReaction(name), kind, open);
+        Projections.AddSideEffects(ProjectionId.OfReaction(name), kind, start, open);
         return this;
     }
 

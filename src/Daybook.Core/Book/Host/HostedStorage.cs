@@ -1,4 +1,3 @@
-using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Reactions;
@@ -46,25 +45,23 @@ internal sealed class HostedStorage : IAsyncDisposable
         if (_book.Expiry is { } expiry)
             await expiry.DisposeAsync().ConfigureAwait(false); // it would go on to exchange ledgers
         await EachAsync(_book.Node.StopAsync).ConfigureAwait(false);
+        await RecordProgressAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
-    /// <summary>How far the reactions are, also those that other processes run, if the read models are shared.
-    /// Those that go on meanwhile get some events again.</summary>
-    public async Task<IReadOnlyList<ReactionProgress>> ReactionsAsync()
-    {
-        if (!_book.Projections.Registered.Any(IsReaction))
-            return [];
-        if (_book.ReadModels.Opened().Sink is ICheckpointSink shared
-            && await shared.ReadProgressAsync().ConfigureAwait(false) is { Count: > 0 } all)
-            return all;
-        return [.. _book.Projections.Status.Where(status => IsReaction(status.Projection))
-            .Select(status => new ReactionProgress(status.Projection.Name, new Position(status.Partition, status.Checkpoint)))];
-    }
+    /// <summary>Writes the progress of the reactions that run in this process into the book.</summary>
+    public Task RecordProgressAsync(CancellationToken cancellationToken) => _book.Running.Progress.FlushAsync(cancellationToken);
+
+    /// <summary>Whether the program or one of its plugins has registered a reaction.</summary>
+    public bool Runs(ProjectionId reaction) =>
+        _book.ReadModels.Reactions.ContainsKey(reaction.Name) || _book.Projections.Registered.Contains(reaction);
+
+    /// <summary>The checkpoints of reactions in a shared sink. Those of other processes are a few seconds ahead of the book.</summary>
+    public async Task<IReadOnlyList<ReactionProgress>> ReactionsAsync() =>
+        _book.ReadModels.Reactions.Count > 0 && _book.ReadModels.Opened().Sink is ICheckpointSink shared
+            ? await shared.ReadProgressAsync().ConfigureAwait(false)
+            : [];
 
     public ValueTask DisposeAsync() => _isStopped ? _book.DisposeAsync() : default;
-
-    private static bool IsReaction(ProjectionId id) => id.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal)
-        && id != TimerWriter.Id;
 
     private Task EachAsync(Func<PartitionId, ValueTask> act) =>
         Task.WhenAll(_book.Partitions.Select(partition => act(partition.Partition).AsTask()));

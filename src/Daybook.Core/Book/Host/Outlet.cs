@@ -1,7 +1,9 @@
 using System.Reflection;
+using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook;
 
@@ -10,7 +12,7 @@ namespace Daybook;
 /// at a <see cref="PoisonEventException"/>.
 /// </summary>
 /// <param name="selector">The application's code that selects what to publish.</param>
-internal abstract class Outlet(MethodInfo selector)
+internal abstract partial class Outlet(MethodInfo selector)
 {
     private readonly EventAudience _published = EventAudience.Of(selector);
 
@@ -25,7 +27,7 @@ internal abstract class Outlet(MethodInfo selector)
     /// <param name="create">Gets the outlet's id and the number of partitions, each time the book is opened.</param>
     public static DaybookBuilder Add(
         DaybookBuilder builder, string name, Type kind, ReactionStart start, Func<ProjectionId, int, Outlet> create) =>
-        builder.AddSideEffects(name, kind,
+        builder.AddSideEffects(name, kind, start,
             (id, checkpoints, parts) => new Writer(create(id, builder.Options.Partitions), id, start, checkpoints, parts.Scheduler));
 
     /// <summary>Whether an event may be published. Batches also contain the engine's own events: earlier releases published those, so the
@@ -33,13 +35,25 @@ internal abstract class Outlet(MethodInfo selector)
     protected bool MayPublish(RecordedEvent recorded) => _published.Gets(recorded);
 
     /// <summary>Claims a partition at the destination, after the sink has accepted the epoch.</summary>
-    protected abstract ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken);
+    /// <returns>The last message there; null if there is none.</returns>
+    protected abstract ValueTask<(JournalOffset Offset, Guid Id)?> ClaimAsync(IEventFeed feed, CancellationToken cancellationToken);
 
-    /// <summary>Publishes the events of a batch from the checkpoint on.</summary>
-    protected abstract ValueTask PublishAsync(ProjectionBatch batch, JournalOffset checkpoint, CancellationToken cancellationToken);
+    /// <summary>Publishes the events of a batch that come after the last message at the destination.</summary>
+    /// <returns>The last message there; null if there is none.</returns>
+    protected abstract ValueTask<(JournalOffset Offset, Guid Id)?> PublishAsync(ProjectionBatch batch, CancellationToken cancellationToken);
 
     /// <summary>Releases what this epoch or an earlier one has claimed. Never throws.</summary>
     protected abstract ValueTask ReleaseAsync(PartitionId partition, Epoch epoch);
+
+    [LoggerMessage(1304, LogLevel.Warning,
+        "The broker has lost messages of outlet '{Outlet}': partition {Partition} was published up to offset {Published}, and its last " +
+        "message is of offset {Last}. The events after that are published again")]
+    private static partial void LogLost(ILogger logger, string outlet, PartitionId partition, long published, JournalOffset last);
+
+    [LoggerMessage(1305, LogLevel.Warning,
+        "The broker has no message of outlet '{Outlet}' for partition {Partition}, which was published up to offset {Published}. They " +
+        "have expired or were lost, and are not published again")]
+    private static partial void LogEmpty(ILogger logger, string outlet, PartitionId partition, long published);
 
     private sealed class Writer(Outlet outlet, ProjectionId id, ReactionStart start, ICheckpoints checkpoints, Scheduler scheduler)
         : SideEffectWriter(id, start, checkpoints, scheduler)
@@ -52,10 +66,32 @@ internal abstract class Outlet(MethodInfo selector)
 
         internal override void Identify(Guid book) => outlet.BookId = book;
 
-        protected override ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken) =>
-            outlet.ClaimAsync(feed, cancellationToken);
+        /// <summary>The checkpoint is left as it is, so a loss is found again until it is made up for.</summary>
+        protected override async ValueTask<JournalOffset> ResumeAsync(
+            IEventFeed feed, Progress progress, CancellationToken cancellationToken)
+        {
+            var found = await outlet.ClaimAsync(feed, cancellationToken).ConfigureAwait(false);
+            if (progress.Recorder?.Current is not var (from, published) || progress.Next > feed.Head)
+                return progress.Next;
+            if (found is not { } last)
+            {
+                if (published is { } gone)
+                    LogEmpty(Logger, Name, feed.Partition, gone.Offset);
+                return progress.Next;
+            }
+            var isLost = published is { } known && last.Offset.Value <= known.Offset && last.Id != known.Id;
+            if (isLost)
+                LogLost(Logger, Name, feed.Partition, published!.Value.Offset, last.Offset);
+            // Where the sink is ahead of the book, only the broker can tell what it has.
+            from = isLost || last.Offset > from ? last.Offset : from;
+            return from < progress.Next ? from : progress.Next;
+        }
 
-        protected override ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken) =>
-            outlet.PublishAsync(batch, progress.Next, cancellationToken);
+        protected override async ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken)
+        {
+            var last = await outlet.PublishAsync(batch, cancellationToken).ConfigureAwait(false);
+            progress.Recorder?.Advance(
+                batch.Next, last is var (offset, message) && offset < batch.Next ? new PublishedMessage(offset.Value, message) : null);
+        }
     }
 }

@@ -2,8 +2,8 @@ using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
-using Daybook.Projections;
 using Daybook.Reactions;
+using Daybook.Projections;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -24,8 +24,9 @@ internal sealed class BookEngine
         (Plan, _readiness, _codec) = (plan, new BookReadiness(scheduler), new MessageCodec(plan.Models, BookId));
         Storage = Parts.Own(new Opening<StoredBook>("store of the book", open, _readiness, scheduler, time, plan.Logger));
         _agreement = new BookAgreement(plan.Agree, Storage);
+        Progress = Parts.Own(new BookProgress(Storage, scheduler, time, plan.Logger));
         var readModels = Parts.Own(new ReadModels(plan.ReadModels, _readiness, _closing, time, plan.Logging));
-        Projections = Parts.Own(new BookProjections(new ProjectionSet(readModels, Storage), options.Partitions, _closing));
+        Projections = Parts.Own(new BookProjections(new ProjectionSet(readModels, Progress), Progress, options.Partitions, _closing));
         Services = NewServices();
         Router = Parts.Own(new PartitionRouter(Services, Projections.Attach));
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
@@ -47,6 +48,8 @@ internal sealed class BookEngine
     public OwnedParts Parts { get; } = new();
 
     public Opening<StoredBook> Storage { get; }
+
+    public BookProgress Progress { get; }
 
     public BookProjections Projections { get; }
 
@@ -71,7 +74,7 @@ internal sealed class BookEngine
 
     /// <summary>Makes projections that are added while the book runs.</summary>
     public ProjectionSet NewProjections(ReadModelPlan added) =>
-        new(new ReadModels(added, new BookReadiness(Plan.Scheduler), _closing, Plan.Time, Plan.Logging), Storage);
+        new(new ReadModels(added, new BookReadiness(Plan.Scheduler), _closing, Plan.Time, Plan.Logging), Progress);
 
     /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
     public BookStart NewStart(Func<Task> checkedAsync) =>
@@ -92,6 +95,8 @@ internal sealed class BookEngine
         Scheduler = Plan.Scheduler,
         Transport = Plan.Seams.Transport(new NetworkTransport(_codec, Send, Plan.Seams.Carry)),
         Logging = Plan.Logging,
+        Arriving = (partition, epoch, end, token) => Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
+        Leaving = Progress.LeaveAsync,
     };
 
     private LocalDeadLetters NewDeadLetters() => new(

@@ -8,14 +8,18 @@ namespace Daybook;
 
 /// <summary>The projections of a book: those of the program, and those that plugins add and take away while it runs.</summary>
 /// <param name="own">Those of the program.</param>
+/// <param name="progress">The progress of their reactions in the book.</param>
 /// <param name="partitions">How many partitions the book has.</param>
 /// <param name="closing">Ends all waits.</param>
-internal sealed class BookProjections(ProjectionSet own, int partitions, BookClosing closing) : IProjections, IAsyncDisposable
+internal sealed class BookProjections(ProjectionSet own, BookProgress progress, int partitions, BookClosing closing)
+    : IProjections, IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private ImmutableArray<ProjectionSet> _sets = [own];
 
     public ReadModels Models => own.Models;
+
+    public BookProgress Progress => progress;
 
     public IReadOnlyList<ProjectionId> Registered => [.. _sets.SelectMany(set => set.Host?.Registered ?? [])];
 
@@ -79,11 +83,18 @@ internal sealed class BookProjections(ProjectionSet own, int partitions, BookClo
     public Task AttachedAsync() => own.AttachedAsync();
 
     /// <summary>Waits until every projection has applied everything before an offset, and keeps it through a power loss.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a reaction that does not run here has not.</exception>
     public ValueTask SettleAsync(PartitionId partition, JournalOffset next, CancellationToken cancellationToken) => closing.EndsAsync(
         async token =>
         {
+            var running = new List<ProjectionId>();
             foreach (var set in _sets)
-                await (await set.OpenedAsync(token).ConfigureAwait(false)).SettleAsync(partition, next, token).ConfigureAwait(false);
+            {
+                var host = await set.OpenedAsync(token).ConfigureAwait(false);
+                await host.SettleAsync(partition, next, token).ConfigureAwait(false);
+                running.AddRange(host.Registered);
+            }
+            await progress.ExpectPassedAsync(partition, next, running, token).ConfigureAwait(false);
         },
         cancellationToken);
 

@@ -1,4 +1,3 @@
-using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Microsoft.Extensions.Logging;
@@ -25,14 +24,15 @@ internal sealed record OpenProjections(
     public IEnumerable<SideEffectWriter> Reactions => Projections.Select(p => p.Writer).OfType<SideEffectWriter>();
 
     /// <summary>Names the book whose events are written, before anything is.</summary>
-    /// <param name="book">Its id.</param>
-    /// <param name="former">What it has of a former book, whose reactions go on.</param>
-    public void Identify(Guid book, FormerPositions? former)
+    /// <param name="progress">The progress of its reactions.</param>
+    /// <param name="recorded">The reactions whose progress it keeps.</param>
+    public void Identify(BookProgress progress, IReadOnlyDictionary<string, ReactionStart> recorded)
     {
+        var book = progress.Storage.Id;
         Sink.Bind(book);
         foreach (var reaction in Reactions)
         {
-            reaction.Former = former;
+            reaction.InBook = recorded.ContainsKey(reaction.Projection.Name) ? progress : null;
             reaction.Identify(book);
         }
     }

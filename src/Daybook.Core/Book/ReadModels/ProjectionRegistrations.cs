@@ -38,6 +38,10 @@ internal sealed partial class ProjectionRegistrations
         // What the container makes of an interface is known only then.
         _all.Where(r => !r.Class.IsAbstract).Select(r => (r.IdOf(r.Class).Name, r.Class));
 
+    /// <inheritdoc cref="ReadModelPlan.Reactions"/>
+    internal Dictionary<string, ReactionStart> Starts =>
+        _all.Where(r => r.Start is not null).ToDictionary(r => r.IdOf(r.Class).Name, r => r.Start!.Value);
+
     internal void AddDocuments<[DynamicallyAccessedMembers(InjectedClass.Needed)] TProjection, TDocument>()
         where TProjection : class, IDocumentProjection<TDocument>
         where TDocument : class
@@ -77,16 +81,18 @@ internal sealed partial class ProjectionRegistrations
             (sink, parts) => new OpenProjection(ReactionOn<TReaction>(sink, parts, isScoped), null, null)
             {
                 Audience = AudienceOf(typeof(TReaction)) with { GetsForeignEvents = true },
-            }));
+            },
+            typeof(TReaction).GetCustomAttribute<ReactionAttribute>()?.Start));
 
     /// <summary>Adds side effects that no class of the application names.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is taken.</exception>
-    internal void AddSideEffects(ProjectionId id, Type kind, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffectWriter> open)
+    internal void AddSideEffects(
+        ProjectionId id, Type kind, ReactionStart start, Func<ProjectionId, ICheckpoints, ProjectionParts, SideEffectWriter> open)
     {
         if (_all.Any(r => r.Class == kind && string.Equals(r.IdOf(kind).Name, id.Name, StringComparison.OrdinalIgnoreCase)))
             throw new DaybookException(ErrorCode.InvalidArgument, $"{id.Label} was added twice; names must differ by more than case.");
         _all.Add(new Registration(kind, null, _ => id,
-            (sink, parts) => new OpenProjection(open(id, ProgressOf(id, sink), parts), null, null)));
+            (sink, parts) => new OpenProjection(open(id, ProgressOf(id, sink), parts), null, null), start));
     }
 
     /// <summary>Refuses what would mean two read models in one place.</summary>
@@ -133,5 +139,5 @@ internal sealed partial class ProjectionRegistrations
         where T : class => (T)new InjectedClass(typeof(T)).Make(services);
 
     private sealed record Registration(Type Class, Type? Document, Func<Type, ProjectionId> IdOf,
-        Func<IProjectionSink, ProjectionParts, OpenProjection> Open);
+        Func<IProjectionSink, ProjectionParts, OpenProjection> Open, ReactionStart? Start = null);
 }

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Log;
 using Daybook.Projections;
+using Daybook.Reactions;
 
 namespace Daybook;
 
@@ -9,8 +9,8 @@ namespace Daybook;
 /// sink is open.
 /// </summary>
 /// <param name="models">The projections and their sink.</param>
-/// <param name="storage">The store of the book.</param>
-internal sealed class ProjectionSet(ReadModels models, Opening<StoredBook> storage)
+/// <param name="progress">Keeps the progress of the reactions among them in the book.</param>
+internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
 {
     private readonly ConcurrentDictionary<PartitionId, Attachment> _attached = new();
 
@@ -44,7 +44,7 @@ internal sealed class ProjectionSet(ReadModels models, Opening<StoredBook> stora
         try
         {
             var opened = await models.Opening.OpenedAsync().ConfigureAwait(false);
-            opened.Identify(storage.Value!.Id, storage.Value.Former);
+            opened.Identify(progress, models.Reactions);
             if (_attached[attachment.Feed.Partition] == attachment)
                 await opened.Host.AttachAsync(attachment.Feed).ConfigureAwait(false);
         }

@@ -1,4 +1,5 @@
 using Daybook.Projections;
+using Daybook.Reactions;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -15,6 +16,9 @@ internal sealed record ReadModelPlan
     public required ProjectionOptions Options { get; init; }
 
     public required IReadOnlyCollection<Type> Documents { get; init; }
+
+    /// <summary>The reactions and outlets whose progress the book keeps, by name, and where each starts.</summary>
+    public required IReadOnlyDictionary<string, ReactionStart> Reactions { get; init; }
 
     /// <summary>Whether the commands of timers are sent.</summary>
     public bool SendsTimers { get; init; }
@@ -36,6 +40,9 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
 
     /// <inheritdoc cref="ReadModelPlan.Decoder"/>
     public IEventDecoder Decoder => plan.Decoder;
+
+    /// <inheritdoc cref="ReadModelPlan.Reactions"/>
+    public IReadOnlyDictionary<string, ReactionStart> Reactions => plan.Reactions;
 
     /// <summary>Builds them anew while they are read; null where nothing can, and while their store is not open.</summary>
     public ISupervisedSink? Builds => Opening.Value?.Sink as ISupervisedSink;

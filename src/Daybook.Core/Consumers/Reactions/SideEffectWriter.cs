@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -9,7 +8,7 @@ namespace Daybook.Reactions;
 
 /// <summary>
 /// Side effects in the shape of a projection, so that the runner of projections drives them: start, batches, retries, parking. What it
-/// writes to the sink is its progress only.
+/// writes, to the sink and to the book, is its progress only.
 /// </summary>
 internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, ICheckpoints checkpoints, Scheduler scheduler)
     : ISideEffectWriter
@@ -22,8 +21,8 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
 
     public ProjectionId Projection => id;
 
-    /// <summary>What the book has of a former one, where the reaction may have run before.</summary>
-    internal FormerPositions? Former { get; set; }
+    /// <summary>Keeps its progress in the book; null where only the sink has it.</summary>
+    internal BookProgress? InBook { get; set; }
 
     internal ILogger Logger { get; set; } = NullLogger.Instance;
 
@@ -57,14 +56,18 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
     public async ValueTask<JournalOffset> StartAsync(IEventFeed feed, CancellationToken cancellationToken)
     {
         var (partition, epoch, first) = (feed.Partition, feed.Epoch, start == ReactionStart.Now ? feed.TakenOverAt : default);
-        first = Former?.StartOf(id.Name, partition, feed.TakenOverAt) ?? first;
+        var recorder = InBook?.Of(id.Name, partition);
         try
         {
-            var next = await checkpoints.StartAsync(partition, epoch, first, cancellationToken).ConfigureAwait(false);
-            _progress[partition] = new Progress(epoch, next);
+            var checkpoint = recorder is null
+                ? await checkpoints.StartAsync(partition, epoch, first, cancellationToken).ConfigureAwait(false)
+                : await recorder.StartAsync(feed, start, checkpoints, cancellationToken).ConfigureAwait(false);
+            var progress = _progress[partition] = new Progress(epoch, checkpoint) { Recorder = recorder };
             await PrepareAsync(feed, cancellationToken).ConfigureAwait(false);
             Started(partition);
-            await ClaimAsync(feed, cancellationToken).ConfigureAwait(false);
+            var next = await ResumeAsync(feed, progress, cancellationToken).ConfigureAwait(false);
+            if (next <= feed.Head) // otherwise the runner disowns the checkpoint
+                recorder?.Advance(next);
             return next;
         }
         catch (Exception error) when (ProjectionFailures.Of(error) != FailureKind.Retry)
@@ -99,13 +102,26 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
     public ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
         ValueTask.CompletedTask;
 
-    public ValueTask FlushAsync(CancellationToken cancellationToken = default) => checkpoints.FlushAsync(cancellationToken);
+    public async ValueTask FlushAsync(CancellationToken cancellationToken = default)
+    {
+        await checkpoints.FlushAsync(cancellationToken).ConfigureAwait(false);
+        if (InBook is { } book)
+            await book.FlushAsync(cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Does what must be done on a partition before the book counts as open.</summary>
     protected virtual ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
     /// <summary>Claims the partition where the effects go, after the sink has accepted the epoch.</summary>
     protected virtual ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken) => ValueTask.CompletedTask;
+
+    /// <summary>Claims the partition where the effects go, and returns the offset to read from. That is before the checkpoint if effects
+    /// may have been lost.</summary>
+    protected virtual async ValueTask<JournalOffset> ResumeAsync(IEventFeed feed, Progress progress, CancellationToken cancellationToken)
+    {
+        await ClaimAsync(feed, cancellationToken).ConfigureAwait(false);
+        return progress.Next;
+    }
 
     /// <summary>Has the effects of the events from <see cref="Progress.Next"/> on.</summary>
     protected abstract ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken);
@@ -115,6 +131,7 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
     {
         await checkpoints.AdvanceAsync(batch.Partition, batch.Epoch, progress.Next, next, CancellationToken.None).ConfigureAwait(false);
         progress.Next = next;
+        progress.Recorder?.Advance(next);
     }
 
     private void Started(PartitionId partition)
@@ -129,5 +146,7 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
         internal Epoch Epoch => epoch;
 
         internal JournalOffset Next { get; set; } = next;
+
+        internal ProgressRecorder? Recorder { get; init; }
     }
 }

@@ -78,6 +78,10 @@ internal sealed record BookImage
     /// <summary>The records that a restore carries into the new book.</summary>
     public IEnumerable<CoordinationRecord> Carried() => Where(key => BookKeys.IsCarried(key, CopyKind.Backup));
 
+    /// <summary>The positions of the book that this one was re-partitioned from; null for most.</summary>
+    public FormerPositions? Former() =>
+        Where(key => key == BookKeys.Former).Select(record => FormerPositions.FromJson(record.Value.Span)).FirstOrDefault();
+
     private bool IsValid() => this is { Ends.Count: > 0, CutLedgers: not null, Records: not null } && Ends.All(end => end >= 0)
         && NumbersBelow(BookKeys.Offloaded).All(number => number >= 0)
         && NumbersBelow(BookKeys.Journals).All(number => number >= 0 && number < Ends.Count)

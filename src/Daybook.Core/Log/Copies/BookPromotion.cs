@@ -60,7 +60,7 @@ internal sealed class BookPromotion(StoredBook from, StoredBook to)
         await incoming.PassAsync(unused, cancellationToken).ConfigureAwait(false);
         if (await StoredBook.ReadPartitionsAsync(from.Coordinator, cancellationToken).ConfigureAwait(false) is { } partitions)
             await incoming.RecordAsync(partitions, cancellationToken).ConfigureAwait(false);
-        var carried = await BookKeys.ReadCarriedAsync(from.Coordinator, CopyKind.Promotion, cancellationToken).ConfigureAwait(false);
+        var carried = await from.ReadCarriedAsync(CopyKind.Promotion, cancellationToken).ConfigureAwait(false);
         await book.CarryAsync(carried, move: null, cancellationToken).ConfigureAwait(false);
         foreach (var (key, journal) in journals)
             await book.WriteManifestAsync(BookKeys.PartitionOf(key), journal, cancellationToken).ConfigureAwait(false);

@@ -34,14 +34,18 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
         var whole = new BookCut(image.Ends, image.Manifests(), new Dictionary<LedgerId, LedgerEnd>());
         var cut = await whole.UpToAsync(source, Position, Time, cancellationToken).ConfigureAwait(false);
         await checkLedgers(cut.Ledgers).ConfigureAwait(false);
+        var dropped = await whole.FirstTimeAfterAsync(cut, source, cancellationToken).ConfigureAwait(false);
+        var (records, former) = (ProgressCopies.Restore(image.Carried(), cut, dropped), image.Former());
         var incoming = await IncomingLedgers.OpenAsync(to.Ledgers, to.Coordinator, cancellationToken).ConfigureAwait(false);
         await _book.ClaimAsync(earlier: null, cancellationToken).ConfigureAwait(false);
         await CopyLedgersAsync(cut, incoming, cancellationToken).ConfigureAwait(false);
         await incoming.RecordAsync(cut.Ends.Count, cancellationToken).ConfigureAwait(false);
 
         var end = BookImage.PositionAt(id, cut.Ends);
-        var carried = LetterCopies.Restore(image.Carried(), cut.Ends, Time, keepsReplays: Position is null);
+        var carried = LetterCopies.Restore(records, cut.Ends, Time, keepsReplays: Position is null);
         await _book.CarryAsync(carried, subscription => Rewind(subscription, end), cancellationToken).ConfigureAwait(false);
+        if (former?.IsWithin(cut.Ends) is true) // otherwise a reader could pass offsets that other events get
+            await former.WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var (partition, journal) in cut.Journals)
         {
             var raised = journal with { Epoch = new Epoch(journal.Epoch.Value + NewBook.EpochGap) };

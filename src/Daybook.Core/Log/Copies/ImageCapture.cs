@@ -68,6 +68,9 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
         await CarryAsync(CopyKind.BeforeCut).ConfigureAwait(false);
         var (moment, cut) = await BookCut.TakeAsync(ends, before, cancellationToken).ConfigureAwait(false);
         await CarryAsync(CopyKind.AfterCut).ConfigureAwait(false);
+        await AddNewReactionsAsync(records, cancellationToken).ConfigureAwait(false);
+        if (await FormerPositions.ReadAsync(book.Coordinator, cancellationToken).ConfigureAwait(false) is { } former)
+            records[BookKeys.Former] = JsonElement.Parse(former.ToBytes());
         foreach (var (partition, journal) in cut.Journals)
         {
             await ForClosedAsync(journal, AddAsync, cancellationToken).ConfigureAwait(false);
@@ -82,8 +85,21 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
 
         async ValueTask CarryAsync(CopyKind kind)
         {
-            foreach (var record in await BookKeys.ReadCarriedAsync(book.Coordinator, kind, cancellationToken).ConfigureAwait(false))
+            foreach (var record in await book.ReadCarriedAsync(kind, cancellationToken).ConfigureAwait(false))
                 records[record.Key] = JsonElement.Parse(record.Value.Span);
+        }
+    }
+
+    /// <summary>A reaction that has started during the cut needs the events since its start, but its progress may be ahead of the
+    /// cut.</summary>
+    private async ValueTask AddNewReactionsAsync(Dictionary<string, JsonElement> records, CancellationToken cancellationToken)
+    {
+        foreach (var (reaction, partition) in await book.Progress.ListAsync(cancellationToken).ConfigureAwait(false))
+        {
+            var key = ProgressRecords.KeyOf(reaction, partition);
+            if (!records.ContainsKey(key)
+                && await book.Progress.ReadAsync(reaction, partition, cancellationToken).ConfigureAwait(false) is { } state)
+                records[key] = JsonElement.Parse(state.Before(DateTimeOffset.MinValue).ToBytes());
         }
     }
 

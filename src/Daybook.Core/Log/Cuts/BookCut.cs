@@ -68,4 +68,17 @@ internal sealed record BookCut(
         }
         return new BookCut(Array.ConvertAll(ends, end => end.Value), journals, cuts);
     }
+
+    /// <summary>When the first command was decided that this cut has and an earlier one lacks; null if there is none.</summary>
+    public async ValueTask<DateTimeOffset?> FirstTimeAfterAsync(BookCut earlier, ILedgerStore ledgers, CancellationToken cancellationToken)
+    {
+        var times = new List<DateTimeOffset?>();
+        foreach (var (partition, manifest) in Journals.Where(each => earlier.Ends[each.Key.Value] < Ends[each.Key.Value]))
+        {
+            var (from, end) = (new JournalOffset(earlier.Ends[partition.Value]), new JournalOffset(Ends[partition.Value]));
+            times.Add(await CutRecord.ReadAsync(new(ledgers, BookKeys.Manifest(partition), manifest), from, end, cancellationToken)
+                .Select(record => record.Time).FirstOrDefaultAsync(time => time is not null, cancellationToken).ConfigureAwait(false));
+        }
+        return times.Min();
+    }
 }

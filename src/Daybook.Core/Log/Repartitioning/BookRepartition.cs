@@ -9,7 +9,7 @@ namespace Daybook.Core.Log;
 /// </summary>
 /// <param name="options">The options of the new book, validated.</param>
 /// <param name="scheduler">Creates its id, and runs the pauses.</param>
-/// <param name="stop">Stops the partitions that this process owns, and returns the progress of the reactions.</param>
+/// <param name="stop">Stops the partitions that this process owns, and returns the checkpoints of reactions in the sink.</param>
 /// <param name="progress">Receives how many records were copied, and how many there are.</param>
 internal sealed class BookRepartition(
     DaybookOptions options, Scheduler scheduler, Func<Task<IReadOnlyList<ReactionProgress>>> stop, Action<long, long> progress)

@@ -1,5 +1,3 @@
-using Daybook.Reactions;
-
 namespace Daybook.Core.Log;
 
 /// <summary>Finds where subscriptions and reactions continue in a re-partitioned book. They may get some events again.</summary>
@@ -16,11 +14,11 @@ internal sealed class MovedConsumers(FormerPositions former, Guid book, Partitio
     }
 
     /// <summary>A reaction's offset in each new partition. It has nothing to repeat from a partition where it has not run.</summary>
-    public long[] StartOf(IEnumerable<ReactionProgress> reaction)
+    public long[] StartOf(IEnumerable<Position> reaction)
     {
         var places = new ReadPlace[former.Partitions];
         Array.Fill(places, new ReadPlace(new JournalOffset(long.MaxValue)));
-        foreach (var (partition, next) in reaction.Select(progress => progress.Next))
+        foreach (var (partition, next) in reaction)
             places[partition.Value] = new ReadPlace(next);
         return Array.ConvertAll(former.Find(new BookPosition(former.Book, places), book).Places.ToArray(), place => place.Next.Value);
     }

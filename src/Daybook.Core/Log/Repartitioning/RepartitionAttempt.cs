@@ -110,12 +110,13 @@ internal sealed class RepartitionAttempt(
         BookNaming naming, FormerPositions former, IReadOnlyList<ReactionProgress> reactions, CancellationToken cancellationToken)
     {
         var consumers = new MovedConsumers(former, _id, new PartitionMap(options.Partitions));
-        var starts = reactions.GroupBy(reaction => reaction.Name).ToDictionary(reaction => reaction.Key, consumers.StartOf);
         await Book.WriteAsync(BookKeys.Naming, NamingRecord.ToBytes(naming), cancellationToken).ConfigureAwait(false);
         await Book.WriteAsync(BookKeys.Partitions, new PartitionsRecord(options.Partitions).ToBytes(), cancellationToken)
             .ConfigureAwait(false);
-        await (former with { Reactions = starts }).WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
-        var carried = await BookKeys.ReadCarriedAsync(from.Coordinator, CopyKind.Repartition, cancellationToken).ConfigureAwait(false);
+        await former.WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
+        var source = from.Adopting(reactions, TimeProvider.System);
+        var found = await source.ReadCarriedAsync(CopyKind.Repartition, cancellationToken).ConfigureAwait(false);
+        var carried = ProgressCopies.Move(found, partitions, consumers);
         await Book.CarryAsync(LetterCopies.Move(carried, former, new PartitionMap(options.Partitions)), consumers.Move, cancellationToken)
             .ConfigureAwait(false);
     }

@@ -36,7 +36,8 @@ internal sealed record FormerPositions
     /// and then in every one of the present.</summary>
     public required IReadOnlyList<long[]> Marks { get; init; }
 
-    /// <summary>The offset in each present partition from which a reaction goes on, by its name.</summary>
+    /// <summary>The offset in each present partition from which a reaction continues, by its name. Only 0.1.0 wrote
+    /// them; later releases write <see cref="ProgressRecords"/>.</summary>
     public IReadOnlyDictionary<string, long[]> Reactions { get; init; } = new Dictionary<string, long[]>();
 
     /// <summary>Reads them; null for a book that was not made of another.</summary>
@@ -55,6 +56,14 @@ internal sealed record FormerPositions
         }
         return found.IsValid() ? found : throw Damaged();
     }
+
+    /// <summary>Reads what <see cref="ToBytes"/> has written.</summary>
+    public static FormerPositions FromJson(ReadOnlySpan<byte> json) =>
+        Parse(json) is var found && found.IsValid() ? found : throw Damaged();
+
+    /// <summary>Whether journals that end at these offsets have all records of the former book.</summary>
+    public bool IsWithin(IReadOnlyList<long> ends) =>
+        Marks[^1].Length == Partitions + ends.Count && ends.Index().All(end => end.Item >= Marks[^1][Partitions + end.Index]);
 
     /// <summary>Stores them in a new book: in one record, or in several if there are very many partitions or reactions.</summary>
     public async ValueTask WriteAsync(ICoordinator coordinator, CancellationToken cancellationToken)

@@ -30,6 +30,7 @@ internal static class BookKeys
     public const string ChainPages = "chains";
     public const string Shapes = "shapes";
     public const string Subscriptions = "subscriptions";
+    public const string Reactions = "reactions";
     public const string DeadLetters = "dead-letters";
     public const string Offloaded = "offloaded";
 
@@ -48,6 +49,7 @@ internal static class BookKeys
     private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
     [
         (Subscriptions, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
+        (Reactions, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
 
         // After the progress of reactions: a letter is written before the progress passes its event.
         (DeadLetters, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
@@ -56,8 +58,8 @@ internal static class BookKeys
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
         (Journals, true, CopyKind.Rebuilt),
         (ChainPages, true, CopyKind.Rebuilt),
-        (Former, true, CopyKind.Rebuilt), // by re-partitioning only
-        (Former, false, CopyKind.Rebuilt),
+        (Former, true, CopyKind.Promotion), // a backup has the parts as one record, and re-partitioning makes new ones
+        (Former, false, CopyKind.Promotion),
         (Partitions, false, CopyKind.Rebuilt),
     ];
 

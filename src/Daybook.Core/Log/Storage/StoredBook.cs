@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Ledgers;
+using Daybook.Reactions;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
@@ -30,6 +31,11 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
 
     /// <summary>What is disposed of with it.</summary>
     public OwnedParts Parts { get; init; } = new();
+
+    /// <summary>The progress of its reactions and outlets.</summary>
+    public ProgressRecords Progress => new(Coordinator);
+
+    private (IReadOnlyList<ReactionProgress> Reactions, DateTimeOffset Time)? SinkProgress { get; init; }
 
     /// <summary>Opens both stores and writes nothing. If that fails, neither stays open.</summary>
     public static async ValueTask<StoredBook> AttachAsync(
@@ -154,6 +160,30 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
     public ValueTask<CoordinationRecord> WriteSubscriptionAsync(
         string name, ReadOnlyMemory<byte> value, long? version, CancellationToken cancellationToken) =>
         Coordinator.PutAsync($"{BookKeys.Subscriptions}/{name}", value, version, cancellationToken);
+
+    /// <inheritdoc cref="ProgressRecords.RetireAsync"/>
+    public ValueTask RetireReactionAsync(string name, CancellationToken cancellationToken) =>
+        Progress.RetireAsync(ProgressRecords.WithPrefix(name), cancellationToken);
+
+    /// <summary>The same book, whose copies also get the checkpoints of reactions that were just read from its sink.</summary>
+    public StoredBook Adopting(IReadOnlyList<ReactionProgress> reactions, TimeProvider time) =>
+        this with { SinkProgress = (reactions, time.GetUtcNow()) };
+
+    /// <summary>Reads the records that a kind of copy carries.</summary>
+    public async ValueTask<List<CoordinationRecord>> ReadCarriedAsync(CopyKind kind, CancellationToken cancellationToken)
+    {
+        var records = await BookKeys.ReadCarriedAsync(Coordinator, kind, cancellationToken).ConfigureAwait(false);
+        return kind != CopyKind.AfterCut && SinkProgress is { } sink ? ProgressCopies.Adopt(records, sink.Reactions, sink.Time) : records;
+    }
+
+    /// <summary>The id of a book that was only attached; null if it has none, or has ended.</summary>
+    public async ValueTask<Guid?> ReadIdAsync(CancellationToken cancellationToken) =>
+        await Coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is { } record
+            && Guid.TryParse(record.Value.Span, out var id) ? id : null;
+
+    /// <summary>Whether only releases have opened it that keep the progress of reactions in the sink alone.</summary>
+    public async ValueTask<bool> PredatesProgressAsync(CancellationToken cancellationToken) =>
+        await Coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is null;
 
     /// <summary>The record of the plugins that all processes serve; null if there is none.</summary>
     public ValueTask<CoordinationRecord?> ReadPluginsAsync(CancellationToken cancellationToken) =>

@@ -189,6 +189,8 @@ internal sealed partial class PartitionHost(
         await using var journalEnd = journal.ConfigureAwait(false);
         taking?.AddEvent(new("journal taken"));
         await journal.CollectAsync(book.Storage.Unnamed, stopping).ConfigureAwait(false);
+        if (services.Arriving is { } arriving)
+            await arriving(id, journal.Epoch, journal.RecoveredNext, stopping).ConfigureAwait(false);
         var state = await standby.CompleteAsync(journal, stopping).ConfigureAwait(false);
         taking?.Stop(); // here, since the owner's work is no part of it
         var ended = new Promise<DaybookException>(services.Scheduler);
@@ -222,6 +224,8 @@ internal sealed partial class PartitionHost(
         if (stopping.IsCancellationRequested)
         {
             await CloseAsync(journal).ConfigureAwait(false);
+            if (services.Leaving is { } left)
+                await left(id).ConfigureAwait(false);
             return;
         }
         LastFailure = failure;

@@ -29,4 +29,11 @@ internal sealed record PartitionServices
     public required ITransport Transport { get; init; }
 
     public required ILoggerFactory Logging { get; init; }
+
+    /// <summary>Is awaited before a new owner accepts work, with its epoch and the end of its journal. If it fails, so does the
+    /// takeover.</summary>
+    public Func<PartitionId, Epoch, JournalOffset, CancellationToken, Task>? Arriving { get; init; }
+
+    /// <summary>Is awaited before an owner that leaves in order releases its lease. Never throws.</summary>
+    public Func<PartitionId, Task>? Leaving { get; init; }
 }

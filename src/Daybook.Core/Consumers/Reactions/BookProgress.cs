@@ -1,0 +1,128 @@
+using Daybook.Core.Log;
+using Daybook.Diagnostics;
+using Daybook.Projections;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Reactions;
+
+/// <summary>The progress of the reactions and outlets that run in this process, on its way into the book.</summary>
+internal sealed partial class BookProgress(Opening<StoredBook> storage, Scheduler scheduler, TimeProvider time, ILogger logger)
+    : IAsyncDisposable
+{
+    /// <summary>How long progress is collected before it is written.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long an owner that leaves waits for its last writes.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<PartitionId, Dictionary<string, ProgressRecorder>> _recorders = [];
+    private readonly CancellationTokenSource _closing = new();
+    private readonly ConditionLog _failures = new(time);
+
+    /// <summary>It is open whenever a partition is owned.</summary>
+    public StoredBook Storage => storage.Value!;
+
+    public DateTimeOffset Now => time.GetUtcNow();
+
+    public ProgressRecorder Of(string reaction, PartitionId partition)
+    {
+        lock (_lock)
+        {
+            if (!_recorders.TryGetValue(partition, out var recorders))
+                _recorders[partition] = recorders = [];
+            if (!recorders.TryGetValue(reaction, out var recorder))
+                recorders[reaction] = recorder = new ProgressRecorder(reaction, partition, this);
+            return recorder;
+        }
+    }
+
+    /// <summary>Records where new reactions start, before the owner of a partition accepts a command and whether or not their sink is
+    /// open.</summary>
+    public Task ArriveAsync(IReadOnlyDictionary<string, ReactionStart> reactions, PartitionId partition, Epoch epoch,
+        JournalOffset takenOverAt, CancellationToken cancellationToken) => Task.WhenAll(reactions.Select(async reaction =>
+    {
+        try
+        {
+            await Of(reaction.Key, partition).ClaimAsync(epoch, takenOverAt, reaction.Value, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NewerFormat or ErrorCode.StaleEpoch)
+        {
+            // The reaction reports it when it starts. Commands must not fail because of it.
+        }
+    }));
+
+    /// <summary>Writes the progress on a partition before its lease is released, so that the next owner repeats nothing. Never
+    /// throws.</summary>
+    public Task LeaveAsync(PartitionId partition) => FlushBrieflyAsync(Recorders(partition));
+
+    /// <summary>Writes all progress so far.</summary>
+    public Task FlushAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(Recorders(null).Select(recorder => recorder.FlushAsync(cancellationToken)));
+
+    /// <summary>Checks that no reaction that runs elsewhere, or nowhere, still needs the records of a partition before an offset.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one does.</exception>
+    public async ValueTask ExpectPassedAsync(
+        PartitionId partition, JournalOffset next, IReadOnlyList<ProjectionId> running, CancellationToken cancellationToken)
+    {
+        var all = await Storage.Progress.ListAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var (reaction, _) in all.Where(each => each.Partition == partition && running.All(id => id.Name != each.Reaction)))
+        {
+            if (await Storage.Progress.ReadAsync(reaction, partition, cancellationToken).ConfigureAwait(false) is { IsRetired: false } state
+                && state.Next < next)
+                throw new DaybookException(ErrorCode.InvalidArgument,
+                    $"{new ProjectionId(reaction, 1).Label} has not handled the events of partition {partition} from offset {state.Next} " +
+                    "on, and this program does not run it, so no events were deleted. Register it again, or retire it for good with " +
+                    "RetireReactionAsync or 'daybook reactions retire'.");
+        }
+    }
+
+    /// <summary>Waits until the next write is due.</summary>
+    /// <returns>False once the book is closed.</returns>
+    public async ValueTask<bool> PauseAsync()
+    {
+        await scheduler.DelayAsync(Interval, time, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !_closing.IsCancellationRequested;
+    }
+
+    /// <summary>Writes the progress of one reaction, or logs why it cannot.</summary>
+    public async Task TryFlushAsync(ProgressRecorder recorder)
+    {
+        try
+        {
+            await recorder.FlushAsync(_closing.Token).ConfigureAwait(false);
+            _failures.End(out _);
+        }
+        catch (Exception e) // a coordinator may throw anything
+        {
+            if (!_closing.IsCancellationRequested && _failures.Observe(out _))
+                LogNotRecorded(logger, e.Message);
+        }
+    }
+
+    /// <summary>Call it when the reactions have stopped, and the storage is still open.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await FlushBrieflyAsync(Recorders(null)).ConfigureAwait(false);
+        await scheduler.CancelAsync(_closing).ConfigureAwait(false);
+    }
+
+    private async Task FlushBrieflyAsync(List<ProgressRecorder> recorders) =>
+        await Task.WhenAll(recorders.Select(TryFlushAsync)).WaitAsync(s_patience, time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Those of one partition, or of all.</summary>
+    private List<ProgressRecorder> Recorders(PartitionId? partition)
+    {
+        lock (_lock)
+        {
+            return partition is { } one
+                ? [.. _recorders.GetValueOrDefault(one)?.Values.AsEnumerable() ?? []]
+                : [.. _recorders.Values.SelectMany(recorders => recorders.Values)];
+        }
+    }
+
+    [LoggerMessage(1303, LogLevel.Warning, "The progress of reactions could not be recorded in the book: {Reason}")]
+    private static partial void LogNotRecorded(ILogger logger, string reason);
+}

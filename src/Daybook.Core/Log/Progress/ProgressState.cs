@@ -1,0 +1,74 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Daybook.Coordination;
+
+namespace Daybook.Core.Log;
+
+/// <summary>What the coordinator keeps of a reaction or outlet on one partition. The layout is in docs/journal-format.md.</summary>
+internal sealed record ProgressState
+{
+    private const int NewestFormat = 1;
+
+    public int Format { get; init; } = NewestFormat;
+
+    /// <summary>The owner that wrote it last; 0 if a copy of the book did. No earlier owner may change it.</summary>
+    public required long Epoch { get; init; }
+
+    /// <summary>The points of a <see cref="ProgressHistory"/>, from the reaction's start to its latest progress.</summary>
+    public required IReadOnlyList<long[]> History { get; init; }
+
+    /// <summary>The last message that an outlet has published before <see cref="Next"/>; null if none is known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PublishedMessage? Published { get; init; }
+
+    /// <summary>Whether the sink was not asked yet. If it has a checkpoint, the reaction is older than this record and continues
+    /// there.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsTentative { get; init; }
+
+    /// <summary>Whether an operator has retired the reaction. The record stays, so that its checkpoint in the sink is not adopted
+    /// again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRetired { get; init; }
+
+    /// <summary>The offset of the first record that is not handled.</summary>
+    [JsonIgnore]
+    public JournalOffset Next => new(History[^1][ProgressHistory.Offset]);
+
+    public static ProgressState StartingAt(JournalOffset first, Epoch epoch, DateTimeOffset now) =>
+        new() { Epoch = epoch.Value, History = [ProgressHistory.Point(now, first)] };
+
+    /// <exception cref="DaybookException">The record is damaged, or of a later format.</exception>
+    public static ProgressState Parse(CoordinationRecord record) =>
+        VersionedRecord.Parse(record.Key, record.Value.Span, NewestFormat, ProgressStateJson.Default.ProgressState)
+            is { Format: NewestFormat, Epoch: >= 0, History.Count: > 0 } state && state.History.All(ProgressHistory.IsPoint)
+            ? state
+            : throw VersionedRecord.Damaged(record.Key, "It is not the progress of a reaction.");
+
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, ProgressStateJson.Default.ProgressState);
+
+    /// <summary>Moves on to an offset. Returns this instance if that is no progress, or if a later owner has written.</summary>
+    public ProgressState Advance(JournalOffset next, PublishedMessage? published, Epoch epoch, DateTimeOffset now) =>
+        next <= Next || epoch.Value < Epoch ? this : new()
+        {
+            Epoch = epoch.Value,
+            History = ProgressHistory.Thin([.. History, ProgressHistory.Point(now, next)]),
+            Published = published,
+        };
+
+    /// <summary>The progress that was recorded before a time, or the start if there is none.</summary>
+    public ProgressState Before(DateTimeOffset time) => this with { History = ProgressHistory.Before(History, time), Published = null };
+
+    /// <summary>Limits the progress to the records that a journal has.</summary>
+    public ProgressState Within(JournalOffset start, JournalOffset end) =>
+        this with { History = ProgressHistory.Within(History, start, end), Published = null };
+}
+
+/// <summary>A message that an outlet has published.</summary>
+/// <param name="Offset">The journal record of its event.</param>
+/// <param name="Id">Its id.</param>
+internal readonly record struct PublishedMessage(long Offset, Guid Id);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(ProgressState))]
+internal sealed partial class ProgressStateJson : JsonSerializerContext;
