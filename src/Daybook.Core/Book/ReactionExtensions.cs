@@ -23,6 +23,7 @@ public static class ReactionExtensions
         if (hosted.Runs(reaction))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{reaction.Label} is registered in this program. Remove it from the application before you retire it.");
+        await hosted.RecordProgressAsync(cancellationToken).ConfigureAwait(false); // a late write for a removed plugin would undo it
         await hosted.Storage.RetireReactionAsync(name, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -138,6 +138,12 @@ public sealed class CoordinationFuzzTests
     }
 
     [Fact]
+    public Task Progress_of_a_reaction() => RunAsync(
+        bytes => ProgressState.Parse(new CoordinationRecord("reactions/a.0", bytes, 0))
+            .Advance(new JournalOffset(9), null, new Epoch(9), default).Before(default).Within(default, new JournalOffset(5)),
+        """{"format":1,"epoch":7,"history":[[1,0],[9,4]],"published":{"offset":3,"id":"00112233-4455-6677-8899-aabbccddeeff"}}""");
+
+    [Fact]
     public Task Former_positions()
     {
         var former = new FormerPositions

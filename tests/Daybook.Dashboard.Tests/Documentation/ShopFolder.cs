@@ -13,7 +13,8 @@ internal static class ShopFolder
     public static async Task FillAsync(TemporaryFolder folder)
     {
         var clock = new SetClock();
-        await using (var book = await Orders.Register(new DaybookBuilder()).UseEmbedded(folder["data"]).OpenAsync(time: clock))
+        var builder = Orders.Register(new DaybookBuilder()).AddReaction<Thanks>().UseEmbedded(folder["data"]);
+        await using (var book = await builder.OpenAsync(time: clock))
         {
             await Orders.FillAsync(book);
             clock.Now = clock.Now.AddMinutes(20);
