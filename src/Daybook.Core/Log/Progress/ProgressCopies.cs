@@ -56,9 +56,10 @@ internal static class ProgressCopies
     {
         var points = reaction.SelectMany(each => each.State.History).OrderBy(point => point[ProgressHistory.Time]).ToList();
         var moved = (
-            from point in ProgressHistory.Thin(points)
-            let time = point[ProgressHistory.Time]
-            select (Time: time, Offsets: consumers.StartOf(reaction.Select(each => ProgressAt(each, time))))).ToList();
+            from point in ProgressHistory.Thin(points).Index()
+            let time = point.Item[ProgressHistory.Time]
+            let upTo = point.Index == 0 ? long.MinValue : time // the start, even if there was progress within the same second
+            select (Time: time, Offsets: consumers.StartOf(reaction.Select(each => ProgressAt(each, upTo))))).ToList();
         return moved[0].Offsets.Select((_, i) => RecordOf(
             ProgressRecords.KeyOf(reaction[0].Reaction, new PartitionId(i)),
             new ProgressState { Epoch = 0, History = [.. moved.Select(point => new[] { point.Time, point.Offsets[i] })] }));
