@@ -3,9 +3,9 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace Daybook.Hosting;
 
 /// <summary>
-/// Whether the book can serve: red while a partition is not owned here or makes no progress, while the read models are not open, and while
-/// a projection is stopped; yellow while one is parked (J9). The data name every partition and every projection that is not well, and
-/// the process that owns the book where that is known.
+/// Whether this node can serve commands: red while a partition is not owned here or makes no progress (J9). Projections and reactions do
+/// not count, since they would fail on every node alike. The data name every partition that is not well, and the process that owns the
+/// book where that is known.
 /// </summary>
 internal sealed class DaybookHealthCheck(IBookHost host) : BookHealthCheck(host)
 {
@@ -25,9 +25,10 @@ internal sealed class DaybookHealthCheck(IBookHost host) : BookHealthCheck(host)
             return HealthCheckResult.Unhealthy(
                 $"{sick.Count(s => s.Key != "owner")} of {partitions.Count} partitions are not owned here or make no " +
                 $"progress. {Reason(partitions)}", data: sick);
-        return book.ReadModelsError is { } error
-            ? HealthCheckResult.Unhealthy(error)
-            : ProjectionHealth.Check(partitions, book.Projections.Registered, book.Projections.Status);
+        // Calls are held back until the first attempt to open the read models has ended, whatever its result.
+        return book.IsOpening && book.ReadModelsError is { } opening
+            ? HealthCheckResult.Unhealthy(opening)
+            : HealthCheckResult.Healthy("This node serves commands.");
     }
 
     private static string? Reason(IReadOnlyList<PartitionStatus> partitions) => partitions.FirstOrDefault(p => p.Error is not null)?.Error;
@@ -39,18 +40,22 @@ internal sealed class DaybookProgressCheck(IBookHost host, ProgressWatch watch, 
 {
     protected override Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken)
     {
-        var stuck = watch.Look(book.Partitions, book.Projections.Status).Concat(ProgressWatch.Look(book)).ToDictionary();
+        var stuck = watch.Look(book.Partitions, book.Projections.Status).Concat(ProgressWatch.Look(book))
+            .Concat(ProjectionHealth.NotRunning(book)).ToDictionary();
         return stuck.Count == 0
             ? CheckDataAsync(book, cancellationToken)
             : Task.FromResult(HealthCheckResult.Unhealthy(ProgressWatch.Summary(stuck.Count),
-                data: ProgressWatch.FindingsOf(book).Concat(stuck).ToDictionary()));
+                data: stuck.Concat(FindingsOf(book)).DistinctBy(each => each.Key).ToDictionary()));
     }
 
-    /// <summary>Missing copies, missing keys and unique conflicts are only degraded: another process would serve no better.</summary>
+    private static Dictionary<string, object> FindingsOf(Book book) =>
+        ProgressWatch.FindingsOf(book).Concat(ProjectionHealth.Degraded(book)).ToDictionary();
+
+    /// <summary>Nothing is stuck, so missing copies and findings only degrade the check.</summary>
     private async Task<HealthCheckResult> CheckDataAsync(Book book, CancellationToken cancellationToken)
     {
         var copies = await copyWatch.CheckAsync(book, cancellationToken).ConfigureAwait(false);
-        if (ProgressWatch.FindingsOf(book) is not { Count: > 0 } found)
+        if (FindingsOf(book) is not { Count: > 0 } found)
             return copies;
         var problems = string.Join(" ", found.Select(each => $"The {each.Key} {each.Value}"));
         return HealthCheckResult.Degraded(copies.Status == HealthStatus.Healthy ? problems : $"{problems} {copies.Description}",

@@ -17,10 +17,10 @@ public static class DaybookHostingExtensions
     /// <remarks>
     /// The host starts whether or not the book can be owned here: while another process owns it, its folder is in use or a server is down,
     /// this process stands by and takes over by itself (<see cref="DaybookOptions.StandBy"/>). Health checks show that:
-    /// <c>daybook-live</c>, tagged <c>live</c>, is green for a standby too; <c>daybook</c>, tagged <c>ready</c>, is green only when every
-    /// partition is owned here and makes progress, and otherwise names the reason and, where it is known, the owner. A third,
-    /// <c>daybook-progress</c>, tagged <c>progress</c>, is for alerts: it is red while work is stuck, such as commands that wait while none
-    /// completes, or a projection that is parked or falls ever further behind.
+    /// <c>daybook-live</c>, tagged <c>live</c>, is green for a standby too; <c>daybook</c>, tagged <c>ready</c>, is green while this
+    /// node can serve commands, and otherwise names the reason and, where it is known, the owner. A third, <c>daybook-progress</c>, tagged
+    /// <c>progress</c>, is for alerts: it is red while work is stuck, such as commands that wait while none completes, or a projection or
+    /// reaction that is parked, keeps failing or falls ever further behind.
     /// </remarks>
     /// <param name="builder">The host's builder.</param>
     /// <param name="configure">Chooses the parts of the book.</param>

@@ -1,43 +1,54 @@
 using Daybook.Projections;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Daybook.Hosting;
 
 /// <summary>
-/// What the projections of a book mean for its health. Red while one is stopped, was never started, has been starting or retrying for too
-/// long, or is parked because its read model cannot be used. Yellow while one is parked at an event, retries, or lacks events that an
-/// operator skipped (invariant J9).
+/// What the <c>progress</c> check reports about projections and reactions, in addition to those that <see cref="ProgressWatch"/> finds
+/// stuck. Only partitions that are owned here count.
 /// </summary>
 internal static class ProjectionHealth
 {
-    internal static HealthCheckResult Check(IReadOnlyList<PartitionStatus> partitions, IReadOnlyList<ProjectionId> registered,
-        IReadOnlyList<ProjectionStatus> statuses)
+    /// <summary>Those that do not run at all, because their store is not open or they were never started.</summary>
+    public static Dictionary<string, object> NotRunning(Book book)
     {
-        var here = statuses.Where(s => partitions.Any(p => p.IsOwned && p.Partition == s.Partition)).ToList();
-        var red = here.Where(IsRed).ToDictionary(NameOf, s => (object)TextOf(s));
-        foreach (var (partition, projection) in
-            from p in partitions where p.IsOwned from r in registered
-                where !here.Exists(s => s.Partition == p.Partition && s.Projection == r) select (p.Partition, r))
-            red[$"{NameOf(projection)} on partition {partition}"] = "was never started";
-        if (red.Count > 0)
-            return HealthCheckResult.Unhealthy($"{red.Count} projections do not run.", data: red);
-        var yellow = here.Where(s => s.State is ProjectionState.Parked or ProjectionState.Retrying || s.Skipped > 0).ToDictionary(NameOf,
-            s => (object)TextOf(s));
-        return yellow.Count > 0
-            ? HealthCheckResult.Degraded($"{yellow.Count} projections are parked, retry or lack events.", data: yellow)
-            : HealthCheckResult.Healthy("All partitions are owned, all projections run.");
+        var owned = OwnedPartitions(book);
+        if (owned.Count > 0 && book.ReadModelsError is { } error)
+            return new() { ["read models"] = error };
+        var started = book.Projections.Status.Select(status => (status.Projection, status.Partition)).ToHashSet();
+        var missing = from projection in book.Projections.Registered
+                      from partition in owned
+                      where !started.Contains((projection, partition))
+                      select $"{NameOf(projection)} on partition {partition}";
+        return missing.Distinct().ToDictionary(name => name, _ => (object)"was never started");
     }
 
-    private static string NameOf(ProjectionId id) => id.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal)
-        ? $"reaction {id.Name[ProjectionId.ReactionPrefix.Length..]}"
-        : $"projection {id.Name}";
+    /// <summary>Those that run, but are retrying or have left events out.</summary>
+    public static Dictionary<string, object> Degraded(Book book)
+    {
+        var (owned, found) = (OwnedPartitions(book), new Dictionary<string, object>());
+        foreach (var status in book.Projections.Status.Where(status => owned.Contains(status.Partition)))
+        {
+            if (string.Join("; ", ProblemsOf(status)) is { Length: > 0 } problems)
+                found[NameOf(status)] = $"{problems}.";
+        }
+        return found;
+    }
 
-    private static bool IsRed(ProjectionStatus status) => (status.IsOverdue && !ProgressWatch.HasLateTimers(status))
-        || status is { State: ProjectionState.Stopped } or { State: ProjectionState.Parked, ParkedAt: null };
+    private static IEnumerable<string> ProblemsOf(ProjectionStatus status)
+    {
+        if (status.Error?.TrimEnd('.') is { } error)
+            yield return status.State == ProjectionState.Retrying ? $"is retrying: {error}" : $"reports: {error}";
+        if (status.Skipped > 0)
+            yield return $"lacks {status.Skipped} events that were skipped{(IsReaction(status.Projection) ? "" : " until it is rebuilt")}";
+    }
 
-    private static string TextOf(ProjectionStatus status) => status.State is ProjectionState.Running or ProjectionState.CatchingUp
-        ? $"lacks {status.Skipped} events that were skipped; rebuild it to have them"
-        : $"{status.State}: {status.Error ?? "nothing is known yet"}";
+    private static HashSet<PartitionId> OwnedPartitions(Book book) =>
+        [.. book.Partitions.Where(partition => partition.IsOwned).Select(partition => partition.Partition)];
+
+    private static bool IsReaction(ProjectionId id) => id.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
+
+    private static string NameOf(ProjectionId id) =>
+        IsReaction(id) ? $"reaction {id.Name[ProjectionId.ReactionPrefix.Length..]}" : $"projection {id.Name}";
 
     private static string NameOf(ProjectionStatus status) =>
         $"{NameOf(status.Projection)}{(status.IsCurrent ? "" : $" (build {status.Build}, not shown)")} on partition {status.Partition}";

@@ -45,12 +45,11 @@ public sealed class ProgressWatchTests
     }
 
     [Fact]
-    public void Timers_that_stay_late_fail_the_progress_check_but_keep_the_node_in_service()
+    public void Timers_that_stay_late_fail_the_progress_check()
     {
         var timers = new ProjectionId("reaction:timers", 1);
         var late = Behind(0) with { Projection = timers, State = ProjectionState.Retrying, Error = "no answer", IsOverdue = true };
         Assert.Equal("Retrying: no answer", Assert.Single(_watch.Look([s_owned], [late])).Value);
-        Assert.Equal(HealthStatus.Degraded, ProjectionHealth.Check([s_owned], [timers], [late]).Status);
     }
 
     [Fact]

@@ -117,7 +117,6 @@ public sealed class StandbyTests : IDisposable
     [Theory]
     [InlineData("ledgers")]
     [InlineData("coordinator")]
-    [InlineData("sink")]
     public async Task Host_starts_while_a_server_is_down_and_is_ready_when_it_is_up(string absent)
     {
         var down = new Outage();
@@ -130,6 +129,21 @@ public sealed class StandbyTests : IDisposable
         down.IsOver = true;
         await host.ReadyAsync();
         await host.Projections.WaitForAsync("jars", (await host.PutAsync("a", 1)).Position);
+    }
+
+    [Fact]
+    public async Task J9_host_is_ready_while_the_store_of_its_read_models_is_down_and_progress_names_the_reason()
+    {
+        var down = new Outage();
+        await using var host = await TestHost.StartAsync(book => On(book, down, "sink"));
+        await Wait.UntilAsync(async () => (await host.HealthAsync("ready")).Status == HealthStatus("Healthy"), "the host was ready");
+        var put = await host.PutAsync("a", 1);
+        var progress = await host.HealthAsync("progress");
+        Assert.Equal(HealthStatus("Unhealthy"), progress.Status);
+        Assert.Contains("no answer from 127.0.0.1", $"{progress.Data["read models"]}", StringComparison.Ordinal);
+        down.IsOver = true;
+        await host.Projections.WaitForAsync("jars", put.Position);
+        await Wait.UntilAsync(async () => (await host.HealthAsync("progress")).Status == HealthStatus("Healthy"), "all was well");
     }
 
     [Theory]

@@ -94,8 +94,12 @@ internal sealed class TestHost : IAsyncDisposable
         return Assert.Single(report.Entries).Value;
     }
 
-    public Task ReadyAsync() =>
-        Wait.UntilAsync(async () => (await HealthAsync("ready")).Status == HealthStatus.Healthy, "the host was ready");
+    /// <summary>Waits until the host serves commands and its projections have started.</summary>
+    public Task ReadyAsync() => Wait.UntilAsync(
+        async () => (await HealthAsync("ready")).Status == HealthStatus.Healthy && Status.ReadModelsError is null
+            && Projections.Status.Count(status => status.State != ProjectionState.Stopped)
+                >= Projections.Registered.Count * Status.Partitions.Count,
+        "the host was ready");
 
     public async Task<Outcome.Accepted> PutAsync(string jar, int amount) =>
         Assert.IsType<Outcome.Accepted>(await Book.SendAsync(new Put(jar, amount), new CommandId(Guid.NewGuid())));

@@ -13,6 +13,7 @@ public sealed record PartHealth(string Name, string Status, string? Description,
 /// <summary>
 /// <c>/health</c> and <c>/health/ready</c>: whether the bank accepts commands; 503 with the reason while it is a standby.
 /// <c>/health/live</c>: whether the process runs; 200 for a standby too.
+/// <c>/health/progress</c>: for alerts; 503 while work is stuck, such as a parked projection.
 /// </summary>
 internal static class HealthEndpoints
 {
@@ -21,6 +22,7 @@ internal static class HealthEndpoints
         app.MapHealthChecks("/health", Of("ready"));
         app.MapHealthChecks("/health/ready", Of("ready"));
         app.MapHealthChecks("/health/live", Of("live"));
+        app.MapHealthChecks("/health/progress", Of("progress"));
     }
 
     private static HealthCheckOptions Of(string tag) => new()

@@ -34,7 +34,7 @@ public sealed class DatabaseAwayTests(SharedPostgres postgres) : IDisposable
 
         Assert.Equal((ErrorCode.Unavailable, true), (status.Code, status.IsOverdue));
         Assert.Contains("could not be reached", status.Error, StringComparison.Ordinal);
-        Assert.Equal(HealthStatus.Unhealthy, health.Status);
+        Assert.Equal((HealthStatus.Unhealthy, HealthStatus.Healthy), (health.Status, (await book.HealthAsync("daybook")).Status));
         Assert.Equal((ErrorCode.Unavailable, true), (read.Code, read.IsTransient));
         proxy.AcceptConnections();
         await book.HeardAsync(position);
@@ -61,7 +61,7 @@ public sealed class DatabaseAwayTests(SharedPostgres postgres) : IDisposable
         {
             var poison = await book.SpeakAsync("a", "poison");
             await Assert.ThrowsAsync<DaybookException>(() => book.HeardAsync(poison));
-            Assert.Equal(HealthStatus.Degraded, (await book.HealthAsync()).Status);
+            Assert.Equal(HealthStatus.Unhealthy, (await book.HealthAsync()).Status);
             book.Projections.Skip("heard", poison);
             await book.HeardAsync(poison);
         }

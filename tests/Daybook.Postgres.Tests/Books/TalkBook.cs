@@ -39,8 +39,8 @@ internal sealed class TalkBook : IAsyncDisposable
 
     internal async Task HeardAsync(Position position) => await Projections.WaitForAsync("heard", position, Limit);
 
-    internal async Task<HealthReportEntry> HealthAsync() =>
-        (await _host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Limit)).Entries["daybook"];
+    internal async Task<HealthReportEntry> HealthAsync(string check = "daybook-progress") =>
+        (await _host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Limit)).Entries[check];
 
     public async ValueTask DisposeAsync()
     {

@@ -1,4 +1,3 @@
-using Daybook.Core.Features;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 
@@ -59,11 +58,6 @@ internal sealed class ProgressWatch(TimeProvider time)
 
     /// <summary>What the checks of keys and unique values have found. The book still works, but an operator should look.</summary>
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe();
-
-    /// <summary>Late timers fail the progress check only: one unreachable service must not take all nodes out of the load
-    /// balancer.</summary>
-    public static bool HasLateTimers(ProjectionStatus status) =>
-        status.Projection.Name == TimerWriter.Id.Name && status.State == ProjectionState.Retrying;
 
     private static void AddUnanswered(Dictionary<string, object> found, RemotePartitions remote)
     {

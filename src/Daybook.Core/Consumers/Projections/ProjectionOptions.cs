@@ -23,8 +23,8 @@ public sealed record ProjectionOptions
     /// about 45 s.</summary>
     public int AttemptsBeforeParking { get; init; } = 10;
 
-    /// <summary>How long a projection may be starting or retrying before it counts as overdue, and makes the health check red.
-    /// Default 30 s.</summary>
+    /// <summary>How long a projection may be starting or retrying before it counts as overdue, and fails the <c>progress</c> health
+    /// check. Default 30 s.</summary>
     public TimeSpan OverdueAfter { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How many dead letters a reaction may have; an event counts once for each 16 KiB. At the limit the reaction parks. From 1 to
