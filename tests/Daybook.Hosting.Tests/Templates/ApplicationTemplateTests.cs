@@ -28,6 +28,7 @@ public sealed class ApplicationTemplateTests
             using var client = new ApiClient(address);
             await Wait.UntilAsync(() => Health.IsGoodAsync(address), "the application was healthy");
             Assert.Equal(200, (await client.PostAsync("/daybook/commands/Add", """{"item":"nail","count":3}""")).Status);
+            Assert.Equal("Healthy", await client.Http.GetStringAsync("/health/progress"));
             Assert.Equal(401, (await client.GetAsync("/dashboard/")).Status);
             client.Http.DefaultRequestHeaders.Authorization = new("Bearer", token);
             Assert.Contains("<title>", await client.Http.GetStringAsync("/dashboard/"), StringComparison.Ordinal);

@@ -14,7 +14,7 @@ builder.UseOrleans(silo => silo
     .UseDaybookClustering(zooKeeper)
     .Configure<ClusterOptions>(options => options.ClusterId = options.ServiceId = "App.1")
     .Configure<EndpointOptions>(builder.Configuration.GetSection("Silo")));
-builder.AddDaybook(book => book.UseBookKeeper(zooKeeper).AddHandlersFrom<Item>().OnSilos());
+builder.AddDaybook(book => book.UseBookKeeper(zooKeeper).AddHandlersFrom<Item>().AddReaction<Notifications>().OnSilos());
 var app = builder.Build();
 
 // POST /daybook/commands/Add with an Idempotency-Key, GET /daybook/aggregates/item/nail
@@ -23,5 +23,8 @@ app.MapDaybook(configure: options => options.Expose<Add>().Expose<Item>());
 
 // http://localhost:5000/dashboard; outside Development it needs a policy, or a token in the setting Daybook:Dashboard:Token
 app.MapDaybookDashboard();
-app.MapHealthChecks("/health");
+
+// The first is for the load balancer. The second is for alerts: it shows failing reactions and dead letters.
+app.MapHealthChecks("/health", new() { Predicate = check => check.Tags.Contains("ready") });
+app.MapHealthChecks("/health/progress", new() { Predicate = check => check.Tags.Contains("progress") });
 await app.RunAsync();
