@@ -40,6 +40,8 @@ internal static class ProjectionHealth
             yield return status.State == ProjectionState.Retrying ? $"is retrying: {error}" : $"reports: {error}";
         if (status.Skipped > 0)
             yield return $"lacks {status.Skipped} events that were skipped{(IsReaction(status.Projection) ? "" : " until it is rebuilt")}";
+        if (status.DeadLetters > 0)
+            yield return $"has {status.DeadLetters} dead letters to replay or drop";
     }
 
     private static HashSet<PartitionId> OwnedPartitions(Book book) =>

@@ -41,6 +41,17 @@ public sealed class ReactionHealthTests
         await ExpectAsync(host, HealthStatus.Degraded, "lacks 1 events");
     }
 
+    [Fact]
+    public async Task J9_dead_letter_degrades_progress()
+    {
+        await using var host = await TestHost.StartAsync(book => book.UseMemory().AddReaction<PaymentsWithDeadLetters>());
+        await host.ReadyAsync();
+
+        await host.PutAsync("a", Declined);
+
+        await ExpectAsync(host, HealthStatus.Degraded, "has 1 dead letters");
+    }
+
     private static async Task ExpectAsync(TestHost host, HealthStatus progress, string reason)
     {
         await Wait.UntilAsync(
@@ -62,5 +73,18 @@ public sealed class ReactionHealthTests
             var status = ((PutIn)context.Event).Amount;
             throw new HttpRequestException($"status {status}", null, (HttpStatusCode)status);
         }
+    }
+
+    [Reaction("payments")]
+    private sealed class PaymentsWithDeadLetters : IReaction
+    {
+        private readonly Payments _payments = new();
+
+        public RetryPolicy Retry => new() { Then = GiveUp.DeadLetter };
+
+        public bool Concerns(ProjectedEvent projected) => _payments.Concerns(projected);
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
+            _payments.ReactAsync(context, cancellationToken);
     }
 }
