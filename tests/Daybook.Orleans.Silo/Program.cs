@@ -39,7 +39,7 @@ if (args.Length > 6)
     {
         book.UsePurses(zooKeeper, cluster).OnSilos();
         if (args[6] is not "")
-            book.UsePurseTotals(args[6]);
+            book.UsePurseTotals(args[6]).AddOrders();
         if (args.Length > 7)
             book.AddPlugins(args[7]);
         if (Environment.GetEnvironmentVariable(HaltingCoordinator.Setting) is not null)

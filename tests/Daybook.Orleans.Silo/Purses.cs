@@ -51,6 +51,10 @@ public static class PurseBook
     public static DaybookBuilder UsePurseTotals(this DaybookBuilder book, string postgres) =>
         book.UsePostgresProjections(postgres).AddProjection<PurseTotals, PurseTotal>();
 
+    /// <summary>Adds the timers, the reaction and the read model of orders.</summary>
+    public static DaybookBuilder AddOrders(this DaybookBuilder book) => book.AddTimers().AddReaction<Invoicing>()
+        .AddProjection<EventCounts, EventCount>().ConfigureProjections(options => options with { MaxRetryDelay = TimeSpan.FromSeconds(2) });
+
     private static ZooKeeperOptions ZooKeeper(string servers) => new(servers) { SessionTimeout = TimeSpan.FromSeconds(4) };
 }
 

@@ -33,6 +33,9 @@ internal sealed class SiloCluster : IAsyncDisposable
     /// <summary>The read model as the client has it.</summary>
     public IReadModel<PurseTotal> Totals => _client.Services.GetRequiredService<IReadModel<PurseTotal>>();
 
+    /// <summary>The read model of orders as the client has it.</summary>
+    public IReadModel<EventCount> Counts => _client.Services.GetRequiredService<IReadModel<EventCount>>();
+
     public static async Task<SiloCluster> StartAsync()
     {
         var cluster = new SiloCluster(await ZooKeeperEnsemble.StartAsync(size: Size), await PostgresServer.StartAsync());
@@ -90,7 +93,7 @@ internal sealed class SiloCluster : IAsyncDisposable
         {
             book.AddHandlersFrom<Purse>().Configure(options => options.RequestTimeout = TimeSpan.FromSeconds(30));
             if (postgres is not null)
-                book.UsePurseTotals(postgres);
+                book.UsePurseTotals(postgres).AddProjection<EventCounts, EventCount>();
         });
     }
 }
