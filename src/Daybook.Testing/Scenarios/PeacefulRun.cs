@@ -8,7 +8,19 @@ internal static class PeacefulRun
     public static async Task RunAsync(ScenarioScript script, bool checksValues = false)
     {
         var clock = new ScenarioClock();
-        await using var book = await script.NewBuilder().UseMemory().OpenAsync(time: clock);
+        await using var book = await script.NewBuilder().OpenAsync(time: clock);
+        try
+        {
+            await RunAsync(script, book, clock, checksValues);
+        }
+        catch (ScenarioException e) when (MissingUpcasts.Find(script, new BookProbe(book)) is { } missing)
+        {
+            throw new ScenarioException($"{e.Message.TrimEnd('\n')}\n{missing}", e.InnerException);
+        }
+    }
+
+    private static async Task RunAsync(ScenarioScript script, Book book, ScenarioClock clock, bool checksValues)
+    {
         var run = new ScenarioBook(script, book, clock);
         foreach (var step in script.Steps)
         {

@@ -1,38 +1,26 @@
 using System.Text;
 using Daybook.Projections;
-using Daybook.Projections.Memory;
-using Daybook.Testing.Time;
 
 namespace Daybook.Testing.Scenarios;
 
-/// <summary>Runs a scenario of a process, on a book of one partition.</summary>
+/// <summary>Runs a scenario of a process.</summary>
 internal sealed class ProcessRun
 {
-    private const int MostRounds = 1000;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
-    private readonly Book _book;
-    private readonly ManualTime _clock;
-    private readonly SentCommands _sent;
-    private readonly IProjectionSink _sink;
+    private readonly SteppedBook _book = new();
+    private readonly FailureCheck _failures;
     private string _step = "";
     private int _before;
     private int _commands;
+    private bool _expectsRetry;
 
-    private ProcessRun(Book book, ManualTime clock, SentCommands sent, IProjectionSink sink) =>
-        (_book, _clock, _sent, _sink) = (book, clock, sent, sink);
+    public ProcessRun() => _failures = new FailureCheck(_book);
 
-    public static async Task RunAsync(Action<DaybookBuilder> configure, IServiceProvider? services,
-        IEnumerable<Func<ProcessRun, Task>> steps)
-    {
-        var (sink, clock, sent) = (new MemoryProjections(), new ManualTime(), new SentCommands());
-        var builder = new DaybookBuilder().UseMemory().UseProjectionSink(_ => new(sink)).AddTimers();
-        configure(builder);
-        await using var book = await builder.AddBehavior<SentCommands>().Configure(o => o.Partitions = 1)
-            .OpenAsync(new Instances(services, sent), clock);
-        var run = new ProcessRun(book, clock, sent, sink);
-        foreach (var step in steps)
-            await step(run);
-    }
+    private DateTimeOffset Now => _book.Clock.GetUtcNow();
+
+    private IReadOnlyList<ProjectionStatus> Statuses => _book.Book.Projections.Status;
+
+    public Task RunAsync(Action<DaybookBuilder> configure, IServiceProvider? services, IEnumerable<Func<ProcessRun, Task>> steps) =>
+        _book.RunAsync(new DaybookBuilder(), builder => Register(builder, configure), services, () => RunAsync(steps));
 
     /// <param name="command">What is sent.</param>
     /// <param name="rejection">Why it should be rejected; null when it should be accepted.</param>
@@ -40,88 +28,83 @@ internal sealed class ProcessRun
     {
         Begin($"when {command.Command}");
         var id = new CommandId(new Guid(++_commands, 0, 0, [0, 0, 0, 0, 0, 0, 0xDA, 0x7E]));
-        _sent.Own.Add(id);
-        var outcome = await command.SendAsync(_book, id);
+        _book.Sent.Own.Add(id);
+        var sending = command.SendAsync(_book.Book, id).AsTask();
+        await _book.PatientlyAsync(sending);
+        var outcome = await sending;
         if (outcome is not Outcome.Accepted and not Outcome.Rejected || (outcome as Outcome.Rejected)?.Reason != rejection)
-            throw Wrong($"The command should have been {(rejection is null ? "accepted" : $"rejected as '{rejection}'")}, but the " +
-                $"outcome was {outcome}.");
-        await RestAsync();
+            throw new ScenarioException("The command should have been " +
+                $"{(rejection is null ? "accepted" : $"rejected as '{rejection}'")}, but the outcome was {outcome}.");
+        await _book.RestAsync();
     }
 
-    /// <summary>Lets time pass, from one timer to the next.</summary>
+    /// <summary>Lets time pass, from one timer or retry to the next.</summary>
     public async Task PassAsync(TimeSpan span)
     {
         Begin($"after {span}");
-        var until = _clock.GetUtcNow() + span;
-        while (await RestAsync() is { } next && next <= until)
-            _clock.Advance(next - _clock.GetUtcNow());
-        _clock.Advance(until - _clock.GetUtcNow());
-        await RestAsync();
+        for (var until = Now + span; Now < until; await _book.RestAsync())
+            _book.Clock.Advance(await UntilNextStopAsync() is { } next && next < until - Now ? next : until - Now);
     }
+
+    public Task CheckAsync(ExpectedFailures expected) => _failures.CheckAsync(expected, Statuses);
 
     public Task CheckSent(object[] commands)
     {
         string[] expected = [.. commands.Select(SentCommands.Line).Order(StringComparer.Ordinal)],
-            actual = [.. _sent.Lines.Skip(_before).Order(StringComparer.Ordinal)];
+            actual = [.. _book.Sent.Lines.Skip(_before).Order(StringComparer.Ordinal)];
         if (expected.SequenceEqual(actual))
             return Task.CompletedTask;
-        var text = new StringBuilder("The process did not send what was expected.\n");
+        var text = new StringBuilder($"The process did not send what was expected.{FailureCheck.Retries(Statuses)}\n");
         ScenarioReport.Compare(text, expected, actual);
-        throw Wrong(text.ToString());
+        throw new ScenarioException(text.ToString());
+    }
+
+    public Task CheckRetrying(string message)
+    {
+        _expectsRetry = Statuses.Any(status =>
+            status.State == ProjectionState.Retrying && status.Error?.Contains(message, StringComparison.Ordinal) == true);
+        return _expectsRetry ? Task.CompletedTask
+            : throw new ScenarioException($"A reaction should be retrying after '{message}', but none is.{FailureCheck.Retries(Statuses)}");
     }
 
     public async Task CheckAsync(StateExpectation state)
     {
-        if (await state.CheckAsync(_book) is { } wrong)
-            throw Wrong(wrong);
+        if (await state.CheckAsync(_book.Book) is { } wrong)
+            throw new ScenarioException(wrong + FailureCheck.Retries(Statuses));
     }
 
-    private void Begin(string step) => (_step, _before) = ($"{step}, at {_clock.GetUtcNow():u}", _sent.Lines.Count);
-
-    /// <summary>Waits until every event was handled and no timer is due.</summary>
-    /// <returns>When the next timer is due; null when none is pending.</returns>
-    private async Task<DateTimeOffset?> RestAsync()
+    private static void Register(DaybookBuilder builder, Action<DaybookBuilder> configure)
     {
-        for (var rounds = 0; rounds < MostRounds; rounds++)
-        {
-            var head = _book.Partitions[0].Head ?? default;
-            await HandledAsync(head);
-            var next = await BookProbe.NextTimerAsync(_sink);
-            if (next <= _clock.GetUtcNow())
-                await PatientlyAsync(new BookProbe(_book).WaitForRecordAsync(head));
-            else if (_book.Partitions[0].Head == head)
-                return next;
-        }
-        throw Wrong($"The process does not come to rest: its commands lead to further ones, {MostRounds} times by now.");
+        configure(builder);
+        if (!BookProbe.SendsTimers(builder))
+            builder.AddTimers();
     }
 
-    private async Task HandledAsync(JournalOffset head)
-    {
-        foreach (var projection in head.Value > 0 ? _book.Projections.Registered : [])
-        {
-            try
-            {
-                await PatientlyAsync(_book.Projections.WaitForAsync(projection.Name, new Position(default, head.Plus(-1))).AsTask());
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.PoisonEvent)
-            {
-                throw Wrong($"{projection.Label} was parked: {e.Message}{UserCode.LineOf(e)}", e);
-            }
-        }
-    }
-
-    private async Task PatientlyAsync(Task task)
+    private async Task RunAsync(IEnumerable<Func<ProcessRun, Task>> steps)
     {
         try
         {
-            await task.WaitAsync(s_patience, TimeProvider.System);
+            await _book.RestAsync();
+            foreach (var step in steps)
+                await step(this);
+            if (!_expectsRetry && Statuses.FirstOrDefault(SteppedBook.IsWaiting) is { } waiting)
+                throw new ScenarioException($"{waiting.Projection.Label} has not finished at the end of the scenario. Let time pass with " +
+                    $"After, or expect that with ThenRetrying.{FailureCheck.Retries(Statuses)}");
         }
-        catch (TimeoutException e)
+        catch (ScenarioException e)
         {
-            var errors = _book.Projections.Status.Select(status => status.Error).OfType<string>();
-            throw Wrong($"The process did not come to rest within {s_patience.TotalSeconds} s. {string.Join(' ', errors)}", e);
+            throw new ScenarioException($"{_step}\n{e.Message}", e.InnerException);
         }
     }
 
-    private ScenarioException Wrong(string what, Exception? cause = null) => new($"{_step}\n{what}", cause);
+    private void Begin(string step) => (_step, _before, _expectsRetry) = ($"{step}, at {Now:u}", _book.Sent.Lines.Count, false);
+
+    /// <summary>The engine sets many timers for its own upkeep. The clock stops at those only while something waits for one.</summary>
+    /// <returns>Null if nothing will happen.</returns>
+    private async Task<TimeSpan?> UntilNextStopAsync()
+    {
+        var timer = await BookProbe.NextTimerAsync(_book.Sink) - Now;
+        var isWaiting = timer <= TimeSpan.Zero || Statuses.Any(SteppedBook.IsWaiting);
+        return isWaiting ? _book.Clock.UntilNextTimer() : timer;
+    }
 }

@@ -17,13 +17,16 @@ public sealed class ProcessScenario
     private readonly Action<DaybookBuilder> _configure;
     private readonly IServiceProvider? _services;
     private readonly List<Func<ProcessRun, Task>> _steps = [];
+    private ExpectedFailures? _failures;
 
     private ProcessScenario(Action<DaybookBuilder> configure, IServiceProvider? services) =>
         (_configure, _services) = (configure, services);
 
     /// <summary>Tests what an application registers.</summary>
-    /// <param name="configure">Registers handlers, reactions and projections. Where they are kept is chosen by the scenario.</param>
-    /// <param name="services">Supplies the constructors of reactions and projections; null when they need nothing.</param>
+    /// <param name="configure">The application's registration. Its stores are replaced by memory and never opened. Outlets, tiers, silos,
+    /// and projections other than those of documents are left out.</param>
+    /// <param name="services">Supplies the constructors of reactions, projections, behaviors and preparations; may be null. The scenario
+    /// adds loggers, its clock as <see cref="TimeProvider"/>, and what a host injects from a book, such as read models.</param>
     public static ProcessScenario For(Action<DaybookBuilder> configure, IServiceProvider? services = null)
     {
         ArgumentNullException.ThrowIfNull(configure);
@@ -34,20 +37,20 @@ public sealed class ProcessScenario
     /// <param name="command">The command.</param>
     /// <param name="options">Its options; may be null.</param>
     public ProcessScenario When<TCommand>(TCommand command, CommandOptions? options = null)
-        where TCommand : notnull => Add(run => run.SendAsync(CommandStep.Of(command, options), rejection: null));
+        where TCommand : notnull => Act(run => run.SendAsync(CommandStep.Of(command, options), rejection: null));
 
     /// <summary>Sends a command that is rejected.</summary>
     /// <param name="command">The command.</param>
     /// <param name="reason">Why, for example <c>expired</c>.</param>
     public ProcessScenario WhenRejected<TCommand>(TCommand command, string reason)
-        where TCommand : notnull => Add(run => run.SendAsync(CommandStep.Of(command, null), reason));
+        where TCommand : notnull => Act(run => run.SendAsync(CommandStep.Of(command, null), reason));
 
-    /// <summary>Moves the clock on, from one timer to the next. It begins on 1 January 2026, 00:00 UTC.</summary>
+    /// <summary>Moves the clock on, from one timer or retry to the next. It begins on 1 January 2026, 00:00 UTC.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The span is negative.</exception>
     public ProcessScenario After(TimeSpan span)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero);
-        return Add(run => run.PassAsync(span));
+        return Act(run => run.PassAsync(span));
     }
 
     /// <summary>Expects that reactions and timers have sent these commands since the last step, in any order, and no others. Two are equal
@@ -65,9 +68,46 @@ public sealed class ProcessScenario
         [CallerArgumentExpression(nameof(holds))] string text = "")
         where TState : class => Add(run => run.CheckAsync(new StateExpectation<TState>(key, holds, text)));
 
+    /// <summary>Expects that a reaction waits to retry an event. A scenario that ends like that without this step fails.</summary>
+    /// <param name="message">The error message of the last attempt, or a part of it.</param>
+    public ProcessScenario ThenRetrying(string message)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        return Add(run => run.CheckRetrying(message));
+    }
+
+    /// <summary>Expects that the last step parks a reaction or projection. Otherwise that fails the scenario.</summary>
+    /// <param name="message">The expected error message, or a part of it.</param>
+    /// <exception cref="ScenarioException">There is no step yet.</exception>
+    public ProcessScenario ThenParked(string message)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        FailuresOfLastStep().Parked = message;
+        return this;
+    }
+
+    /// <summary>Expects that an event becomes a dead letter in the last step; call it once for each. One that is not expected fails the
+    /// scenario.</summary>
+    /// <inheritdoc cref="ThenParked"/>
+    public ProcessScenario ThenDeadLetter(string message)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        FailuresOfLastStep().DeadLetters.Add(message);
+        return this;
+    }
+
     /// <summary>Runs the scenario.</summary>
     /// <exception cref="ScenarioException">It ended otherwise; the message shows the step, or the line that failed.</exception>
-    public TaskAwaiter GetAwaiter() => ProcessRun.RunAsync(_configure, _services, _steps).GetAwaiter();
+    public TaskAwaiter GetAwaiter() => new ProcessRun().RunAsync(_configure, _services, _steps).GetAwaiter();
+
+    private ExpectedFailures FailuresOfLastStep() =>
+        _failures ?? throw new ScenarioException("Nothing can have failed yet. Begin with When or After.");
+
+    private ProcessScenario Act(Func<ProcessRun, Task> step)
+    {
+        var failures = _failures = new ExpectedFailures();
+        return Add(step).Add(run => run.CheckAsync(failures));
+    }
 
     private ProcessScenario Add(Func<ProcessRun, Task> step)
     {

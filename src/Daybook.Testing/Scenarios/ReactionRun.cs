@@ -2,85 +2,94 @@ using System.Reflection;
 using System.Text;
 using Daybook.Projections;
 using Daybook.Reactions;
+using Daybook.Scheduling;
 
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>Runs a scenario of a reaction.</summary>
-internal sealed class ReactionRun(IReaction reaction, Action<DaybookBuilder> configure, StreamHistory history)
+/// <param name="type">The class that it is registered as.</param>
+/// <param name="reaction">The reaction.</param>
+/// <param name="configure">Registers it, and the handlers of its commands.</param>
+/// <param name="history">The given events.</param>
+internal sealed class ReactionRun(Type type, IReaction reaction, Action<DaybookBuilder> configure, StreamHistory history)
 {
-    private const int MostRounds = 1000;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private const int MostUnlimitedAttempts = 100;
     private readonly string _name = ProjectionId.OfReaction(reaction.GetType()).Name;
 
     public List<object> Expected { get; } = [];
 
-    public string? Failure { get; set; }
+    public ExpectedFailures Failures { get; } = new();
+
+    public int? Attempts { get; set; }
 
     public bool DeliversTwice { get; set; }
 
-    public async Task RunAsync()
+    public Task RunAsync()
     {
-        var sent = new SentCommands();
-        var builder = BookProbe.BuilderWithIdleTimers().UseMemory();
+        var book = new SteppedBook();
+        book.Supply(type, reaction);
+        book.Clock.Advance(TimeProvider.System.GetUtcNow() - book.Clock.GetUtcNow()); // a reaction may look at the age of an event
+        return book.RunAsync(BookProbe.BuilderWithIdleTimers(), Register, null, () => RunAsync(book));
+    }
+
+    private void Register(DaybookBuilder builder)
+    {
         configure(builder);
-        history.Register(builder.AddBehavior<SentCommands>().Configure(o => o.Partitions = 1));
-        await using var book = await builder.OpenAsync(new Instances(null, reaction, sent));
-        await history.WriteAsync(book);
-        var parked = await RestAsync(book);
-        Parking.Check("The reaction", Failure, parked);
-        if (DeliversTwice && parked is null)
+        history.Register(builder);
+    }
+
+    private async Task RunAsync(SteppedBook book)
+    {
+        await history.WriteAsync(book.Book);
+        await FinishAsync(book);
+        var failures = new FailureCheck(book);
+        await failures.CheckAsync(Failures, [StatusOf(book)]);
+        if (Attempts is { } expected && book.Deliveries.MostAttempts is var actual && actual != expected)
+            throw new ScenarioException($"The reaction should have made {expected} attempts for an event, but it made {actual}.");
+        if (DeliversTwice && !failures.HasParked)
             await DeliverAgainAsync(book);
-        Check(sent.Lines);
+        Check(book.Sent.Lines);
     }
 
-    /// <summary>Waits until the reaction has seen every event, also those of the commands that it sends.</summary>
-    /// <returns>Why it was parked; null when it was not.</returns>
-    private async Task<DaybookException?> RestAsync(Book book)
+    /// <summary>Lets time pass until the reaction has handled or given up every event, including those of its own commands.</summary>
+    private async Task FinishAsync(SteppedBook book)
     {
-        var seen = default(JournalOffset);
-        for (var rounds = 0; HeadOf(book) is var head && head > seen; rounds++)
+        var began = TimeProvider.System.GetTimestamp();
+        var isUnlimited = reaction.Retry is { MaxAttempts: null, MaxDuration: null };
+        await book.RestAsync();
+        while (SteppedBook.IsWaiting(StatusOf(book)))
         {
-            if (rounds == MostRounds)
-                throw new ScenarioException(
-                    $"The reaction does not come to rest: the commands that it sends lead to further ones, {MostRounds} times by now.");
-            try
-            {
-                await book.Projections.WaitForAsync(_name, new Position(default, head.Plus(-1))).AsTask().WaitAsync(s_patience,
-                    TimeProvider.System);
-            }
-            catch (TimeoutException e)
-            {
-                throw new ScenarioException(
-                    $"The reaction did not get through within {s_patience.TotalSeconds} s: {book.Projections.Status[0].Error}", e);
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.PoisonEvent)
-            {
-                return e;
-            }
-            seen = head;
+            if (isUnlimited && book.Deliveries.MostAttempts >= MostUnlimitedAttempts)
+                throw new ScenarioException($"The reaction still fails after {MostUnlimitedAttempts} attempts, and its RetryPolicy has " +
+                    $"no limit: {StatusOf(book).Error}");
+            book.ThrowIfLate(began);
+            book.Clock.Advance(book.Clock.UntilNextTimer() ?? TimeSpan.Zero);
+            await book.RestAsync();
         }
-        return null;
     }
 
-    private async Task DeliverAgainAsync(Book book)
+    private ProjectionStatus StatusOf(SteppedBook book) => book.Book.Projections.Status.First(status => status.Projection.Name == _name);
+
+    /// <summary>Repeats the attempts that have succeeded.</summary>
+    private async Task DeliverAgainAsync(SteppedBook book)
     {
-        var (name, head) = (reaction.GetType().GetCustomAttribute<ReactionAttribute>()!.Name, HeadOf(book));
-        var probe = new BookProbe(book);
-        await foreach (var recorded in probe.ReadAllFor(reaction.GetType()))
+        var name = reaction.GetType().GetCustomAttribute<ReactionAttribute>()!.Name;
+        var probe = new BookProbe(book.Book);
+        var events = await probe.ReadAllFor(reaction.GetType()).ToListAsync();
+        foreach (var recorded in events)
         {
-            if (recorded.Position.Offset >= head)
-                break; // that one follows from this delivery
-            if (await probe.Catalog.DecodeAsync(recorded, CancellationToken.None) is not { } body)
+            var id = IdempotencyId.Of(name, recorded);
+            if (book.Deliveries.SuccessfulAttempt(id) is not { } attempt
+                || await probe.Catalog.DecodeAsync(recorded, CancellationToken.None) is not { } body)
                 continue;
-            var projected = new ProjectedEvent(body, recorded);
-            if (reaction.Concerns(projected))
-                await reaction.ReactAsync(new ReactionContext(projected, IdempotencyId.Of(name, recorded), book), CancellationToken.None);
+            await Scheduler.ThreadPool.YieldAsync(); // the reaction may block
+            await reaction.ReactAsync(new(new ProjectedEvent(body, recorded), id, book.Book) { Attempt = attempt }, CancellationToken.None);
         }
     }
 
-    private void Check(IReadOnlyList<string> actual)
+    private void Check(IReadOnlyList<string> sent)
     {
-        string[] expected = [.. Expected.Select(SentCommands.Line)];
+        string[] expected = InOrder(Expected.Select(SentCommands.Line)), actual = InOrder(sent);
         if (expected.SequenceEqual(actual))
             return;
         var text = new StringBuilder("The reaction did not send what was expected.\n");
@@ -88,5 +97,6 @@ internal sealed class ReactionRun(IReaction reaction, Action<DaybookBuilder> con
         throw new ScenarioException(text.ToString());
     }
 
-    private static JournalOffset HeadOf(Book book) => book.Partitions[0].Head ?? default;
+    /// <summary>A reaction that handles several streams at once sends their commands in any order.</summary>
+    private string[] InOrder(IEnumerable<string> lines) => [.. reaction.Concurrency > 1 ? lines.Order(StringComparer.Ordinal) : lines];
 }

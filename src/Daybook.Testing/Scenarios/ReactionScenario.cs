@@ -6,7 +6,8 @@ namespace Daybook.Testing.Scenarios;
 /// <summary>
 /// Given events, then commands: a test of a reaction on the wiring of production. The events are written to a book in memory, and its
 /// runner delivers them to the reaction; the commands that it sends are decided by their handlers. Await the last step to run it. Other
-/// effects are for the test to look at afterwards.
+/// effects are for the test to look at afterwards. A failed attempt is retried as the reaction's <see cref="RetryPolicy"/> says, on the
+/// scenario's clock, so its delays take no real time.
 /// <code>
 /// await ReactionScenario.For(new Welcome(), book => book.AddHandlersFrom&lt;Deposit&gt;())
 ///     .Given("account/alice", new Opened("EUR"))
@@ -18,7 +19,8 @@ public sealed class ReactionScenario
     private readonly StreamHistory _history = new();
     private readonly ReactionRun _run;
 
-    private ReactionScenario(IReaction reaction, Action<DaybookBuilder> configure) => _run = new ReactionRun(reaction, configure, _history);
+    private ReactionScenario(Type type, IReaction reaction, Action<DaybookBuilder> configure) =>
+        _run = new ReactionRun(type, reaction, configure, _history);
 
     /// <summary>Tests a reaction.</summary>
     /// <param name="reaction">The reaction.</param>
@@ -27,7 +29,7 @@ public sealed class ReactionScenario
         where TReaction : class, IReaction
     {
         ArgumentNullException.ThrowIfNull(reaction);
-        return new(reaction, book =>
+        return new(typeof(TReaction), reaction, book =>
         {
             configure?.Invoke(book);
             book.AddReaction<TReaction>();
@@ -54,7 +56,8 @@ public sealed class ReactionScenario
         return this;
     }
 
-    /// <summary>Expects these commands, in this order, and no others. Two are equal if they are written as the same JSON.</summary>
+    /// <summary>Expects these commands, in this order, and no others. Two are equal if they are written as the same JSON. The order
+    /// does not count for a reaction with a <see cref="IReaction.Concurrency"/> above 1.</summary>
     public ReactionScenario ThenSent(params object[] commands)
     {
         _run.Expected.AddRange(commands);
@@ -68,7 +71,25 @@ public sealed class ReactionScenario
     /// <param name="message">The expected error message, or a part of it.</param>
     public ReactionScenario ThenParked(string message)
     {
-        _run.Failure = message;
+        _run.Failures.Parked = message;
+        return this;
+    }
+
+    /// <summary>Expects that an event becomes a dead letter; call it once for each. One that is not expected fails the scenario.</summary>
+    /// <param name="message">The expected error message, or a part of it.</param>
+    public ReactionScenario ThenDeadLetter(string message)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        _run.Failures.DeadLetters.Add(message);
+        return this;
+    }
+
+    /// <summary>Expects this many attempts, including the first, for the event that needs most.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The number is negative.</exception>
+    public ReactionScenario ThenAttempts(int attempts)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(attempts);
+        _run.Attempts = attempts;
         return this;
     }
 

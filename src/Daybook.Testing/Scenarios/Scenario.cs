@@ -26,7 +26,8 @@ public sealed partial class Scenario
     internal Scenario(ScenarioScript script) => (_configure, _before, _now) = (script.Configure, script.Steps, script.Last.Time);
 
     /// <summary>Takes all handlers of the assembly that <typeparamref name="T"/> is in,
-    /// as <see cref="DaybookBuilder.AddHandlersFrom{T}"/> does.</summary>
+    /// as <see cref="DaybookBuilder.AddHandlersFrom{T}"/> does. Upcasts are part of the registration, so a scenario with old events
+    /// needs <see cref="For(Action{DaybookBuilder})"/>.</summary>
     public static Scenario For<T>() => new(book => book.AddHandlersFrom<T>());
 
     /// <summary>Takes the handlers of one class, as <see cref="DaybookBuilder.AddHandlers"/> does.</summary>

@@ -13,7 +13,7 @@ internal sealed class ScenarioScript(Action<DaybookBuilder> configure, IReadOnly
     {
         var builder = BookProbe.BuilderWithIdleTimers();
         configure(builder);
-        return builder;
+        return BookProbe.Isolate(builder);
     }
 
     /// <summary>Every stream that the scenario names.</summary>

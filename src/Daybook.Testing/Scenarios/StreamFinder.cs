@@ -16,13 +16,17 @@ internal static class StreamFinder
         if (named.State is not null)
             return book.Catalog.Aggregate(named.State).StreamOf(key);
         var knowing = book.Catalog.Aggregates.Where(aggregate =>
-            named.Events.All(e => e is ScheduledCommand or CancelledCommand || aggregate.Handles(e.GetType()))).ToArray();
+            named.Events.All(e => e is ScheduledCommand or CancelledCommand || Handles(book, aggregate, e))).ToArray();
         if (knowing.Length > 1
             && knowing.Where(aggregate => named.Events.All(e => book.TagsOf(e).Contains(aggregate.StreamOf(key))))
                 .ToArray() is [var tagged])
             return tagged.StreamOf(key);
         return knowing is [var only] ? only.StreamOf(key) : throw Unclear(named, knowing);
     }
+
+    /// <summary>Whether an aggregate has a method for an event, or for what it is upcast to.</summary>
+    public static bool Handles(BookProbe book, AggregateInfo aggregate, object @event) =>
+        aggregate.Handles(@event.GetType()) || aggregate.Handles(book.Upcast(@event).GetType());
 
     /// <summary>The events with each stream that they are in.</summary>
     public static IEnumerable<(StreamId Stream, object Event)> Place(BookProbe book, KeyedEvents named)

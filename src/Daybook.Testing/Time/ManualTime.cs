@@ -52,7 +52,8 @@ public sealed class ManualTime : TimeProvider
             _now = end > _now ? end : _now;
     }
 
-    private TimeSpan? UntilNextTimer()
+    /// <returns>Null if no timer is set.</returns>
+    internal TimeSpan? UntilNextTimer()
     {
         lock (_lock)
             return _timers.Count > 0 ? _timers.Min(t => t.Due) - _now : null;

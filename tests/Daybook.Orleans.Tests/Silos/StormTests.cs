@@ -28,8 +28,8 @@ public sealed class StormTests(ITestOutputHelper output)
         await orders.PlaceBatchAsync(remindAfter: TimeSpan.FromSeconds(2)); // pending when the first faults come
         var start = Stopwatch.GetTimestamp();
         using var over = new CancellationTokenSource();
-        var working = Task.WhenAll(
-            payments.MakeAsync(clients: 200, over.Token), lists.UseAsync(clients: 8, over.Token), orders.PlaceAsync(clients: 4, over.Token));
+        var working = Task.WhenAll(payments.MakeAsync(clients: 200, over.Token), lists.UseAsync(clients: 8, over.Token),
+            orders.PlaceAsync(clients: 4, over.Token));
 
         await storm.RageAsync(Math.Max(1, transactions / TransactionsPerFault), async part =>
         {

@@ -94,7 +94,8 @@ public sealed partial class DaybookBuilder
         return new ReadModelPlan
         {
             Sink = _sink ?? (_ => new(new MemoryProjections(json))),
-            Projections = (sink, time) => [.. projections.Open(sink, new ProjectionParts(services, scheduler, time))],
+            Projections = (sink, time) =>
+                [.. projections.Open(sink, new ProjectionParts(services, scheduler, time) { WrapReaction = Setup.WrapReaction })],
             Options = _projectionOptions,
             Documents = projections.Documents,
             Reactions = projections.Starts,

@@ -3,6 +3,10 @@ using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Serialization;
 using Daybook.Projections;
+using Daybook.Projections.Memory;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook;
 
@@ -13,6 +17,32 @@ internal sealed class BookProbe(Book book)
 
     /// <summary>A builder for a book whose handlers may set timers, which never fire.</summary>
     public static DaybookBuilder BuilderWithIdleTimers() => new DaybookBuilder { SendsScheduled = false }.AddTimers();
+
+    public static bool SendsTimers(DaybookBuilder builder) => builder.Projections.SendsTimers;
+
+    /// <summary>Replaces the stores of an application's registration by memory, and removes what cannot work without a server.</summary>
+    public static DaybookBuilder Isolate(DaybookBuilder builder)
+    {
+        builder.Setup.LeaveOutServers();
+        builder.Projections.RemoveExternal();
+        return builder.Register(model => model.Feature<PersonalDataFeature>().Keys = null).UseMemory()
+            .UseProjectionSink(_ => new(new MemoryProjections(builder.DocumentJson)));
+    }
+
+    /// <summary>Registers what a host injects from a book, as instances and factories.</summary>
+    /// <param name="builder">The book.</param>
+    /// <param name="registered">Receives the services.</param>
+    /// <param name="services">Resolves them, and those of the application.</param>
+    /// <param name="time">The clock.</param>
+    /// <returns>Opens and closes the book.</returns>
+    public static BookHost AddHost(DaybookBuilder builder, IServiceCollection registered, IServiceProvider services, TimeProvider time)
+    {
+        builder.Options.StandBy = false;
+        builder.Setup.RegisterBook(registered, null, _ => NullLogger.Instance);
+        BookHost host = new LocalBookHost(builder, services, time, NullLoggerFactory.Instance, NullLogger.Instance);
+        registered.AddSingleton(host).AddSingleton(time).AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance);
+        return host;
+    }
 
     /// <summary>Makes the book decide every command and fold every event twice, and fail commands whose two results differ.</summary>
     public static DaybookBuilder CheckDeterminism(DaybookBuilder builder) =>
@@ -37,6 +67,9 @@ internal sealed class BookProbe(Book book)
             return key.StartsWith(queue, StringComparison.Ordinal) ? timer.At : null;
         return null;
     }
+
+    /// <summary>An event as states get it.</summary>
+    public object Upcast(object @event) => book.Model.Codec.Upcast(@event);
 
     /// <summary>Serializes a command as for another process.</summary>
     /// <exception cref="Exception">It does not survive a round trip.</exception>
@@ -69,8 +102,4 @@ internal sealed class BookProbe(Book book)
     /// <summary>The body of an event as it was before its personal data was encrypted.</summary>
     public ValueTask<ReadOnlyMemory<byte>> RevealAsync(RecordedEvent recorded) =>
         book.Model.Codec.Personal.RevealAsync(recorded, CancellationToken.None);
-
-    /// <summary>Waits until the journal of the first partition has a record at an offset.</summary>
-    public Task WaitForRecordAsync(JournalOffset offset) =>
-        book.Client.Partitions.ReadFeedAsync(default, offset, 1, CancellationToken.None).AsTask();
 }

@@ -40,6 +40,9 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <summary>Configures the book of a <see cref="WarmUp"/> to keep its data in a folder; null to keep it in memory.</summary>
     public Action<DaybookBuilder, string>? WarmUpStore { get; set; }
 
+    /// <summary>Lets a scenario observe the reactions; null outside of one.</summary>
+    public Func<IReaction, IReaction>? WrapReaction { get; set; }
+
     /// <summary>Describes what the application has registered. Nothing can be registered afterwards.</summary>
     /// <exception cref="DaybookException">An option or registration is wrong; the message names it.</exception>
     public BookCatalog BuildCatalog() => BookCatalog.Of(builder.BuildModel());
@@ -58,6 +61,14 @@ internal sealed class BookSetup(DaybookBuilder builder)
         token => DaybookBuilder.Chosen(builder.Coordinator, "coordinator")(token), cancellationToken);
 
     public void UseTiers(TierFactory tiers) => Tiers = tiers;
+
+    /// <summary>Undoes tiers and the joining of a cluster, with the services that those add.</summary>
+    public void LeaveOutServers()
+    {
+        Tiers = null;
+        UseSeams(static _ => new());
+        _services.Clear();
+    }
 
     /// <summary>Has a cluster decide which partitions this process owns. Both functions get the services of the host, if any.</summary>
     public void JoinCluster(Func<IServiceProvider?, IPartitionNetwork> network, Func<IServiceProvider?, ICachePeers> peers) =>

@@ -13,7 +13,11 @@ namespace Daybook;
 /// <param name="Services">Supplies what their constructors need; null when there is no container.</param>
 /// <param name="Scheduler">The book's.</param>
 /// <param name="Time">The clock of the book.</param>
-internal sealed record ProjectionParts(IServiceProvider? Services, Scheduler Scheduler, TimeProvider Time);
+internal sealed record ProjectionParts(IServiceProvider? Services, Scheduler Scheduler, TimeProvider Time)
+{
+    /// <inheritdoc cref="BookSetup.WrapReaction"/>
+    public Func<IReaction, IReaction>? WrapReaction { get; init; }
+}
 
 /// <summary>The projections and reactions that were added to a book: checked before anything is opened, made when the sink is.</summary>
 internal sealed partial class ProjectionRegistrations
@@ -95,6 +99,13 @@ internal sealed partial class ProjectionRegistrations
             (sink, parts) => new OpenProjection(open(id, ProgressOf(id, sink), parts), null, null), start));
     }
 
+    /// <summary>Removes outlets and the projections that need a particular sink. Documents, reactions and timers stay.</summary>
+    internal void RemoveExternal()
+    {
+        var classes = Classes;
+        _all.RemoveAll(r => classes.Contains(r.Class) && r.Document is null && !r.Class.IsAssignableTo(typeof(IReaction)));
+    }
+
     /// <summary>Refuses what would mean two read models in one place.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names both classes.</exception>
     internal void Check()
@@ -126,6 +137,7 @@ internal sealed partial class ProjectionRegistrations
         var start = typeof(TReaction).GetCustomAttribute<ReactionAttribute>()!.Start;
         IReaction reaction = isScoped ? new ScopedReaction(new InjectedClass(typeof(TReaction)), parts.Services)
             : Make<TReaction>(parts.Services);
+        reaction = parts.WrapReaction?.Invoke(reaction) ?? reaction;
         return new ReactionWriter(id, reaction, start, ProgressOf(id, sink), parts.Time, parts.Scheduler);
     }
 

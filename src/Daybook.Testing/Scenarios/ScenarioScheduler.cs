@@ -1,0 +1,69 @@
+using Daybook.Scheduling;
+
+namespace Daybook.Testing.Scenarios;
+
+/// <summary>
+/// Runs the work of a book one item at a time, so that a scenario knows when nothing is left to do until the clock moves. Unlike a
+/// simulation it lets the application's code leave the scheduler, as long as that call is tracked.
+/// </summary>
+internal sealed class ScenarioScheduler : Scheduler, IThreadPoolWorkItem
+{
+    private readonly Lock _lock = new();
+    private readonly Queue<IThreadPoolWorkItem> _ready = [];
+    private Promise<bool>? _idle;
+    private bool _isRunning;
+    private int _calls;
+    private int _seed;
+
+    public override void Queue(IThreadPoolWorkItem work, bool preferLocal = false)
+    {
+        lock (_lock)
+        {
+            _ready.Enqueue(work);
+            if (_isRunning)
+                return;
+            _isRunning = true;
+        }
+        ThreadPool.Queue(this);
+    }
+
+    public override Random NewRandom() => new(Interlocked.Increment(ref _seed));
+
+    /// <summary>Waits until no work is queued and no tracked call is running. Call it from work of this scheduler.</summary>
+    public Task IdleAsync()
+    {
+        lock (_lock)
+            return (_idle = new Promise<bool>(this)).Task;
+    }
+
+    /// <summary>Keeps the scheduler from being idle until a call has ended, and then continues on it. Never throws.</summary>
+    public async Task TrackAsync(Task call)
+    {
+        lock (_lock)
+            _calls++;
+        await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await YieldAsync();
+        lock (_lock)
+            _calls--;
+    }
+
+    void IThreadPoolWorkItem.Execute()
+    {
+        while (Next() is { } work)
+            work.Execute();
+    }
+
+    private IThreadPoolWorkItem? Next()
+    {
+        lock (_lock)
+        {
+            if (_ready.Count == 0 && _calls == 0)
+            {
+                _idle?.TrySetResult(true);
+                _idle = null;
+            }
+            _isRunning = _ready.TryDequeue(out var work);
+            return work;
+        }
+    }
+}

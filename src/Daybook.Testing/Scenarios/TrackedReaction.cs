@@ -1,0 +1,49 @@
+using Daybook.Projections;
+using Daybook.Reactions;
+using Daybook.Scheduling;
+
+namespace Daybook.Testing.Scenarios;
+
+/// <summary>A reaction in a scenario. Each attempt runs on the thread pool, and the clock stands still until it has ended.</summary>
+internal sealed class TrackedReaction(IReaction reaction, ScenarioScheduler scheduler, Deliveries deliveries) : IReaction
+{
+    private static readonly TimeSpan s_shortestWait = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(10);
+
+    public TimeSpan Deadline => reaction.Deadline;
+
+    public RetryPolicy Retry => reaction.Retry;
+
+    public int Concurrency => reaction.Concurrency;
+
+    /// <summary>After this much real time an attempt counts as hanging, and the clock may move on to its deadline.</summary>
+    private TimeSpan HangsAfter => Deadline == Timeout.InfiniteTimeSpan ? Deadline
+        : TimeSpan.FromTicks(Math.Clamp(Deadline.Ticks, s_shortestWait.Ticks, s_longestWait.Ticks));
+
+    public bool Concerns(ProjectedEvent projected) => reaction.Concerns(projected);
+
+    public bool IsTransient(Exception error) => reaction.IsTransient(error);
+
+    public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
+    {
+        if (!deliveries.TryBegin(context))
+            return;
+        var attempt = AttemptAsync(context, cancellationToken);
+        await scheduler.TrackAsync(attempt.WaitAsync(HangsAfter, TimeProvider.System, CancellationToken.None));
+        try
+        {
+            await attempt;
+        }
+        finally
+        {
+            await scheduler.YieldAsync();
+        }
+    }
+
+    private async Task AttemptAsync(ReactionContext context, CancellationToken cancellationToken)
+    {
+        await Scheduler.ThreadPool.YieldAsync();
+        await reaction.ReactAsync(context, cancellationToken);
+        deliveries.Succeeded(context);
+    }
+}
