@@ -24,6 +24,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.daybook_projection }} is parked or stopped on partition {{ $labels.daybook_partition }}"
+      - alert: DaybookDeadLetters
+        expr: sum by (daybook_projection) (daybook_reaction_dead_letters) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.daybook_projection }} has {{ $value }} dead letters to be replayed or dropped"
       - alert: DaybookProjectionFallsBehind
         expr: min_over_time(daybook_projection_lag[10m]) > 1000 and deriv(daybook_projection_lag[10m]) > 0
         for: 10m

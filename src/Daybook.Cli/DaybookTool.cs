@@ -4,6 +4,7 @@ using System.CommandLine.Parsing;
 using Daybook.Cli.Aggregates;
 using Daybook.Cli.Backups;
 using Daybook.Cli.Completion;
+using Daybook.Cli.DeadLetters;
 using Daybook.Cli.Diagnosis;
 using Daybook.Cli.Events;
 using Daybook.Cli.Importing;
@@ -103,6 +104,7 @@ internal static class DaybookTool
             PluginCommands.Create(variable),
             ProjectionCommands.Create(variable, time),
             ReactionCommands.Create(variable),
+            DeadLetterCommands.Create(variable),
             BackupCommands.Backup(),
             BackupCommands.Restore(),
             BackupCommands.Verify(),

@@ -94,7 +94,8 @@ public sealed class ActionTests
         await using var shop = await RunningShop.StartWithOperatorAsync();
         shop.Client.DefaultRequestHeaders.Add(Users.Header, "ada");
 
-        Assert.Equal(["resume", "truncate"], (await shop.GetAsync("api/actions")).EnumerateArray().Select(action => action.GetString()));
+        Assert.Equal(["resume", "truncate", "replay", "drop"],
+            (await shop.GetAsync("api/actions")).EnumerateArray().Select(action => action.GetString()));
         Assert.Contains("PostgreSQL", await RefusalAsync("rebuild", """{"projection":"levels"}"""), StringComparison.Ordinal);
         Assert.Contains("silos", await RefusalAsync("move", """{"partition":0,"process":"process 1"}"""), StringComparison.Ordinal);
         Assert.Contains("Nobody", await RefusalAsync("truncate", """{"partition":0,"Nobody":1}"""), StringComparison.Ordinal);

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
+using Daybook.Reactions;
 using Daybook.Subjects;
 
 namespace Daybook.Core.Operations;
@@ -96,9 +97,17 @@ internal abstract class BookOperations : IAsyncDisposable
     public Task RebuildAsync(string projection, CancellationToken cancellationToken) =>
         ActAsync("rebuild", new() { ["projection"] = projection }, cancellationToken);
 
+    /// <summary>Delivers the event of a dead letter again, and tells whether that succeeded.</summary>
+    public async Task<bool> ReplayAsync(DeadLetter letter, CancellationToken cancellationToken) =>
+        await ActAsync("replay", AddressOf(letter), cancellationToken).ConfigureAwait(false) is null;
+
+    /// <summary>Deletes a dead letter.</summary>
+    public Task DropAsync(DeadLetter letter, CancellationToken cancellationToken) => ActAsync("drop", AddressOf(letter), cancellationToken);
+
     public abstract ValueTask DisposeAsync();
 
-    protected virtual Task ActAsync(string name, JsonObject body, CancellationToken cancellationToken) =>
+    /// <returns>The node's note, if the action has not done all that was asked.</returns>
+    protected virtual Task<string?> ActAsync(string name, JsonObject body, CancellationToken cancellationToken) =>
         throw new DaybookException(ErrorCode.InvalidArgument, "Only a node can do this. Name one as http://HOST:PORT.");
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
@@ -111,4 +120,7 @@ internal abstract class BookOperations : IAsyncDisposable
 
     /// <summary>The partitions with the ranges that they have at this moment. They can be read beyond that.</summary>
     protected abstract Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(CancellationToken cancellationToken);
+
+    private static JsonObject AddressOf(DeadLetter letter) =>
+        new() { ["reaction"] = letter.Reaction, ["stream"] = letter.Stream.Value, ["version"] = letter.Version.Value };
 }

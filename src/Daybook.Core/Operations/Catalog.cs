@@ -28,6 +28,7 @@ internal static class Catalog
         OutcomeReport.OfCommand,
         TrailSearch.Trail,
         TransactionsReport.InDoubt,
+        LetterQueries.List,
     ];
 
     /// <summary>The queries that run on the owner of a partition.</summary>

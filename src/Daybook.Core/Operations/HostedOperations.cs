@@ -4,6 +4,7 @@ using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
+using Daybook.Reactions;
 using Daybook.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -94,6 +95,22 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
         await network.MoveAsync(new PartitionId(partition), neighbor.Partition, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Delivers the event of a dead letter again.</summary>
+    public async Task<ReplayResult> ReplayAsync(
+        string user, string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken)
+    {
+        await RecordAsync(ActionOnLetter(user, "replay", reaction, stream, version), cancellationToken).ConfigureAwait(false);
+        return await _book.DeadLetters.ReplayAsync(reaction, stream, version, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Deletes a dead letter, and tells whether there was one.</summary>
+    public async Task<bool> DropAsync(
+        string user, string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken)
+    {
+        await RecordAsync(ActionOnLetter(user, "drop", reaction, stream, version), cancellationToken).ConfigureAwait(false);
+        return await _book.DeadLetters.DropAsync(reaction, stream, version, cancellationToken).ConfigureAwait(false);
+    }
+
     public void Dispose() => _book.Dispose();
 
     private async Task RecordAsync(OperatorAction action, CancellationToken cancellationToken)
@@ -124,6 +141,14 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
                 // It has resumed in the meantime.
             }
         }
+    }
+
+    private static OperatorAction ActionOnLetter(string user, string action, string reaction, StreamId stream, StreamVersion version)
+    {
+        if (string.IsNullOrEmpty(reaction))
+            throw new DaybookException(ErrorCode.InvalidArgument, "Name the reaction of the dead letter.");
+        var projection = ProjectionId.ReactionPrefix + RoutedDeadLetters.WithoutPrefix(reaction);
+        return new OperatorAction(user, action) { Projection = projection, Letter = $"{stream}@{version}" };
     }
 
     private static string? PositionOf(int? partition, long? offset) =>

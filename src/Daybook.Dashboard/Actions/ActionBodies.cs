@@ -27,6 +27,12 @@ internal sealed record Move(int Partition, string Process);
 /// <param name="Partition">The partition that has prepared them.</param>
 internal sealed record Settlement(int Partition);
 
+/// <summary>Which dead letter is to be replayed or dropped.</summary>
+/// <param name="Reaction">The name of its reaction.</param>
+/// <param name="Stream">The stream of its event.</param>
+/// <param name="Version">The version of the event there.</param>
+internal sealed record Letter(string Reaction, string Stream, long Version);
+
 /// <summary>What an action has done.</summary>
 /// <param name="Note">What an operator should know of it; null for nothing.</param>
 internal sealed record ActionResult(string? Note = null);
@@ -38,5 +44,6 @@ internal sealed record ActionResult(string? Note = null);
 [JsonSerializable(typeof(Rebuild))]
 [JsonSerializable(typeof(Move))]
 [JsonSerializable(typeof(Settlement))]
+[JsonSerializable(typeof(Letter))]
 [JsonSerializable(typeof(ActionResult))]
 internal sealed partial class ActionJson : JsonSerializerContext;

@@ -35,6 +35,22 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
         endpoints.Map<Rebuild>(group, "rebuild", (user, body, token) => book.RebuildAsync(user, body.Projection, token));
         endpoints.Map<Move>(group, "move", (user, body, token) => book.MoveAsync(user, body.Partition, body.Process, token));
         endpoints.MapWithResult<Truncation>(group, "truncate", endpoints.TruncateAsync);
+        endpoints.MapWithResult<Letter>(group, "replay", endpoints.ReplayAsync);
+        endpoints.MapWithResult<Letter>(group, "drop", endpoints.DropAsync);
+    }
+
+    private async Task<ActionResult> ReplayAsync(string user, Letter body, CancellationToken cancellationToken)
+    {
+        var result = await book.ReplayAsync(user, body.Reaction, new(body.Stream), new(body.Version), cancellationToken)
+            .ConfigureAwait(false);
+        return new ActionResult(result.Succeeded ? null : $"The reaction has failed again, so the dead letter stays: {result.Error}");
+    }
+
+    private async Task<ActionResult> DropAsync(string user, Letter body, CancellationToken cancellationToken)
+    {
+        var wasThere = await book.DropAsync(user, body.Reaction, new(body.Stream), new(body.Version), cancellationToken)
+            .ConfigureAwait(false);
+        return new ActionResult(wasThere ? null : "There is no such dead letter; it may have been replayed or dropped in the meantime.");
     }
 
     private async Task<ActionResult> TruncateAsync(string user, Truncation body, CancellationToken cancellationToken)
@@ -50,7 +66,9 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
     {
         var mayAct = await MayActAsync(context).ConfigureAwait(false);
         string[] possible =
-            ["resume", "truncate", .. book.CanRebuild ? new[] { "rebuild" } : [], .. book.CanMove ? new[] { "move" } : []];
+        [
+            "resume", "truncate", "replay", "drop", .. book.CanRebuild ? new[] { "rebuild" } : [], .. book.CanMove ? new[] { "move" } : [],
+        ];
         return TypedResults.Json(mayAct ? possible : [], ActionJson.Default.StringArray);
     }
 

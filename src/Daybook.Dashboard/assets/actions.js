@@ -52,6 +52,20 @@ export const askToTruncate = (partition, start, ledger, refresh) => ask({
   body: () => ({ partition: Number(partition), before: ledger.first }),
 });
 
+const addressOf = ({ reaction, stream, version }) => ({ reaction, stream, version });
+
+export const askToReplay = (letter, refresh) => ask({
+  name: 'replay', button: 'Replay', title: `Replay this event in ${letter.reaction}?`, refresh,
+  about: `${letter.reaction} gets the event once more, with the same idempotency id. If it fails again, the dead letter stays.`,
+  body: () => addressOf(letter),
+});
+
+export const askToDrop = (letter, refresh) => ask({
+  name: 'drop', isDanger: true, button: 'Drop', title: `Drop this dead letter of ${letter.reaction}?`, refresh,
+  about: `${letter.reaction} will never handle the event. The event stays in its stream.`,
+  body: () => addressOf(letter),
+});
+
 export function askToMove(partition, processes, refresh) {
   const select = el('select', { 'aria-label': 'Process' }, processes.map(name => el('option', null, name)));
   ask({

@@ -1,10 +1,11 @@
 import { commands } from './commands.js';
+import { letters } from './letters.js';
 import { overview } from './overview.js';
 import { partition } from './partition.js';
 import { streams } from './streams.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
-const pages = { '': overview, partitions: partition, streams, commands };
+const pages = { '': overview, partitions: partition, streams, commands, 'dead-letters': letters };
 let refresh = null, timer = 0;
 
 function show() {

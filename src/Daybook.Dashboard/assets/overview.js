@@ -52,6 +52,9 @@ function haltRow(halt, may, refresh) {
       halt.offset === null ? null : el('button.danger', { type: 'button', click: () => askToResume(halt, true, refresh) }, 'Skip')) : null);
 }
 
+const lettersRow = reaction => el('li', null,
+  el('b', null, `${reaction.name} `), 'has ', el('a', { href: '#/dead-letters' }, plural(reaction.deadLetters, 'dead letter')));
+
 const section = (title, note, ...content) => el('section', { 'aria-label': title }, el('div.head', null, el('h2', null, title), note), ...content);
 
 export function overview(main) {
@@ -106,14 +109,15 @@ function leadOf({ processes, partitions: all }) {
 }
 
 function showTroubles(now, title, lead, halts, makeHalt) {
-  const count = now.troubleCount, keyOf = item => item.what ? `${item.what}: ${item.why}` : JSON.stringify({ ...item, attempts: 0 });
+  const lettered = now.projections.filter(p => p.deadLetters > 0).map(({ name, deadLetters }) => ({ name, deadLetters }));
+  const count = now.troubleCount + lettered.length, keyOf = item => item.what ? `${item.what}: ${item.why}` : JSON.stringify({ ...item, attempts: 0 });
   const others = now.troubles.filter(trouble => !now.halted.some(halt => trouble.what === `${halt.projection} on partition ${halt.partition}`));
-  const items = [...now.halted, ...others];
+  const items = [...now.halted, ...others, ...lettered];
   text(title, count === 0 ? 'All is well' : `${plural(count, 'thing needs', 'things need')} attention`);
   title.className = count === 0 ? '' : 'bad';
   document.title = count === 0 ? 'Daybook' : `(${count}) Daybook`;
   text(lead, leadOf(now));
-  each(halts, items, keyOf, item => item.what ? el('li', null, el('b', null, item.what), ` ${item.why}`) : makeHalt(item));
+  each(halts, items, keyOf, item => item.what ? el('li', null, el('b', null, item.what), ` ${item.why}`) : item.deadLetters ? lettersRow(item) : makeHalt(item));
   halts.hidden = items.length === 0;
 }
 

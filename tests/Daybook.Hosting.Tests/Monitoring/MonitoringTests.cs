@@ -6,6 +6,8 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Daybook.BookKeeper;
+using Daybook.Projections;
+using Daybook.Reactions;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Processes;
 using Daybook.Servers.Prometheus;
@@ -38,7 +40,7 @@ public sealed partial class MonitoringTests
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
-        builder.AddDaybook(book => book.UseMemory().AddHandlers(typeof(JarHandlers)).AddProjection<Jars, JarRow>());
+        builder.AddDaybook(book => book.UseMemory().AddHandlers(typeof(JarHandlers)).AddProjection<Jars, JarRow>().AddReaction<Idle>());
         builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter("Daybook").AddPrometheusExporter());
         await using var app = builder.Build();
         app.MapPrometheusScrapingEndpoint();
@@ -111,4 +113,12 @@ public sealed partial class MonitoringTests
 
     [GeneratedRegex(@"\bdaybook_(?!partition\b|projection\b)\w+")]
     private static partial Regex Metric();
+
+    [Reaction("idle")]
+    internal sealed class Idle : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => false;
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => default;
+    }
 }

@@ -10,7 +10,14 @@ tests:
       - { series: 'daybook_projection_halted{daybook_projection="rows",daybook_partition="0"}', values: '0x20 1x20' }
       - { series: 'daybook_projection_lag{daybook_projection="rows",daybook_partition="0"}', values: '2000+100x60' }
       - { series: 'daybook_projection_lag{daybook_projection="good",daybook_partition="0"}', values: '5000-10x60' }
+      - { series: 'daybook_reaction_dead_letters{daybook_projection="reaction:pay",daybook_partition="0"}', values: '0x20 2x20' }
     alert_rule_test:
+      - { eval_time: 4m, alertname: DaybookDeadLetters, exp_alerts: [] }
+      - eval_time: 19m
+        alertname: DaybookDeadLetters
+        exp_alerts:
+          - exp_labels: { severity: warning, daybook_projection: 'reaction:pay' }
+            exp_annotations: { summary: 'reaction:pay has 2 dead letters to be replayed or dropped' }
       - { eval_time: 4m, alertname: DaybookPartitionWithoutOwner, exp_alerts: [] }
       - eval_time: 19m
         alertname: DaybookPartitionWithoutOwner

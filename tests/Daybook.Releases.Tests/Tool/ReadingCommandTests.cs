@@ -10,7 +10,10 @@ public sealed class ReadingCommandTests
 {
     /// <summary>Commands with <c>--book</c> that change a book, or that never open a folder.</summary>
     private static readonly string[] s_others =
-        ["import marten", "promote", "repartition", "restore", "ledgers replicate", "ledgers show", "transactions resolve"];
+    [
+        "import marten", "promote", "repartition", "restore", "ledgers replicate", "ledgers show", "transactions resolve",
+        "dead-letters replay", "dead-letters drop",
+    ];
 
     public static TheoryData<string, string> Closed => Fixture.Of("accounts");
 

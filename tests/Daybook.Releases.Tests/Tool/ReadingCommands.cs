@@ -20,6 +20,7 @@ internal static class ReadingCommands
         ["outcome", $"{Step.IdOf(101).Value}"],
         ["transactions", "list"],
         ["transactions", "show", "0.1.1"],
+        ["dead-letters", "list"],
         ["ledgers", "list"],
         ["doctor"],
         ["repair"],

@@ -28,6 +28,8 @@ internal sealed class BookGauges : IDisposable
         Observe("daybook.projection.lag", null, "How many records a projection or reaction is behind.", Projections(each => each.Lag));
         Observe("daybook.projection.halted", null, "1 for each projection or reaction that is parked or stopped, else 0.",
             Projections(each => each.State is ProjectionState.Parked or ProjectionState.Stopped ? 1 : 0));
+        Observe("daybook.reaction.dead_letters", null, "How many dead letters of a reaction wait to be replayed or dropped.",
+            Projections(each => each.DeadLetters, ProjectionId.ReactionPrefix));
     }
 
     /// <param name="name">Distinguishes the book from others of the process; empty for the only one.</param>
@@ -48,7 +50,9 @@ internal sealed class BookGauges : IDisposable
         book => book._partitions()
             .Select(each => new Measurement<double>(value(each), [new("daybook.partition", each.Partition.Value), .. book._name]));
 
-    private static Func<BookGauges, IEnumerable<Measurement<double>>> Projections(Func<ProjectionStatus, double> value) =>
-        book => book._projections().Select(each => new Measurement<double>(
-            value(each), [new("daybook.projection", each.Projection.Name), new("daybook.partition", each.Partition.Value), .. book._name]));
+    private static Func<BookGauges, IEnumerable<Measurement<double>>> Projections(Func<ProjectionStatus, double> value, string prefix = "") =>
+        book => book._projections().Where(each => each.Projection.Name.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(each => new Measurement<double>(
+                value(each),
+                [new("daybook.projection", each.Projection.Name), new("daybook.partition", each.Partition.Value), .. book._name]));
 }

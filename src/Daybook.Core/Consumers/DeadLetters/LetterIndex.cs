@@ -5,7 +5,7 @@ using Daybook.Scheduling;
 namespace Daybook.Reactions;
 
 /// <summary>
-/// Serializes this process's changes to dead letters, and counts the letters for the status of reactions. From its first use on, it counts
+/// Serializes this process's changes to dead letters, and counts the letters for the status of reactions. While there are any, it counts
 /// again every minute, since a former owner may have made changes, and deletes what the partitions owned here do not need any more.
 /// </summary>
 internal sealed class LetterIndex(LetterContext context)
@@ -14,7 +14,7 @@ internal sealed class LetterIndex(LetterContext context)
 
     private readonly AsyncLock _changing = new(context.Scheduler);
     private volatile Dictionary<(string Projection, PartitionId Partition), int> _counts = [];
-    private Task? _sweeping;
+    private bool _isSweepScheduled;
 
     /// <summary>A status with the number of its reaction's letters in its partition.</summary>
     public ProjectionStatus Annotate(ProjectionStatus status) =>
@@ -33,34 +33,40 @@ internal sealed class LetterIndex(LetterContext context)
     {
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         var store = await context.OpenStoreAsync(cancellationToken).ConfigureAwait(false);
+        ScheduleSweep(); // the change may fail halfway
         await change(store, await store.ListAsync(cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
         await CountAsync(store, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<List<LetterEntry>> CountAsync(LetterStore store, CancellationToken cancellationToken)
     {
-        _sweeping ??= SweepAsync(context.Router.Closing.Token);
         var entries = await store.ListAsync(cancellationToken).ConfigureAwait(false);
         _counts = entries.Where(entry => entry.IsPending)
             .CountBy(entry => (ProjectionId.ReactionPrefix + entry.Key.Reaction, entry.Key.PartitionIn(context.Router.Map)))
             .ToDictionary();
+        if (entries.Count > 0)
+            ScheduleSweep();
         return entries;
+    }
+
+    private void ScheduleSweep()
+    {
+        if (!context.Router.Closing.HasBegun && !Interlocked.Exchange(ref _isSweepScheduled, true))
+            _ = SweepAsync(context.Router.Closing.Token);
     }
 
     private async Task SweepAsync(CancellationToken closing)
     {
-        while (!closing.IsCancellationRequested)
+        try
         {
-            try
-            {
-                await context.Scheduler.DelayAsync(s_sweepInterval, context.Time, closing).ConfigureAwait(false);
-                if ((await LoadAsync(closing).ConfigureAwait(false)).Exists(IsObsolete))
-                    await ChangeAsync((store, entries) => DeleteObsoleteAsync(store, entries, closing), closing).ConfigureAwait(false);
-            }
-            catch (Exception e) when (e is DaybookException or OperationCanceledException or ObjectDisposedException)
-            {
-                // The book is closing, or its coordinator is unavailable, which the partitions report. The next round tries again.
-            }
+            await context.Scheduler.DelayAsync(s_sweepInterval, context.Time, closing).ConfigureAwait(false);
+            Volatile.Write(ref _isSweepScheduled, false);
+            if ((await LoadAsync(closing).ConfigureAwait(false)).Exists(IsObsolete))
+                await ChangeAsync((store, entries) => DeleteObsoleteAsync(store, entries, closing), closing).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is DaybookException or OperationCanceledException or ObjectDisposedException)
+        {
+            ScheduleSweep(); // unless the book is closing, its coordinator is unavailable, which the partitions report
         }
     }
 

@@ -35,7 +35,7 @@ internal static class LetterContent
         for (var i = 0; i < tags.Length; i++)
             tags[i] = decoder.ReadText();
         var position = new Position(new PartitionId(letter.Partition), new JournalOffset(letter.Offset));
-        return new RecordedEvent(new StreamId(letter.Stream), new StreamVersion(letter.Version), position, letter.Type, data, metadata)
+        return new RecordedEvent(letter.ToStreamId(), new StreamVersion(letter.Version), position, letter.Type, data, metadata)
         {
             ContentType = contentType.Length > 0 ? contentType : null,
             Tags = tags.Length > 0 ? tags : null,

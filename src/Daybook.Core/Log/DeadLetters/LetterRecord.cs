@@ -1,6 +1,8 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Coordination;
+using Daybook.Core.Common;
 using Daybook.Reactions;
 
 namespace Daybook.Core.Log;
@@ -75,15 +77,19 @@ internal sealed record LetterRecord
     public static LetterRecord Parse(CoordinationRecord record) =>
         VersionedRecord.Parse(record.Key, record.Value.Span, NewestFormat, LetterJson.Default.LetterRecord) is
             { Format: NewestFormat, Version: > 0, Partition: >= 0, Offset: >= 0, Attempts: >= 0, Parts: > 0 } letter
+            && letter is { Reaction: not null, Stream: not null, Type: not null, Error: not null, Content: not null }
             ? letter
             : throw VersionedRecord.Damaged(record.Key, "It holds no dead letter.");
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, LetterJson.Default.LetterRecord);
 
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the record has no valid name of a stream.</exception>
+    public StreamId ToStreamId() => RecordDecoder.StreamOf(Encoding.UTF8.GetBytes(Stream));
+
     public DeadLetter Describe() => new()
     {
         Reaction = Reaction,
-        Stream = new StreamId(Stream),
+        Stream = ToStreamId(),
         Version = new StreamVersion(Version),
         Type = Type,
         Id = Id,
@@ -111,7 +117,7 @@ internal sealed record LetterPart(int Format, string Content)
         ?? throw VersionedRecord.Damaged(record.Key, "It holds no part of a dead letter.");
 }
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(LetterRecord))]
 [JsonSerializable(typeof(LetterPart))]
 internal sealed partial class LetterJson : JsonSerializerContext;

@@ -23,4 +23,7 @@ internal sealed record OperatorAction(string User, string Action)
 
     /// <summary>The process that was to own the partition; null where it was not moved.</summary>
     public string? Process { get; init; }
+
+    /// <summary>The dead letter that was replayed or dropped, as <c>STREAM@VERSION</c>; null for none.</summary>
+    public string? Letter { get; init; }
 }

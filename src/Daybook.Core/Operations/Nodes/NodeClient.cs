@@ -32,12 +32,15 @@ internal sealed class NodeClient : IDisposable
         return await answer.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    public async Task ActAsync(string name, JsonObject body, CancellationToken cancellationToken)
+    /// <returns>The note in the response; null if it has none.</returns>
+    public async Task<string?> ActAsync(string name, JsonObject body, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, $"api/actions/{name}");
         request.Content = JsonContent.Create(body, NodeJson.Default.JsonObject);
         request.Headers.Add("Origin", Host);
         using var answer = await SendAsync(request, cancellationToken).ConfigureAwait(false);
+        var result = await answer.Content.ReadFromJsonAsync(NodeJson.Default.JsonObject, cancellationToken).ConfigureAwait(false);
+        return (string?)result?["note"];
     }
 
     public void Dispose() => _http.Dispose();

@@ -91,7 +91,7 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
         return default;
     }
 
-    protected override Task ActAsync(string name, JsonObject body, CancellationToken cancellationToken) =>
+    protected override Task<string?> ActAsync(string name, JsonObject body, CancellationToken cancellationToken) =>
         node.ActAsync(name, body, cancellationToken);
 
     protected override async Task<TReport> RunAsync<TReport>(

@@ -59,7 +59,7 @@ internal static class Overview
             builds.MaxBy(status => Urgency(status.State))!.State.ToString(), builds.Count, builds.Sum(status => status.Lag),
             look.PerSecond(_ => Math.Max(0,
                 builds.Sum(status => status.Checkpoint.Value) - before!.Sum(status => status.Checkpoint.Value))),
-                builds.Sum(status => status.Skipped));
+            builds.Sum(status => status.Skipped), builds.Sum(status => status.DeadLetters));
     }
 
     private static HaltReport HaltOf(ProjectionStatus status)

@@ -53,8 +53,10 @@ internal sealed record PartitionTotals(int Count, int Owned, long Records, doubl
 /// <param name="Lag">How many records are to be applied.</param>
 /// <param name="Applied">How many it applies in a second; null until that is known.</param>
 /// <param name="Skipped">How many events operators have left out.</param>
+/// <param name="DeadLetters">How many dead letters of a reaction wait for an operator.</param>
 internal sealed record ProjectionReport(
-    string Name, string Kind, int Version, int Build, bool IsCurrent, string State, int Partitions, long Lag, double? Applied, int Skipped);
+    string Name, string Kind, int Version, int Build, bool IsCurrent, string State, int Partitions, long Lag, double? Applied, int Skipped,
+    int DeadLetters);
 
 /// <summary>A projection that has halted on a partition.</summary>
 /// <param name="Projection">Its name.</param>

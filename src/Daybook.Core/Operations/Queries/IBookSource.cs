@@ -1,4 +1,5 @@
 using Daybook.Core.Partition;
+using Daybook.Reactions;
 
 namespace Daybook.Core.Operations;
 
@@ -14,4 +15,7 @@ internal interface IBookSource
 
     /// <returns>Null if the partition does not respond.</returns>
     Task<InDoubtReport?> TransactionsOfAsync(PartitionId partition, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="IDeadLetters.ListAsync"/>
+    Task<IReadOnlyList<DeadLetter>> DeadLettersAsync(string? reaction, CancellationToken cancellationToken);
 }

@@ -2,6 +2,7 @@ using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
+using Daybook.Reactions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -51,6 +52,8 @@ internal sealed class RunningBook : IBookSource, IDisposable
     /// <summary>Moves partitions; null in a book that one process owns.</summary>
     public IPartitionNetwork? Network => Host.Network;
 
+    public IDeadLetters DeadLetters => new RoutedDeadLetters(Host);
+
     private IBookHost Host => _services.GetRequiredKeyedService<IBookHost>(_key);
 
     private IDaybook Injected => _services.GetRequiredKeyedService<IDaybook>(_key);
@@ -97,6 +100,9 @@ internal sealed class RunningBook : IBookSource, IDisposable
             return null;
         }
     }
+
+    public Task<IReadOnlyList<DeadLetter>> DeadLettersAsync(string? reaction, CancellationToken cancellationToken) =>
+        DeadLetters.ListAsync(reaction, cancellationToken).AsTask();
 
     public void Dispose() => Meter.Dispose();
 }

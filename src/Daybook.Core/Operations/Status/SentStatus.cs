@@ -41,6 +41,10 @@ internal static class SentStatus
             Write(encoder, projection, before);
             before = projection;
         }
+
+        // Last, where earlier releases do not look.
+        foreach (var projection in status.Projections.Any(each => each.DeadLetters > 0) ? status.Projections : [])
+            encoder.WriteVarint(projection.DeadLetters);
     }
 
     public static ProcessStatus Read(ref RecordDecoder decoder)
@@ -51,6 +55,8 @@ internal static class SentStatus
         var projections = new ProjectionStatus[decoder.ReadCountOf(LeastProjectionBytes)];
         for (var i = 0; i < projections.Length; i++)
             projections[i] = ReadProjection(ref decoder, i == 0 ? null : projections[i - 1]);
+        for (var i = 0; i < projections.Length && !decoder.AtEnd; i++)
+            projections[i] = projections[i] with { DeadLetters = decoder.ReadCount() };
         return new ProcessStatus(process, partitions, projections);
     }
 

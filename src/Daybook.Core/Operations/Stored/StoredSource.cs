@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Reactions;
 
 namespace Daybook.Core.Operations;
 
@@ -50,6 +51,12 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
         var prepared = replayed?.Prepared.Select(
             each => new InDoubtTransaction(each.Id, [.. each.Writes.Select(write => write.Stream.Value)]));
         return _transactions[partition] = new InDoubtReport([.. prepared ?? []], [.. replayed?.Decided ?? []]);
+    }
+
+    public async Task<IReadOnlyList<DeadLetter>> DeadLettersAsync(string? reaction, CancellationToken cancellationToken)
+    {
+        await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false); // a wrong address must not look like an empty list
+        return await new LetterStore(book.Coordinator).ReadPendingAsync(reaction, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<PartitionId[]> ListPartitionsAsync(CancellationToken cancellationToken) =>
