@@ -37,6 +37,7 @@ public sealed class PublicSurfaceTests
         await surface.TryAsync(book);
         await surface.TryAsync(book.Streams);
         await surface.TryAsync(book.PersonalData);
+        await surface.TryAsync(book.DeadLetters);
         Assert.True(surface.Failures.Count == 0, string.Join('\n', surface.Failures));
     }
 

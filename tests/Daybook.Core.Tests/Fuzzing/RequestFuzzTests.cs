@@ -62,6 +62,17 @@ public sealed class RequestFuzzTests
     }
 
     [Fact]
+    public async Task Damaged_request_or_response_about_dead_letters_gets_a_named_error()
+    {
+        await using var book = await Books.OpenAsync(options: o => o.Partitions = 1);
+        await book.Send(new Open("a", 100));
+        var opened = await book.Streams.ReadAsync(StreamId.For("wallet", "a")).FirstAsync();
+        await book.LocalLetters.AddAsync("mail", opened, 1, new TimeoutException(), default);
+        await FuzzAsync(book, new DeadLettersQuery(default, "mail"), DeadLettersQuery.Read);
+        await FuzzAsync(book, new DropLetterQuery(new(default, "mail", opened.Stream, opened.Version)), DropLetterQuery.Read);
+    }
+
+    [Fact]
     public async Task Damaged_request_with_a_ticket_gets_a_named_error()
     {
         await using var book = await Books.OpenAsync(options: o => o.Partitions = 1);

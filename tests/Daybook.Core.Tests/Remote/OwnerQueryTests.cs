@@ -17,6 +17,11 @@ public sealed class OwnerQueryTests
         Assert.Equal("0F01700106", BytesOf(new ResumeQuery("p", s_second, new JournalOffset(5))));
         Assert.Equal("1001", BytesOf(new LockWaitsQuery(s_second)));
         Assert.Equal("110100", BytesOf(new InDoubtQuery(s_second, asksAgain: false)));
+
+        var letter = new LetterAddress(s_second, "r", new StreamId("s"), new StreamVersion(2));
+        Assert.Equal("5001010172", BytesOf(new DeadLettersQuery(s_second, "r")));
+        Assert.Equal("5101017201730200000000000000", BytesOf(new ReplayLetterQuery(letter)));
+        Assert.Equal("5201017201730200000000000000", BytesOf(new DropLetterQuery(letter)));
     }
 
     [Fact]
