@@ -105,7 +105,7 @@ public sealed class DeadLetterTests
         var (here, wallet, there) = (books[0], TwoProcesses.KeyIn(1, "wallet"), new PartitionId(1));
         var (first, second) = (await here.ChargeAsync(wallet, failures: 2), await here.ChargeAsync(wallet, failures: 1));
 
-        Assert.Equal([first, second], await here.Client.Partitions.QueryAsync(new DeadLettersQuery(there, Charge.Name), default));
+        Assert.Equal([first!, second!], await here.Client.Partitions.QueryAsync(new DeadLettersQuery(there, Charge.Name), default));
         Assert.Equal(2, Assert.Single((await here.Client.Partitions.QueryAsync(new StatusQuery(there), default)).Projections).DeadLetters);
         Assert.Equal("Declined in attempt 2.", (await here.ReplayAsync(first)).Error);
         Assert.True((await here.ReplayAsync(first)).Succeeded);

@@ -61,7 +61,7 @@ public sealed class LetterLimitTests
 
         _billing.Time.Skip(_billing.Options.ReplayedLetterRetention);
         await SweepUntilAsync(letters: 1);
-        Assert.Equal([pending], await book.DeadLetters.ListAsync());
+        Assert.Equal([pending!], await book.DeadLetters.ListAsync());
     }
 
     [Fact]

@@ -83,7 +83,7 @@ public sealed class LetterRecordTests
         await _coordinator.CreateAsync("shapes/0", "{}"u8.ToArray());
         List<CoordinationRecord> records = [.. await RecordsAsync(), (await _coordinator.ReadAsync("shapes/0"))!];
 
-        Assert.Equal(isKept ? records : records[^1..], LetterCopies.Restore(records, [0, end], time: null, keepsReplays: true));
+        Assert.Equal(isKept ? records : records[^1..], LetterCopies.Restore(records, [0, end], time: null, dropped: null));
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class LetterRecordTests
     {
         await CreateAsync(_coordinator, s_paid with { Data = new byte[20_000] });
 
-        Assert.All(await RecordsAsync(), left => Assert.Empty(LetterCopies.Restore([left], [0, 13], time: null, keepsReplays: true)));
+        Assert.All(await RecordsAsync(), left => Assert.Empty(LetterCopies.Restore([left], [0, 13], time: null, dropped: null)));
     }
 
     [Fact]

@@ -60,15 +60,13 @@ public sealed class CarriedLetterTests : IDisposable
         await _books.Book("time").RestoreAsync(_books.Under, new RestoreOptions { Time = cut.Time });
         await _books.Book("position").RestoreAsync(_books.Under, new RestoreOptions { Position = cut.Position });
 
-        await using var atTime = await OpenAsync(_books.Book("time"));
-        Assert.Equal(["jar/late"], await StreamsAsync(atTime));
-        await ReplayAsync(atTime, "late");
-        Assert.Equal(2, await WeighedAsync(atTime));
-
-        await using var atPosition = await OpenAsync(_books.Book("position"));
-        Assert.Equal(["jar/early", "jar/late"], await StreamsAsync(atPosition));
-        await ReplayAsync(atPosition, "early");
-        Assert.Equal(1, await WeighedAsync(atPosition)); // its command had taken effect before the cut
+        foreach (var name in new[] { "time", "position" })
+        {
+            await using var restored = await OpenAsync(_books.Book(name));
+            Assert.Equal(["jar/late"], await StreamsAsync(restored));
+            await ReplayAsync(restored, "late");
+            Assert.Equal(2, await WeighedAsync(restored));
+        }
     }
 
     [Fact, Soak]

@@ -50,7 +50,8 @@ internal sealed class BookGauges : IDisposable
         book => book._partitions()
             .Select(each => new Measurement<double>(value(each), [new("daybook.partition", each.Partition.Value), .. book._name]));
 
-    private static Func<BookGauges, IEnumerable<Measurement<double>>> Projections(Func<ProjectionStatus, double> value, string prefix = "") =>
+    private static Func<BookGauges, IEnumerable<Measurement<double>>> Projections(
+        Func<ProjectionStatus, double> value, string prefix = "") =>
         book => book._projections().Where(each => each.Projection.Name.StartsWith(prefix, StringComparison.Ordinal))
             .Select(each => new Measurement<double>(
                 value(each),

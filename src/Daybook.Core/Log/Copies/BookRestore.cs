@@ -42,7 +42,7 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
         await incoming.RecordAsync(cut.Ends.Count, cancellationToken).ConfigureAwait(false);
 
         var end = BookImage.PositionAt(id, cut.Ends);
-        var carried = LetterCopies.Restore(records, cut.Ends, Time, keepsReplays: Position is null);
+        var carried = LetterCopies.Restore(records, cut.Ends, Time, dropped);
         await _book.CarryAsync(carried, subscription => Rewind(subscription, end), cancellationToken).ConfigureAwait(false);
         if (former?.IsWithin(cut.Ends) is true) // otherwise a reader could pass offsets that other events get
             await former.WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);

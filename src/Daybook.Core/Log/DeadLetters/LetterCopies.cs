@@ -9,14 +9,14 @@ internal static class LetterCopies
     /// <param name="records">Those of the backup.</param>
     /// <param name="ends">The offset after the last record of each restored partition.</param>
     /// <param name="time">The time that the book is restored to; null for none.</param>
-    /// <param name="keepsReplays">False for a restore to a position, which does not tell which replays came before it.</param>
+    /// <param name="dropped">When the first command was decided that the restore cuts off; null if it cuts off none.</param>
     public static IEnumerable<CoordinationRecord> Restore(
-        IEnumerable<CoordinationRecord> records, IReadOnlyList<long> ends, DateTimeOffset? time, bool keepsReplays)
+        IEnumerable<CoordinationRecord> records, IReadOnlyList<long> ends, DateTimeOffset? time, DateTimeOffset? dropped)
     {
         var all = records.ToList();
         var byKey = all.ToDictionary(record => record.Key, StringComparer.Ordinal);
         var kept = LetterEntry.In(byKey.Keys).Where(IsRestored).SelectMany(entry => entry.Records)
-            .Where(key => LetterKey.ReplayTimeIn(key) is not { } replayed || (keepsReplays && (time is null || replayed <= time)))
+            .Where(key => LetterKey.ReplayTimeIn(key) is not { } replayed || !(replayed > time || replayed >= dropped))
             .ToHashSet(StringComparer.Ordinal);
         return all.Where(record => LetterKey.Parse(record.Key) is null || kept.Contains(record.Key));
 
