@@ -34,6 +34,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["project-catchup"] = new ProjectCatchupScenario(),
     ["project-tail"] = new ProjectTailScenario(),
     ["subscribe"] = new SubscribeScenario(),
+    ["reaction"] = new ReactionScenario(),
     ["timers"] = new TimersScenario(),
     ["tags"] = new TagsScenario(),
     ["dashboard"] = new DashboardScenario(),

@@ -35,6 +35,7 @@ public sealed class SentStatusTests
                     Code = ErrorCode.PoisonEvent, ParkedAt = parked,
                     FailedAttempts = 4,
                 },
+                s_well with { Partition = new PartitionId(1), State = ProjectionState.Retrying, Error = "busy", RetryingAt = parked },
                 s_well with { Projection = new ProjectionId("totals", 1), Build = 3, IsCurrent = false, IsOverdue = true, Skipped = 2 },
             ]);
         using var encoder = new RecordEncoder();

@@ -16,7 +16,7 @@ internal sealed class Boxes : IAsyncDisposable
     {
         _connectionString = connectionString;
         Mail.Sent.Clear();
-        Mail.IsPoison = false;
+        (Mail.IsPoison, Mail.IsBusy) = (false, false);
     }
 
     internal Book Book { get; private set; } = null!;
@@ -64,12 +64,17 @@ internal sealed class Boxes : IAsyncDisposable
 
         internal static bool IsPoison { get; set; }
 
+        /// <summary>Whether the mail for number 1 fails transiently.</summary>
+        internal static bool IsBusy { get; set; }
+
         public bool Concerns(ProjectedEvent projected) => projected.Body is Contained;
 
         public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
         {
             if (IsPoison)
                 throw new InvalidOperationException("no such address");
+            if (IsBusy && context.Event is Contained { Number: 1 })
+                throw new IOException("the mailbox is busy");
             await Task.Yield();
             Sent.Enqueue((context.Recorded.Position, ((Contained)context.Event).Number, context.Id));
         }

@@ -61,6 +61,25 @@ public sealed class ReactionFaultTests(SharedPostgres postgres)
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task A_retrying_event_is_seen_and_skipped_from_outside()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var boxes = new Boxes(database);
+        await boxes.ReopenAsync();
+        Boxes.Mail.IsBusy = true;
+        var busy = await boxes.PutAsync(1);
+        var next = await boxes.PutAsync(8); // of the same box
+
+        var skip = $"skip reaction:mail {busy}";
+        await Wait.UntilAsync(
+            async () => (await Node.DoAsync(database, "status reaction:mail")).Contains($"projections {skip}", StringComparison.Ordinal),
+            "it was seen retrying");
+        await Node.DoAsync(database, skip);
+        await boxes.Book.Projections.WaitForAsync("reaction:mail", next, Limit);
+        Assert.Equal([8], Boxes.Mail.Sent.Select(s => s.Number));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task J8_a_parked_reaction_is_seen_retried_and_skipped_from_outside_and_is_never_rebuilt()
     {
         var database = await postgres.DatabaseAsync();
