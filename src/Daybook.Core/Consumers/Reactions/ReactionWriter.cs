@@ -65,18 +65,26 @@ internal sealed class ReactionWriter : SideEffectWriter, IRedelivering
     protected override async ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken)
     {
         var deliveries = DeliveriesOf(batch.Partition, batch.Epoch);
-        foreach (var record in batch.Events.Where(e => e.Recorded.Position.Offset >= progress.Next && _caller.MayConcern(e))
-            .GroupBy(e => e.Recorded.Position.Offset))
+        var hasEffect = false;
+        for (var at = 0; at < batch.Events.Count; at++)
         {
-            // Progress passes a skipped event first, so that it is counted once if this record fails.
-            if (batch.Skipped.Count > 0 && record.Key > progress.Next)
-                await AdvanceAsync(batch, progress, record.Key).ConfigureAwait(false);
-            foreach (var projected in record)
+            var projected = batch.Events[at];
+            var offset = projected.Recorded.Position.Offset;
+            if (offset >= progress.Next && _caller.MayConcern(projected))
             {
+                // Progress passes a skipped event first, so that it is counted once if this one fails.
+                if (batch.Skipped.Count > 0 && offset > progress.Next)
+                    await AdvanceAsync(batch, progress, offset).ConfigureAwait(false);
                 await _deliverer.DeliverAsync(projected, deliveries.Of(projected.Recorded), deliveries.Slots, cancellationToken)
                     .ConfigureAwait(false);
+                hasEffect = true;
             }
-            await AdvanceAsync(batch, progress, record.Key.Plus(1)).ConfigureAwait(false);
+            var endsRecord = at + 1 == batch.Events.Count || batch.Events[at + 1].Recorded.Position.Offset != offset;
+            if (hasEffect && endsRecord)
+            {
+                await AdvanceAsync(batch, progress, offset.Plus(1)).ConfigureAwait(false);
+                hasEffect = false;
+            }
         }
     }
 
