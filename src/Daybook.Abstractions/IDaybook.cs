@@ -72,11 +72,11 @@ public partial interface IDaybook
     /// Deletes the records of a partition before an offset, for good: their events can no longer be read
     /// (<see cref="ErrorCode.Truncated"/>), states and later events stay. Writes a snapshot of every aggregate of the partition that
     /// has none in what is kept, and waits until every projection has applied what was recorded when the call began.
-    /// Streams of no registered aggregate have no state and simply lose their first events.
+    /// The program must have the state of every category that the book has recorded; other streams simply lose their first events.
     /// </summary>
     /// <remarks>
     /// What only the deleted events could give is gone with them: a projection that is new, has a new version or is kept in memory
-    /// parks at the missing records; a state type whose shape changes can no longer be folded, so its aggregate cannot be read or
+    /// parks at the missing records; after an incompatible change of a state type, its aggregates cannot be read or
     /// commanded. A crash on the way leaves either all or none of the records, and states as they were.
     /// </remarks>
     /// <param name="partition">The partition.</param>

@@ -19,7 +19,8 @@ namespace Daybook.Postgres;
 /// transactions completely (<see cref="PostgresProjectionOptions.SynchronousCommit"/>); the projection then repeats them.
 /// Versions are kept until an operator drops them. Many nodes can use one schema concurrently.
 /// </summary>
-public sealed class PostgresProjections : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IAsyncDisposable
+public sealed class PostgresProjections
+    : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<BuildKey, PostgresProjectionWriter> _builds = new();
@@ -94,6 +95,14 @@ public sealed class PostgresProjections : IProjectionSink, IRelationalSink, IChe
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<ReactionProgress>> ReadProgressAsync(CancellationToken cancellationToken = default) =>
         PostgresReactionCheckpoints.ReadAllAsync(Database, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<JournalOffset>?> ReadCheckpointsAsync(
+        IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(keys);
+        return StoredCheckpoints.ReadAsync(Database, keys, cancellationToken);
+    }
 
     /// <summary>The view of the current build of a projection that is not raw, qualified and quoted, for use in your own
     /// statements.</summary>

@@ -109,7 +109,7 @@ public sealed class DaybookToolTests
 
         (code, output, _) = await RunAsync(["projections", "--help"], _ => null);
         Assert.Equal(0, code);
-        string[] verbs = ["status", "rebuild", "switch", "back", "drop", "verify", "skip", "retry", "unpark"];
+        string[] verbs = ["status", "rebuild", "switch", "back", "drop", "verify", "skip", "retry", "unpark", "accept"];
         Assert.All(verbs, verb => Assert.Contains($"  {verb} ", output, StringComparison.Ordinal));
     }
 

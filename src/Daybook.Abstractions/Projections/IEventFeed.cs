@@ -35,4 +35,7 @@ public sealed record FeedBatch(JournalOffset First, JournalOffset Next, IReadOnl
 {
     /// <summary>The events, and between them the copies that readers of a category need; null when there is no such copy.</summary>
     internal IReadOnlyList<RecordedEvent>? WithCopies { get; init; }
+
+    /// <summary>Whether the records had further events, which have expired.</summary>
+    internal bool LacksEvents { get; init; }
 }

@@ -39,4 +39,10 @@ public interface IProjections
     /// <param name="position">Where it is parked or retrying, so that nobody skips an event that they have not looked at.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is neither parked at an event there nor retrying one.</exception>
     void Skip(string projection, Position position);
+
+    /// <summary>Records in the book that this version of a projection can do without the deleted events of a partition. It ends
+    /// <see cref="ProjectionStatus.IsIncomplete"/>, also for later rebuilds. A projection parked at truncated records continues.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is a reaction, or belongs to the engine.</exception>
+    ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 }

@@ -60,6 +60,10 @@ public sealed record ProjectionStatus
     /// <summary>How many dead letters of a reaction wait in this partition to be replayed or dropped.</summary>
     public int DeadLetters { get; init; }
 
+    /// <summary>Whether its read model lacks events that were truncated or have expired, and no operator has accepted that.</summary>
+    public bool IsIncomplete =>
+        Code == ErrorCode.Truncated && !Projection.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);
+
     /// <summary>Whether it has been starting or retrying for longer than it should: a reason for an alarm. Default false.</summary>
     public bool IsOverdue { get; init; }
 }

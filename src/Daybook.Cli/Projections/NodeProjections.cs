@@ -37,6 +37,13 @@ internal sealed class NodeProjections(BookOperations node, TextWriter output) : 
             .ConfigureAwait(false);
     }
 
+    /// <summary>Accepts that a projection lacks deleted events.</summary>
+    public async Task AcceptAsync(string projection, CancellationToken cancellationToken)
+    {
+        await node.AcceptIncompleteAsync(projection, cancellationToken).ConfigureAwait(false);
+        await output.WriteLineAsync($"This version of {projection} continues without the deleted events.").ConfigureAwait(false);
+    }
+
     public ValueTask DisposeAsync() => node.DisposeAsync();
 
     private async Task ResumeAsync(string projection, int? partition, long? skip, CancellationToken cancellationToken)

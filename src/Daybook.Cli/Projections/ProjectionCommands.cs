@@ -30,7 +30,7 @@ internal sealed class ProjectionCommands
         var command = new Command("projections",
             "Watch projections, resume parked ones, and rebuild, switch and verify read models in PostgreSQL, while the book runs.")
         {
-            Status(), Rebuild(), Switch(), Back(), Drop(), Verify(), Skip(), Retry(), Unpark(),
+            Status(), Rebuild(), Switch(), Back(), Drop(), Verify(), Skip(), Retry(), Unpark(), Accept(),
         };
         _place.AddTo(command);
         return command;
@@ -130,6 +130,12 @@ internal sealed class ProjectionCommands
         new Command("unpark", "Retry wherever it is parked.") { _name },
         (operations, words, token) => operations.RetryAsync(words.GetRequiredValue(_name), cancellationToken: token),
         (node, words, token) => node.RetryAsync(words.GetRequiredValue(_name), null, token));
+
+    private Command Accept() => Running(
+        new Command("accept", "Accept that its read model lacks events that were truncated or have expired.") { _name },
+        (_, _, _) => throw new DaybookException(ErrorCode.InvalidArgument,
+            "The book records this, not the database of the read models. Name a node with --book http://HOST:PORT."),
+        (node, words, token) => node.AcceptAsync(words.GetRequiredValue(_name), token));
 
     /// <param name="command">The command.</param>
     /// <param name="run">Carries it out in the database.</param>

@@ -93,6 +93,10 @@ internal abstract class BookOperations : IAsyncDisposable
     public Task ResumeAsync(string projection, int? partition, long? skip, CancellationToken cancellationToken) =>
         ActAsync("resume", new() { ["projection"] = projection, ["partition"] = partition, ["skip"] = skip }, cancellationToken);
 
+    /// <inheritdoc cref="HostedOperations.AcceptIncompleteAsync"/>
+    public Task AcceptIncompleteAsync(string projection, CancellationToken cancellationToken) =>
+        ActAsync("accept", new() { ["projection"] = projection }, cancellationToken);
+
     /// <inheritdoc cref="HostedOperations.RebuildAsync"/>
     public Task RebuildAsync(string projection, CancellationToken cancellationToken) =>
         ActAsync("rebuild", new() { ["projection"] = projection }, cancellationToken);

@@ -37,6 +37,7 @@ internal static class Catalog
     internal static void RegisterOwnerQueries()
     {
         OwnerQueries.Register(StatusQuery.Number, StatusQuery.Read);
+        OwnerQueries.Register(AcceptQuery.Number, AcceptQuery.Read);
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
         OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);

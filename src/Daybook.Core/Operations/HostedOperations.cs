@@ -56,6 +56,14 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
             throw new DaybookException(ErrorCode.InvalidArgument, "Name the partition of the event that is to be skipped.");
     }
 
+    /// <summary>Accepts on every partition that a projection lacks deleted events. After a failure, call it again.</summary>
+    public async Task AcceptIncompleteAsync(string user, string projection, CancellationToken cancellationToken)
+    {
+        await RecordAsync(new OperatorAction(user, "accept") { Projection = projection }, cancellationToken).ConfigureAwait(false);
+        foreach (var status in (await _book.Watch.LookAsync(cancellationToken).ConfigureAwait(false)).Report.Partitions)
+            await _book.QueryAsync(new AcceptQuery(projection, status.Partition), cancellationToken).ConfigureAwait(false);
+    }
+
     /// <inheritdoc cref="IDaybook.TruncateAsync"/>
     public async Task<JournalOffset> TruncateAsync(string user, int partition, long before, CancellationToken cancellationToken)
     {

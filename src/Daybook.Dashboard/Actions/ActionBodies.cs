@@ -18,6 +18,10 @@ internal sealed record Truncation(int Partition, long Before);
 /// <param name="Projection">Its name.</param>
 internal sealed record Rebuild(string Projection);
 
+/// <summary>Which projection may lack deleted events.</summary>
+/// <param name="Projection">Its name.</param>
+internal sealed record Acceptance(string Projection);
+
 /// <summary>Where a partition is to move.</summary>
 /// <param name="Partition">The partition.</param>
 /// <param name="Process">The process that is to own it, by its name.</param>
@@ -42,6 +46,7 @@ internal sealed record ActionResult(string? Note = null);
 [JsonSerializable(typeof(Resumption))]
 [JsonSerializable(typeof(Truncation))]
 [JsonSerializable(typeof(Rebuild))]
+[JsonSerializable(typeof(Acceptance))]
 [JsonSerializable(typeof(Move))]
 [JsonSerializable(typeof(Settlement))]
 [JsonSerializable(typeof(Letter))]

@@ -33,6 +33,7 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
             (user, body, token) => book.ResumeAsync(user, body.Projection, body.Partition, body.Skip, token));
         endpoints.Map<Settlement>(group, "settle", (user, body, token) => book.SettleAsync(user, body.Partition, token));
         endpoints.Map<Rebuild>(group, "rebuild", (user, body, token) => book.RebuildAsync(user, body.Projection, token));
+        endpoints.Map<Acceptance>(group, "accept", (user, body, token) => book.AcceptIncompleteAsync(user, body.Projection, token));
         endpoints.Map<Move>(group, "move", (user, body, token) => book.MoveAsync(user, body.Partition, body.Process, token));
         endpoints.MapWithResult<Truncation>(group, "truncate", endpoints.TruncateAsync);
         endpoints.MapWithResult<Letter>(group, "replay", endpoints.ReplayAsync);

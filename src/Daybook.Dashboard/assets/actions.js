@@ -40,6 +40,12 @@ export const askToResume = (halt, skips, refresh) => ask({
   body: () => ({ projection: halt.projection, partition: halt.partition, skip: skips ? halt.offset : null }),
 });
 
+export const askToAccept = (halt, refresh) => ask({
+  name: 'accept', isDanger: true, button: 'Accept', title: `Accept that ${halt.title} is incomplete?`, refresh,
+  about: 'This version continues without the deleted events on all partitions, and stops reporting them, even after a rebuild.',
+  body: () => ({ projection: halt.projection }),
+});
+
 export const askToRebuild = (projection, refresh) => ask({
   name: 'rebuild', button: 'Rebuild', title: `Rebuild ${projection.name}?`, refresh,
   about: 'A new build is filled from the journals, and shown once it has caught up. Until then readers see the present one.',

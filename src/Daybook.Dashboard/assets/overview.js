@@ -1,4 +1,4 @@
-import { askToRebuild, askToResume, possibleActions } from './actions.js';
+import { askToAccept, askToRebuild, askToResume, possibleActions } from './actions.js';
 import { chart } from './chart.js';
 import { duration, each, el, fetchJson, number, plural, rate, row, tableOf, text } from './dom.js';
 import { partitionList } from './partitions.js';
@@ -44,9 +44,11 @@ const linkTo = halt => el('a.mono', { href: `#/streams/${encodeURIComponent(halt
 
 function haltRow(halt, may, refresh) {
   return el('li', null,
-    el('b', null, `${halt.title} `), `is ${stateOf(halt.state)} on partition ${halt.partition}`,
+    el('b', null, `${halt.title} `), `is ${halt.isIncomplete ? 'incomplete' : stateOf(halt.state)} on partition ${halt.partition}`,
     halt.stream ? el('p.event', null, 'at ', linkTo(halt), el('span.mono.soft', null, `  ${halt.type}`)) : null,
     halt.error ? el('p.why', { title: halt.error }, halt.error) : null,
+    may('resume') && halt.isIncomplete ? el('div.acts', null,
+      el('button.danger', { type: 'button', click: () => askToAccept(halt, refresh) }, 'Accept')) : null,
     may('resume') && (halt.state === 'Parked' || halt.offset !== null) ? el('div.acts', null,
       halt.state === 'Parked' ? el('button', { type: 'button', click: () => askToResume(halt, false, refresh) }, 'Retry') : null,
       halt.offset === null ? null : el('button.danger', { type: 'button', click: () => askToResume(halt, true, refresh) }, 'Skip')) : null);

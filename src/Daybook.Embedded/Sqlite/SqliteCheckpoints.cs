@@ -43,6 +43,18 @@ internal sealed class SqliteCheckpoints(ProjectionId projection, SqliteDatabase 
         return _rules.CheckBatch(batch, found?.Epoch, next);
     }
 
+    /// <summary>The first offset that is not applied; 0 if there is no checkpoint.</summary>
+    internal JournalOffset Next(SqliteSession session, PartitionId partition) => Read(session, partition)?.Next ?? default;
+
+    /// <summary>For a writer that has claimed the partition. Unless a later epoch has it now, any other row means lost commits.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/>: claim the partition again.</exception>
+    internal void CheckNotRolledBack(SqliteSession session, PartitionId partition, Epoch epoch, JournalOffset next)
+    {
+        if (Read(session, partition) is not { } found || found.Epoch < epoch || (found.Epoch == epoch && found.Next < next))
+            throw new DaybookException(ErrorCode.VersionMismatch,
+                $"The read model database '{database.Path}' has lost the checkpoint of {projection.Name} on partition {partition}.");
+    }
+
     /// <summary>Whether this version was ever started, on whichever partition.</summary>
     internal bool HasStarted(SqliteSession session)
     {

@@ -15,6 +15,9 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     private readonly Stack<SqliteSession> _readers = new();
     private readonly SqliteScrubber _scrubber;
     private SqliteSession? _writer;
+    private volatile SqliteFiles? _files;
+    private volatile int _generation;
+    private bool _knowsLog;
     private bool _closed;
 
     internal SqliteDatabase(SqliteProjectionOptions options)
@@ -32,11 +35,19 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     /// <summary>The book that checkpoints belong to; null where none was named, and then nothing is checked.</summary>
     internal string? Book { get; set; }
 
+    /// <summary>False before the first write, and after the file was deleted or replaced. The next write opens the path again.</summary>
+    internal bool IsOpen => _files is { IsReplaced: false };
+
+    /// <summary>How often the file has been found deleted or replaced.</summary>
+    internal int Generation => _generation;
+
     /// <summary>Opens a write transaction; only the queue calls this, one at a time.</summary>
     internal SqliteTransactionScope Begin()
     {
         EnsureWriter();
         _writer["BEGIN IMMEDIATE"].Run();
+        if (!_knowsLog) // a new connection has a log only from its first transaction on
+            (_files, _knowsLog) = (new SqliteFiles(Path), true);
         return new SqliteTransactionScope(_writer);
     }
 
@@ -56,6 +67,7 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     /// <summary>Takes a reading connection; give it back with <see cref="Return"/>.</summary>
     internal SqliteSession Rent()
     {
+        var generation = _generation;
         lock (_lock)
         {
             if (_closed)
@@ -63,14 +75,14 @@ internal sealed class SqliteDatabase : IAsyncDisposable
             if (_readers.TryPop(out var idle))
                 return idle;
         }
-        return new SqliteSession(_options, SqliteOpenMode.ReadOnly);
+        return new SqliteSession(_options, SqliteOpenMode.ReadOnly) { Generation = generation };
     }
 
     internal void Return(SqliteSession reader)
     {
         lock (_lock)
         {
-            if (!_closed)
+            if (!_closed && reader.Generation == _generation)
             {
                 _readers.Push(reader);
                 return;
@@ -94,8 +106,7 @@ internal sealed class SqliteDatabase : IAsyncDisposable
             if (_closed)
                 return;
             _closed = true;
-            while (_readers.TryPop(out var reader))
-                reader.Dispose();
+            CloseReaders();
         }
         await Writes.WhenIdleAsync(CloseWriter).ConfigureAwait(false);
     }
@@ -107,8 +118,26 @@ internal sealed class SqliteDatabase : IAsyncDisposable
         {
             if (_closed)
                 throw SqliteErrors.Closed(Path);
+            if (_files is { IsReplaced: true })
+                LeaveFile();
             _writer ??= OpenWriter();
         }
+    }
+
+    private void LeaveFile()
+    {
+        if (_writer is not null)
+            _files!.DeleteStaleLog();
+        _generation++;
+        CloseReaders();
+        CloseWriter();
+        _files = null;
+    }
+
+    private void CloseReaders()
+    {
+        while (_readers.TryPop(out var reader))
+            reader.Dispose();
     }
 
     /// <summary>Only a commit that changes something syncs the log, and a row set to what it was changes nothing.</summary>
@@ -148,7 +177,7 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     private void CloseWriter()
     {
         _writer?.Dispose();
-        _writer = null;
+        (_writer, _knowsLog) = (null, false);
     }
 
     private SqliteSession OpenWriter()

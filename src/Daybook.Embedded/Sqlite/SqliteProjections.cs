@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Projections;
 using Daybook.Reactions;
+using Microsoft.Data.Sqlite;
 
 namespace Daybook.Embedded.Sqlite;
 
@@ -10,7 +11,7 @@ namespace Daybook.Embedded.Sqlite;
 /// (invariants F2, F8). After a power loss the last transactions may be gone as a whole; the projection then does them again. A higher
 /// version of a projection fills tables of its own from the first event, and the lower one's are dropped when it has caught up.
 /// </summary>
-public sealed class SqliteProjections : IProjectionSink, IRelationalSink, ICheckpointSink, IAsyncDisposable
+public sealed class SqliteProjections : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IAsyncDisposable
 {
     private readonly SqliteProjectionOptions _options;
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
@@ -74,6 +75,32 @@ public sealed class SqliteProjections : IProjectionSink, IRelationalSink, ICheck
 
     /// <inheritdoc/>
     public ICheckpoints Checkpoints(string name) => new SqliteReactionCheckpoints(Database, name);
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<JournalOffset>?> ReadCheckpointsAsync(
+        IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(keys);
+        if (!Database.IsOpen)
+            await OpenAsync(cancellationToken).ConfigureAwait(false);
+        SqliteSession? session = null;
+        try
+        {
+            session = Database.Rent();
+            return [.. keys.Select(key => new SqliteCheckpoints(key.Projection, Database).Next(session, key.Partition))];
+        }
+        catch (SqliteException error)
+        {
+            session?.Dispose();
+            session = null;
+            throw SqliteErrors.From(error, Database.Path);
+        }
+        finally
+        {
+            if (session is not null)
+                Database.Return(session);
+        }
+    }
 
     /// <summary>Waits for the transaction under way, if any, and closes the file. Every later call fails with
     /// <see cref="ErrorCode.Closed"/>.</summary>

@@ -27,7 +27,12 @@ internal sealed class SqliteReactionCheckpoints(SqliteDatabase database, string 
 
     public ValueTask AdvanceAsync(PartitionId partition, Epoch epoch, JournalOffset from, JournalOffset next,
         CancellationToken cancellationToken = default) => database.Writes.RunAsync(
-            scope => _checkpoints.Advance(scope.Session, new ProjectionBatch(partition, epoch, from, next, []), from), cancellationToken);
+            scope =>
+            {
+                _checkpoints.CheckNotRolledBack(scope.Session, partition, epoch, from);
+                _checkpoints.Advance(scope.Session, new ProjectionBatch(partition, epoch, from, next, []), from);
+            },
+            cancellationToken);
 
     public async ValueTask SkipAsync(RecordedEvent skipped, CancellationToken cancellationToken = default)
     {

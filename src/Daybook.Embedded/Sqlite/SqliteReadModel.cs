@@ -11,7 +11,7 @@ internal sealed class SqliteReadModel<TDocument>(SqliteDatabase database, Sqlite
 {
     private readonly string _table = SqliteSchema.TableOf(writer.Projection);
     private readonly string _get = $"SELECT document, checksum FROM {SqliteSchema.TableOf(writer.Projection)} WHERE key = ?1";
-    private volatile bool _tableExists;
+    private volatile int _tableExistsIn = -1; // the generation of the file
 
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         (await GetManyAsync([key], cancellationToken).ConfigureAwait(false)).GetValueOrDefault(key);
@@ -101,9 +101,10 @@ internal sealed class SqliteReadModel<TDocument>(SqliteDatabase database, Sqlite
 
     private async ValueTask CreateTableAsync(CancellationToken cancellationToken)
     {
-        if (_tableExists)
+        var generation = database.Generation;
+        if (database.IsOpen && _tableExistsIn == database.Generation)
             return;
         await writer.CreateTableAsync(cancellationToken).ConfigureAwait(false);
-        _tableExists = true;
+        _tableExistsIn = generation;
     }
 }

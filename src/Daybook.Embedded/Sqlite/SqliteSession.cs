@@ -26,6 +26,9 @@ internal sealed class SqliteSession : IDisposable
         }
     }
 
+    /// <summary>For a reader, the <see cref="SqliteDatabase.Generation"/> in which it was opened.</summary>
+    internal int Generation { get; init; }
+
     internal sqlite3 Handle => _connection.Handle!;
 
     /// <summary>The connection for code that knows ADO.NET alone.</summary>

@@ -6,8 +6,10 @@ namespace Daybook.Testing.Clusters;
 
 /// <summary>Read models that answer before they have written (<see cref="ClusterBug.HastyReadModel"/>):
 /// each batch is there when the next one comes.</summary>
-internal sealed class HastyProjections(MemoryProjections sink) : IProjectionSink, ICheckpointSink
+internal sealed class HastyProjections(MemoryProjections sink) : IProjectionSink, ICheckpointSink, IRollbackAwareSink
 {
+    public bool CanRollBack => false;
+
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => new HastyWriter(sink.Writer(projection));
 

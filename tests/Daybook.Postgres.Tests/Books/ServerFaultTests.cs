@@ -103,8 +103,7 @@ public sealed class ServerFaultTests : IAsyncLifetime
         await HearAsync(last);
     }
 
-    /// <summary>Waits until the server has ended the other backends too. A commit before then could be lost in the crash, which the
-    /// projection notices only with its next event.</summary>
+    /// <summary>Waits until the server has ended the other backends too.</summary>
     private async Task KillBackendAsync()
     {
         var processes = ProcessTree.ChildrenOf(_server!.Id);

@@ -17,4 +17,17 @@ public static class ShapeBuilderExtensions
         ArgumentException.ThrowIfNullOrEmpty(shape);
         return builder.Register(model => model.Shapes.Accept(name, shape));
     }
+
+    /// <summary>
+    /// Declares that the aggregates of a category will never be read again, so that <see cref="IDaybook.TruncateAsync"/> may delete their
+    /// events although no state is registered for them. It has no effect on a category that has a state.
+    /// </summary>
+    /// <param name="builder">The book.</param>
+    /// <param name="category">The category, as the error message gives it.</param>
+    public static DaybookBuilder RetireCategory(this DaybookBuilder builder, string category)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrEmpty(category);
+        return builder.Register(model => model.Shapes.Retired.Add(category));
+    }
 }

@@ -93,6 +93,8 @@ internal sealed class ProgressWatch(TimeProvider time)
     {
         if (status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue)
             return $"{status.State}: {status.Error}";
+        if (status.IsIncomplete)
+            return $"Incomplete: {status.Error}";
         var (key, now) = ((status.Projection, status.Build, status.Partition), _lookedAt);
         if (!_before.TryGetValue(key, out var before) || status.Lag <= before.Lag)
             before.Since = now;

@@ -13,7 +13,7 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
     public IReadOnlyList<ProjectionStatus> Status => host.Local?.Running.Status ?? [];
 
     private BookProjections Running => host.Local?.Running ?? throw new DaybookException(ErrorCode.NotOwner,
-        "A projection is retried or skipped on the silo that has its partition; this process is a client.");
+        "A projection is retried, skipped or accepted on the silo that has its partition; this process is a client.");
 
     public async ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default)
     {
@@ -24,4 +24,7 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
     public void Retry(string projection, PartitionId partition) => Running.Retry(projection, partition);
 
     public void Skip(string projection, Position position) => Running.Skip(projection, position);
+
+    public ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default) =>
+        Running.AcceptIncompleteAsync(projection, partition, cancellationToken);
 }

@@ -1,4 +1,5 @@
 using Daybook.Core.Consumers;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
@@ -32,7 +33,7 @@ internal sealed class BookEngine
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
-            new JournalTruncation(Router, Services, Projections.SettleAsync), _agreement,
+            NewTruncation(), _agreement,
             new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time))) { DeadLetters = DeadLetters };
         Feeds = new BookFeeds(Storage, _closing, options.Partitions, Router.HeadOf, scheduler, time);
         var remote = Network is null ? null
@@ -104,6 +105,11 @@ internal sealed class BookEngine
             Storage, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Scheduler, Plan.Time,
             Plan.Logging.CreateLogger<ProjectionHost>()),
         Projections.ReplayTargetOf);
+
+    private JournalTruncation NewTruncation() => new(Router, Services, Projections.SettleAsync)
+    {
+        RequireStates = token => CategoryCheck.RequireAllAsync(Storage.Value!, Plan.Models.Now, token),
+    };
 
     private BookNode NewNode(RemotePartitions? remote)
     {

@@ -68,6 +68,12 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
                 $"No reaction '{reaction}' is registered in this process, so its dead letters can only be dropped.");
     }
 
+    public async ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default)
+    {
+        RequestCheck.Partition(partition, partitions);
+        await SetOf(projection).Models.Opened().Host.AcceptIncompleteAsync(projection, partition, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Starts every projection on a partition, now or when its sink is open. A later feed of the partition replaces it.</summary>
     public void Attach(PartitionOwner owner)
     {

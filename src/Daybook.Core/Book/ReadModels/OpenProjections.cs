@@ -52,7 +52,11 @@ internal sealed record OpenProjections(
                 .ToDictionary(p => p.Writer.Projection.Name, p => p.Audience);
             var host = parts.Own(new ProjectionHost(
                 projections.Select(p => p.Writer), plan.Decoder, plan.Options, time, plan.Scheduler.NewRandom(),
-                logging.CreateLogger<ProjectionHost>(), plan.Scheduler) { Audiences = audiences });
+                logging.CreateLogger<ProjectionHost>(), plan.Scheduler)
+            {
+                Audiences = audiences,
+                Watch = SinkWatch.Of(sink, plan.Scheduler, time),
+            });
             if (sink is ISupervisedSink supervised)
                 parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));
             return new OpenProjections(sink, projections, host, parts, time);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Reactions;
 
@@ -46,7 +47,10 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
             var opened = await models.Opening.OpenedAsync().ConfigureAwait(false);
             opened.Identify(progress, models.Reactions);
             if (_attached[attachment.Feed.Partition] == attachment)
-                await opened.Host.AttachAsync(attachment.Feed).ConfigureAwait(false);
+            {
+                var incomplete = new IncompleteRecord(progress.Storage.Coordinator, attachment.Feed.Partition);
+                await opened.Host.AttachAsync(attachment.Feed, incomplete, CancellationToken.None).ConfigureAwait(false);
+            }
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Closed)
         {

@@ -1,3 +1,6 @@
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+
 namespace Daybook.Projections;
 
 /// <summary>The runners of one partition: one for each build of each projection. Changed by one caller at a time, read by many.</summary>
@@ -9,6 +12,9 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     internal PartitionId Partition => feed.Partition;
 
     internal AttachedBuild[] Builds => _builds;
+
+    /// <summary>Where the book notes read models that lack events; null outside a book.</summary>
+    internal IncompleteRecord? Incomplete { get; init; }
 
     /// <summary>Starts a runner for each build that has none, and ends those of builds that are not named.</summary>
     internal async ValueTask RunAsync(IReadOnlyCollection<ProjectionBuild> wanted, Func<Random> random)
@@ -31,7 +37,28 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
 
     private ProjectionRunner RunnerOf(ProjectionBuild build, Random random) => build.Feed is { } other
         ? new ProjectionRunner(build, other(feed), null, context, random)
-        : new ProjectionRunner(build, feed, _tail.Join(), context, random);
+        : new ProjectionRunner(build, feed, _tail.Join(), context, random)
+        {
+            Guard = GuardOf(build.Writer),
+            Completeness = CompletenessOf(build.Writer),
+        };
+
+    private CheckpointGuard? GuardOf(IProjectionWriter writer) => context.Watch is { } watch && writer is not ISideEffectWriter
+        ? new(watch.Sink, writer, feed, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to))
+        : null;
+
+    private Completeness? CompletenessOf(IProjectionWriter writer) =>
+        Incomplete is { } record && feed is PartitionFeed owned && writer is not ISideEffectWriter
+        && context.Audiences.GetValueOrDefault(writer.Projection.Name) is not { GetsNamedOnly: true }
+            ? new(record, writer, owned, context.Logger)
+            : null;
+
+    private void RolledBack(ProjectionId projection, JournalOffset from, JournalOffset to)
+    {
+        context.Logger.RolledBack(projection.Label, Partition, from, to);
+        foreach (var listener in _builds.Select(build => build.Writer).OfType<IRollbackListener>())
+            listener.RolledBack(projection, Partition);
+    }
 }
 
 /// <summary>A build on a partition, with its runner.</summary>
@@ -44,6 +71,8 @@ internal sealed class AttachedBuild(ProjectionBuild build, ProjectionRunner runn
     private Task _running = Task.CompletedTask;
 
     internal ProjectionId Projection => build.Writer.Projection;
+
+    internal IProjectionWriter Writer => build.Writer;
 
     internal bool IsCurrent => build.IsCurrent;
 

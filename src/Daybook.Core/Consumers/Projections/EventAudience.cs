@@ -19,7 +19,8 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>Whether it gets foreign events (<see cref="IEventDecoder.IsForeign"/>) undecoded, instead of parking at them.</summary>
     public bool GetsForeignEvents { get; init; }
 
-    private bool GetsNamedOnly { get; init; }
+    /// <summary>Whether it gets only the events that it names, as the engine's own readers do.</summary>
+    public bool GetsNamedOnly { get; init; }
 
     /// <summary>The application's events, and the public events of the engine that the code of a class mentions.</summary>
     public static EventAudience Of(Type reader) =>

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -38,6 +39,12 @@ public sealed partial class ProjectionHost(
         init => _context = _context with { Audiences = value };
     }
 
+    /// <inheritdoc cref="ProjectionRunnerContext.Watch"/>
+    internal SinkWatch? Watch
+    {
+        init => _context = _context with { Watch = value };
+    }
+
     /// <summary>Whether a projection that did not stop may still use its sink.</summary>
     internal bool HasLeftBehind => _context.HasLeftBehind;
 
@@ -55,17 +62,8 @@ public sealed partial class ProjectionHost(
     /// <param name="feed">The feed of the partition's owner.</param>
     /// <param name="cancellationToken">Stops waiting for the earlier feed's runners to end.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host was stopped.</exception>
-    public async ValueTask AttachAsync(IEventFeed feed, CancellationToken cancellationToken = default)
-    {
-        using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        if (_stopped)
-            throw Stopped($"partition {feed.Partition} cannot be attached");
-        await RemoveAsync(feed.Partition).ConfigureAwait(false);
-        var attached = new AttachedPartition(feed, _context);
-        lock (_lock)
-            _attached.Add(feed.Partition, attached);
-        await attached.RunAsync(_builds.All, NewRandom).ConfigureAwait(false);
-    }
+    public ValueTask AttachAsync(IEventFeed feed, CancellationToken cancellationToken = default) =>
+        AttachAsync(feed, null, cancellationToken);
 
     /// <summary>Stops every projection on a partition and waits until the last one has; nothing happens when none runs there.</summary>
     public async ValueTask DetachAsync(PartitionId partition, CancellationToken cancellationToken = default)
@@ -111,6 +109,20 @@ public sealed partial class ProjectionHost(
     /// <inheritdoc/>
     public void Skip(string projection, Position position) => Resume(Find(projection, position.Partition), position.Offset);
 
+    /// <inheritdoc/>
+    public async ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default)
+    {
+        var runners = Find(projection, partition).Where(b => b.IsWhole).Select(b => b.Runner).ToList();
+        if (runners.Exists(runner => runner.Completeness is null))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"'{projection}' is not a read model of the application, so it cannot be accepted as incomplete.");
+        foreach (var runner in runners)
+        {
+            await runner.Completeness!.AcceptAsync(cancellationToken).ConfigureAwait(false);
+            runner.ResumeAfterTruncation();
+        }
+    }
+
     /// <summary>Sets one build going that is parked, as <see cref="Retry"/> and <see cref="Skip"/> do with all.</summary>
     /// <param name="projection">The name of the projection.</param>
     /// <param name="build">The build's number, see <see cref="IProjectionWriter.Build"/>.</param>
@@ -126,7 +138,24 @@ public sealed partial class ProjectionHost(
     {
         using var turn = await _changing.EnterAsync().ConfigureAwait(false);
         _stopped = true;
+        if (_context.Watch is { } watch)
+            await watch.DisposeAsync().ConfigureAwait(false);
         await Task.WhenAll(Attached().Select(a => RemoveAsync(a.Partition).AsTask())).ConfigureAwait(false);
+    }
+
+    /// <summary>Attaches a partition of a book, which records the read models that lack events.</summary>
+    internal async ValueTask AttachAsync(IEventFeed feed, IncompleteRecord? incomplete, CancellationToken cancellationToken)
+    {
+        using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
+        if (_stopped)
+            throw Stopped($"partition {feed.Partition} cannot be attached");
+        await RemoveAsync(feed.Partition).ConfigureAwait(false);
+        var attached = new AttachedPartition(feed, _context) { Incomplete = incomplete };
+        lock (_lock)
+            _attached.Add(feed.Partition, attached);
+        await attached.RunAsync(_builds.All, NewRandom).ConfigureAwait(false);
+        if (attached.Builds.Any(b => b.Runner.Guard is not null))
+            _context.Watch!.Start(Guarded);
     }
 
     /// <summary>Waits until every projection on a partition has applied everything before an offset and keeps it through a power
@@ -136,9 +165,8 @@ public sealed partial class ProjectionHost(
     {
         foreach (var build in _builds.All.Where(b => b.Feed is null))
         {
-            await BuildWaits.AppliedAsync(Find(build.Writer.Projection.Name, partition), build, next.Plus(-1),
+            await BuildWaits.SettledAsync(Find(build.Writer.Projection.Name, partition), build, next.Plus(-1),
                 cancellationToken).ConfigureAwait(false);
-            await build.Writer.FlushAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -156,6 +184,9 @@ public sealed partial class ProjectionHost(
         lock (_lock)
             return [.. _attached.Values];
     }
+
+    private IEnumerable<(CheckpointGuard Guard, ProjectionState State)> Guarded() =>
+        Attached().SelectMany(a => a.Builds).Where(b => b.Runner.Guard is not null).Select(b => (b.Runner.Guard!, b.Runner.Status.State));
 
     private AttachedBuild[] Find(string projection, PartitionId partition)
     {

@@ -39,6 +39,14 @@ internal static partial class ProjectionLog
         "{Projection} gets events of type '{Type}' undecoded, because the type is not registered; the first is at {Position}")]
     internal static partial void Undecoded(this ILogger logger, string projection, string type, Position position);
 
+    [LoggerMessage(1340, LogLevel.Warning,
+        "The sink has lost commits of {Projection} on partition {Partition}, which goes back from offset {From} to {To}")]
+    internal static partial void RolledBack(this ILogger logger, string projection, PartitionId partition, JournalOffset from,
+        JournalOffset to);
+
+    [LoggerMessage(1341, LogLevel.Warning, "{Projection} on partition {Partition} is built without events that were deleted. {Remedy}")]
+    internal static partial void Incomplete(this ILogger logger, string projection, PartitionId partition, string remedy);
+
     [LoggerMessage(1105, LogLevel.Information, "{Projection} on partition {Partition} is {State} at offset {Checkpoint}")]
     private static partial void Became(this ILogger logger, string projection, PartitionId partition, ProjectionState state,
         JournalOffset checkpoint);

@@ -1,6 +1,7 @@
 using Daybook.Core.Common;
 using Daybook.Reactions;
 using Daybook.Scheduling;
+using static Daybook.Projections.RunnerErrors;
 
 namespace Daybook.Projections;
 
@@ -52,6 +53,12 @@ internal sealed class ProjectionRunner
         _troubledSince = context.Time.GetTimestamp();
     }
 
+    /// <summary>Null where the sink is not checked for lost commits.</summary>
+    internal CheckpointGuard? Guard { get; init; }
+
+    /// <summary>Null for anything but a read model of the application in a book.</summary>
+    internal Completeness? Completeness { get; init; }
+
     private ProjectionPace? PaceNow => _caughtUp ? null : _pace;
 
     internal ProjectionStatus Status
@@ -67,15 +74,28 @@ internal sealed class ProjectionRunner
                 status = status with { State = ProjectionState.Retrying, Error = trouble.Reason, Code = ErrorCode.Unavailable };
                 overdue = trouble.Lasting > _context.Options.OverdueAfter;
             }
-            status = status with { Head = _feed.Head, IsOverdue = overdue };
-            return _window?.Show(status) ?? status;
+            var checkpoint = Guard?.Limit(status.Checkpoint) ?? status.Checkpoint;
+            status = status with { Checkpoint = checkpoint, Head = _feed.Head, IsOverdue = overdue };
+            return _window?.Show(status) ?? Completeness?.Describe(status) ?? status;
         }
     }
 
     /// <summary>True from just before the sink is notified that the end of the journal was reached.</summary>
     internal bool HasCaughtUp => _caughtUp;
 
-    internal Task WaitForAsync(JournalOffset offset, CancellationToken cancellationToken) => _waiters.WaitAsync(offset, cancellationToken);
+    /// <summary>A batch that ends the wait has just checked the sink. A checkpoint from before the call may have been lost since.</summary>
+    internal Task WaitForAsync(JournalOffset offset, CancellationToken cancellationToken)
+    {
+        var wait = _waiters.WaitAsync(offset, cancellationToken);
+        return Guard is not null && wait.IsCompletedSuccessfully ? ConfirmAsync(Guard) : wait;
+
+        async Task ConfirmAsync(CheckpointGuard guard)
+        {
+            if (await guard.ConfirmAsync(offset, cancellationToken).ConfigureAwait(false) is { } halted)
+                throw Halted(halted, _machine.Error);
+            await _waiters.WaitAsync(offset, cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Runs until a later owner takes over, the feed ends or the token is cancelled. Never throws.</summary>
     internal async Task RunAsync(CancellationToken stop)
@@ -87,7 +107,9 @@ internal sealed class ProjectionRunner
             RunnerInput input;
             try
             {
-                input = await PerformAsync(step, stop).ConfigureAwait(false);
+                input = Guard is null
+                    ? await PerformAsync(step, stop).ConfigureAwait(false)
+                    : await Guard.PerformAsync(step, PerformAsync, stop).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {
@@ -101,6 +123,7 @@ internal sealed class ProjectionRunner
             }
             step = _machine.On(input);
             Publish(step);
+            Guard?.Observe(input, _status);
         }
         if (_window is not null)
             await _window.DisposeAsync().ConfigureAwait(false);
@@ -109,6 +132,7 @@ internal sealed class ProjectionRunner
         if (_writer is ISideEffectWriter effects)
             await effects.EndAsync(_feed.Partition, _feed.Epoch).ConfigureAwait(false);
         End();
+        Guard?.End(_status);
     }
 
     /// <summary>Sets a parked runner going, or skips the event that a reaction is retrying.</summary>
@@ -122,6 +146,16 @@ internal sealed class ProjectionRunner
             else if (_window?.TryResume(skip) != true)
                 Unpark(skip);
             ReleaseWaiters();
+        }
+    }
+
+    /// <summary>Retries if the runner is parked at truncated records.</summary>
+    internal void ResumeAfterTruncation()
+    {
+        lock (_lock)
+        {
+            if (_parked is not null && _status.Code == ErrorCode.Truncated)
+                Resume(null);
         }
     }
 
@@ -148,6 +182,8 @@ internal sealed class ProjectionRunner
                 var head = _feed.Head;
                 if (_applied > head)
                     await _writer.DisownAsync(_feed.Partition, _feed.Epoch, head, stop).ConfigureAwait(false);
+                if (Completeness is not null)
+                    await Completeness.LoadAsync(_applied, stop).ConfigureAwait(false);
                 return new RunnerInput.Started(_applied, head, await _writer.SkippedAsync(_feed.Partition, stop).ConfigureAwait(false));
             case RunnerAct.Read:
                 return await ReadAsync(step.Offset, stop).ConfigureAwait(false);
@@ -165,8 +201,21 @@ internal sealed class ProjectionRunner
                 await _context.Scheduler.DelayAsync(step.Pause, _context.Time, stop).ConfigureAwait(false);
                 return new RunnerInput.Paused();
             default:
-                return new RunnerInput.Resumed(await _resumed.WaitAsync(stop).ConfigureAwait(false));
+                return await ParkAsync(stop).ConfigureAwait(false);
         }
+    }
+
+    private async ValueTask<RunnerInput> ParkAsync(CancellationToken stop)
+    {
+        if (Guard is not null && !await Guard.WaitAsync(_resumed.WaitAsync, stop).ConfigureAwait(false))
+        {
+            lock (_lock)
+            {
+                if (_parked is not null)
+                    Resume(null);
+            }
+        }
+        return new RunnerInput.Resumed(await _resumed.WaitAsync(stop).ConfigureAwait(false));
     }
 
     private ValueTask<JournalOffset> StartAsync(CancellationToken stop) => _writer is ISideEffectWriter effects
@@ -175,6 +224,13 @@ internal sealed class ProjectionRunner
 
     private async ValueTask<RunnerInput> ReadAsync(JournalOffset from, CancellationToken stop)
     {
+        if (Guard is not null && _feed.Head <= from)
+        {
+            return await Guard.WaitAsync(async token => _read = await FetchAsync(from, _machine.Skips, token).ConfigureAwait(false), stop)
+                .ConfigureAwait(false)
+                ? new RunnerInput.BatchRead(_read.Next, _read.Head, _read.Poison)
+                : new RunnerInput.Paused();
+        }
         var pace = PaceNow;
         var read = pace is not null && _feed.Head > from
             ? await pace.RunAsync(() => FetchAsync(from, _machine.Skips, stop), stop).ConfigureAwait(false)
@@ -199,7 +255,9 @@ internal sealed class ProjectionRunner
             shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded));
             return shared;
         }
-        var batch = _audience.Narrow(await _feed.ReadAsync(from, records, stop).ConfigureAwait(false));
+        var batch = _audience.Narrow(Completeness is null
+            ? await _feed.ReadAsync(from, records, stop).ConfigureAwait(false)
+            : await Completeness.ReadAsync(from, records, stop).ConfigureAwait(false));
         if (batch.First != from || batch.Next <= from)
             throw new InvalidOperationException(
                 $"The feed of partition {_feed.Partition} was asked for {from} on and returned {batch.First} to {batch.Next}.");
@@ -311,20 +369,4 @@ internal sealed class ProjectionRunner
     };
 
     private static bool IsTroubled(ProjectionState state) => state is ProjectionState.Starting or ProjectionState.Retrying;
-
-    private static DaybookException Halted(ProjectionStatus status, Exception? cause)
-    {
-        var isParked = status.State == ProjectionState.Parked;
-        var what = $"{status.Projection.Label} on partition {status.Partition} is {(isParked ? "parked" : "stopped")} at " +
-            $"offset {status.Checkpoint}: {status.Error}";
-        var code = isParked ? ErrorCode.PoisonEvent : status.Code == ErrorCode.OtherBook ? ErrorCode.OtherBook : ErrorCode.NotOwner;
-        return new DaybookException(code, isParked ? $"{what.TrimEnd('.')}. {Cure(status)}" : what, ExceptionText.Readable(cause));
-    }
-
-    private static string Cure(ProjectionStatus status) =>
-        $"Correct the cause, then call IProjections.Retry for '{status.Projection.Name}' and partition {status.Partition}" +
-        (status.ParkedAt is { } parked ? $", or IProjections.Skip for position {parked.Position} to continue without that event." : ".");
-
-    private static DaybookException Refused(ProjectionStatus status, string why) => new(ErrorCode.InvalidArgument,
-        $"{status.Projection.Label} on partition {status.Partition} {why}; it is {status.State} at offset {status.Checkpoint}.");
 }

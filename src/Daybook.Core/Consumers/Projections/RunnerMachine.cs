@@ -56,6 +56,7 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
         _skippedBefore = started.Skipped;
         if (started.Checkpoint > (RetryingAt?.Position.Offset ?? Checkpoint))
             Recovered(); // part of the batch that failed was done, so this is another failure, not the same once more
+        _reachedHead &= started.Checkpoint >= Checkpoint; // the sink may have lost commits
         Checkpoint = started.Checkpoint;
         DropPassedSkips();
         if (Checkpoint > started.Head)

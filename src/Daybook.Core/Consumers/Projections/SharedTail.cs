@@ -108,8 +108,11 @@ internal sealed class SharedTail(IEventFeed feed, IEventDecoder decoder, Project
         {
             var head = feed.Head;
             var batch = await feed.ReadAsync(from, options.RecordsOf(head.Value - from.Value), _stop.Token).ConfigureAwait(false);
-            await decoder.PrepareAsync(batch.Events, _stop.Token).ConfigureAwait(false);
-            decoded = BatchDecoder.Decode(batch, head, "", decoder, static _ => false, static _ => false);
+            if (!batch.LacksEvents) // each reader must find that out for itself
+            {
+                await decoder.PrepareAsync(batch.Events, _stop.Token).ConfigureAwait(false);
+                decoded = BatchDecoder.Decode(batch, head, "", decoder, static _ => false, static _ => false);
+            }
         }
         catch (Exception)
         {

@@ -8,7 +8,7 @@ namespace Daybook.Core.Features;
 /// <summary>Sends the commands of timers, on each partition while it is owned here.
 /// It reads events only to learn of earlier times than it waits for.</summary>
 internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time, Scheduler scheduler)
-    : SideEffectWriter(Id, ReactionStart.Now, new OwnerProgress(), scheduler)
+    : SideEffectWriter(Id, ReactionStart.Now, new OwnerProgress(), scheduler), IRollbackListener
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
 
@@ -29,6 +29,12 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
     {
         if (_partitions.TryGetValue(partition, out var timers) && timers.Epoch <= epoch && _partitions.TryRemove(new(partition, timers)))
             await timers.DisposeAsync().ConfigureAwait(false);
+    }
+
+    public void RolledBack(ProjectionId projection, PartitionId partition)
+    {
+        if (projection.Name == TimerTable.Name && _partitions.TryGetValue(partition, out var timers))
+            timers.Expect(DateTimeOffset.MinValue);
     }
 
     internal override void Bind(IReactingBook book) => _book.TrySetResult(book);

@@ -12,6 +12,10 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
 
     private readonly JournalCursor _entries = new(journal, from);
     private readonly RecordReader _records = new(journal);
+    private bool _lacksEvents;
+
+    /// <summary>Whether it passes over a transaction that was prepared before the start of the journal, instead of failing.</summary>
+    public bool SkipsTruncated { get; init; }
 
     /// <summary>The offset of the next record.</summary>
     public JournalOffset Next => _entries.Next;
@@ -25,6 +29,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     public async ValueTask<FeedBatch?> ReadAsync(JournalOffset end, int maxRecords, CancellationToken cancellationToken)
     {
         var first = Next;
+        _lacksEvents = false;
         var events = new List<RecordedEvent>();
         maxRecords = Math.Max(maxRecords, 1); // reading nothing would look like the end of the journal
         for (var bytes = 0L; Next.Value - first.Value < maxRecords && events.Count < maxRecords && bytes < MaxBatchBytes;)
@@ -34,7 +39,8 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
             await ReadEntryAsync(entry, first, events, cancellationToken).ConfigureAwait(false);
             bytes += entry.Data.Length;
         }
-        return Next > first ? TagCopies.Batch(first, Next, events) : null;
+        var batch = Next > first ? TagCopies.Batch(first, Next, events) : null;
+        return batch is not null && _lacksEvents ? batch with { LacksEvents = true } : batch;
     }
 
     /// <inheritdoc cref="JournalCursor.WaitAsync"/>
@@ -51,19 +57,24 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
             if (offset >= first)
             {
                 var at = new Location(entry.Ledger, entry.Entry, place);
-                foreach (var slice in await _records.SlicesAsync(entry, at, offset, cancellationToken).ConfigureAwait(false))
+                try
                 {
-                    if (!slice.HasExpired)
-                        Add(slice.Events(partition), events);
+                    foreach (var slice in await _records.SlicesAsync(entry, at, offset, cancellationToken).ConfigureAwait(false))
+                        Add(slice, events);
+                }
+                catch (DaybookException e) when (e.Code == ErrorCode.Truncated && SkipsTruncated)
+                {
+                    _lacksEvents = true;
                 }
             }
             offset = offset.Plus(1);
         }
     }
 
-    private static void Add(RecordedEvent[] slice, List<RecordedEvent> events)
+    private void Add(StreamSlice slice, List<RecordedEvent> events)
     {
-        foreach (var recorded in slice)
+        _lacksEvents |= slice.HasExpired;
+        foreach (var recorded in slice.HasExpired ? [] : slice.Events(partition))
         {
             if (TagCopies.IsFirstOfCategory(recorded))
                 events.Add(recorded);

@@ -33,6 +33,7 @@ internal static class BookKeys
     public const string Reactions = "reactions";
     public const string DeadLetters = "dead-letters";
     public const string Offloaded = "offloaded";
+    public const string Incomplete = "incomplete";
 
     // Leases.
     public const string SuccessionLease = "succession";
@@ -56,6 +57,7 @@ internal static class BookKeys
         (Naming, false, CopyKind.BeforeCut | CopyKind.Promotion), // re-partitioning rebuilds it
         (Shapes, true, CopyKind.AfterCut | CopyKind.Promotion | CopyKind.Repartition),
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
+        (Incomplete, true, CopyKind.Promotion), // every other copy builds its read models again
         (Journals, true, CopyKind.Rebuilt),
         (ChainPages, true, CopyKind.Rebuilt),
         (Former, true, CopyKind.Promotion), // a backup has the parts as one record, and re-partitioning makes new ones
@@ -72,6 +74,8 @@ internal static class BookKeys
 
     public static LedgerId LedgerOf(string offloaded) =>
         new(long.Parse(offloaded.AsSpan(Offloaded.Length + 1), CultureInfo.InvariantCulture));
+
+    public static string IncompleteOf(PartitionId partition) => $"{Incomplete}/{partition}";
 
     public static string OffloadedLedger(LedgerId ledger) => $"{Offloaded}/{ledger}";
 

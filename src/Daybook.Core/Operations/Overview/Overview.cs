@@ -67,7 +67,10 @@ internal static class Overview
         var at = status.ParkedAt ?? status.RetryingAt;
         return new HaltReport(
             status.Projection.Name, NameOf(status.Projection), status.Build, status.State.ToString(), status.Partition.Value,
-            at?.Position.Offset.Value, at?.Stream.Value, at?.Version.Value, at?.Type, status.Error, status.FailedAttempts);
+            at?.Position.Offset.Value, at?.Stream.Value, at?.Version.Value, at?.Type, status.Error, status.FailedAttempts)
+    {
+        IsIncomplete = status.IsIncomplete,
+    };
     }
 
     private static CommandReport RateOf(string name, CommandRate rate) => new(
@@ -78,7 +81,7 @@ internal static class Overview
     private static (ProjectionId Projection, int Build) BuildOf(ProjectionStatus status) => (status.Projection, status.Build);
 
     private static bool IsHalted(BookLook look, ProjectionStatus status) =>
-        (status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue)
+        (status.State is ProjectionState.Parked or ProjectionState.Stopped || status.IsOverdue || status.IsIncomplete)
         && look.Troubles.ContainsKey($"{status.Projection.Name} on partition {status.Partition}");
 
     private static bool IsReaction(ProjectionId id) => id.Name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal);

@@ -72,7 +72,11 @@ internal sealed record ProjectionReport(
 /// <param name="Attempts">How many attempts have failed.</param>
 internal sealed record HaltReport(
     string Projection, string Title, int Build, string State, int Partition, long? Offset, string? Stream, long? Version, string? Type,
-    string? Error, int Attempts);
+    string? Error, int Attempts)
+{
+    /// <inheritdoc cref="Projections.ProjectionStatus.IsIncomplete"/>
+    public bool IsIncomplete { get; init; }
+}
 
 /// <summary>The commands of one type.</summary>
 /// <param name="Name">The type.</param>

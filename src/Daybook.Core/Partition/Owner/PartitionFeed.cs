@@ -72,6 +72,16 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
         }
     }
 
+    /// <summary>Reads from an offset before the head, and passes over everything that was truncated.</summary>
+    public async ValueTask<FeedBatch> ReadKeptAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken)
+    {
+        if (journal.Manifest.Start is var start && from < start)
+            return new FeedBatch(from, start, []) { LacksEvents = true };
+        var cursor = new FeedCursor(partition, journal.Reader, from) { SkipsTruncated = true };
+        await using (cursor.ConfigureAwait(false))
+            return await ReadAsync(cursor, maxRecords, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>What is durable can be read, though the store's reader may hear of it a little later.</summary>
     private async ValueTask<FeedBatch> ReadAsync(FeedCursor cursor, int maxRecords, CancellationToken cancellationToken)
     {

@@ -14,6 +14,9 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
 {
     private const int SnapshotsAtOnce = 256;
 
+    /// <summary>Throws unless this program can write a snapshot of every kind of aggregate in the book.</summary>
+    public required Func<CancellationToken, ValueTask> RequireStates { get; init; }
+
     public async ValueTask<JournalOffset> RunAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -28,6 +31,7 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
         var plan = await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
         if (plan.Start == owner.Journal.Manifest.Start)
             return plan.Start;
+        await RequireStates(cancellationToken).ConfigureAwait(false);
         await KeepAllAsync(owner, plan, cancellationToken).ConfigureAwait(false);
         await settle(partition, plan.Recorded, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();

@@ -21,10 +21,24 @@ internal static class BuildWaits
         };
     }
 
-    /// <summary>Waits until one build has applied the record at an offset.</summary>
-    internal static Task AppliedAsync(AttachedBuild[] builds, ProjectionBuild build, JournalOffset offset,
-        CancellationToken cancellationToken) =>
-        builds.FirstOrDefault(b => b.IsOf(build))?.Runner.WaitForAsync(offset, cancellationToken) ?? Task.CompletedTask;
+    /// <summary>Waits until one build has applied the record at an offset and made it durable. The sink may lose the record just before
+    /// the flush, so it is confirmed again afterwards.</summary>
+    internal static async Task SettledAsync(AttachedBuild[] builds, ProjectionBuild build, JournalOffset offset,
+        CancellationToken cancellationToken)
+    {
+        var runner = builds.FirstOrDefault(b => b.IsOf(build))?.Runner;
+        int? rollbacks;
+        do
+        {
+            await AppliedAsync().ConfigureAwait(false);
+            rollbacks = runner?.Guard?.Rollbacks;
+            await build.Writer.FlushAsync(cancellationToken).ConfigureAwait(false);
+            await AppliedAsync().ConfigureAwait(false);
+        }
+        while (rollbacks != runner?.Guard?.Rollbacks);
+
+        Task AppliedAsync() => runner?.WaitForAsync(offset, cancellationToken) ?? Task.CompletedTask;
+    }
 
     private static async Task UnlessHaltedAsync(ProjectionRunner runner, JournalOffset offset, CancellationToken cancellationToken)
     {

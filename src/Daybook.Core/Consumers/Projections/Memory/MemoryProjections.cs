@@ -5,7 +5,7 @@ using Daybook.Reactions;
 namespace Daybook.Projections.Memory;
 
 /// <summary>Read models in memory, for tests and for what may be rebuilt at each start. Lost with the object.</summary>
-public sealed partial class MemoryProjections : IProjectionSink, ICheckpointSink
+public sealed partial class MemoryProjections : IProjectionSink, ICheckpointSink, IRollbackAwareSink
 {
     private readonly ConcurrentDictionary<ProjectionId, object> _writers = new();
     private readonly ConcurrentDictionary<string, MemoryCheckpoints> _checkpoints;
@@ -21,6 +21,8 @@ public sealed partial class MemoryProjections : IProjectionSink, ICheckpointSink
 
     private MemoryProjections(ConcurrentDictionary<string, MemoryCheckpoints> checkpoints, JsonSerializerOptions? json) =>
         (_checkpoints, _json) = (checkpoints, json);
+
+    bool IRollbackAwareSink.CanRollBack => false;
 
     /// <summary>A sink without read models, where reactions go on where they have ended here.</summary>
     internal MemoryProjections WithoutReadModels() => new(_checkpoints, _json);

@@ -18,6 +18,9 @@ internal sealed class KnownShapes
     /// <summary>The recorded categories of states, each with the number of the first record that has it.</summary>
     public IReadOnlyDictionary<string, int> Categories { get; set; } = new Dictionary<string, int>();
 
+    /// <summary>The categories whose aggregates the application will never read again. Add them before the book opens.</summary>
+    public HashSet<string> Retired { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Call it before the book opens.</summary>
     public void Accept(string name, string id) => _accepted.Add((name, id));
 

@@ -1,0 +1,187 @@
+using Daybook.Scheduling;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// Keeps one runner from trusting a checkpoint that its sink has lost. Any thread can request a recheck. The next start or batch that
+/// succeeds answers it, because both compare the checkpoint with the sink's. An idle runner is interrupted so that it starts again.
+/// </summary>
+/// <param name="sink">The sink; null if it can be checked only by starting again.</param>
+/// <param name="writer">What the runner writes.</param>
+/// <param name="feed">What it reads.</param>
+/// <param name="scheduler">Runs those who wait.</param>
+/// <param name="rolledBack">Gets the old and the new checkpoint after the runner has gone back.</param>
+internal sealed class CheckpointGuard(
+    IRollbackAwareSink? sink, IProjectionWriter writer, IEventFeed feed, Scheduler scheduler,
+    Action<JournalOffset, JournalOffset> rolledBack)
+{
+    private readonly Lock _lock = new();
+    private readonly List<Promise<ProjectionStatus?>> _taken = [];
+    private Promise<ProjectionStatus?>? _requested;
+    private CancellationTokenSource? _idle;
+    private ProjectionStatus? _ended;
+    private JournalOffset _checkpoint;
+    private JournalOffset? _found;
+    private int _rollbacks;
+
+    public CheckpointKey Key { get; } = new(writer.Projection, writer.Build, feed.Partition);
+
+    /// <summary>How often the runner has gone back.</summary>
+    public int Rollbacks => Volatile.Read(ref _rollbacks);
+
+    /// <summary>The runner's checkpoint, or the sink's if that was found to be lower.</summary>
+    public JournalOffset Checkpoint
+    {
+        get
+        {
+            lock (_lock)
+                return Limit(_checkpoint);
+        }
+    }
+
+    /// <summary>Lowers a checkpoint to the sink's, while a loss is known that the runner has not seen yet.</summary>
+    public JournalOffset Limit(JournalOffset checkpoint)
+    {
+        lock (_lock)
+            return _found is { } found && found < checkpoint ? found : checkpoint;
+    }
+
+    /// <summary>Returns when the sink has the record at an offset, or the runner has compared its checkpoint with the sink's.</summary>
+    /// <returns>Null, or the status of a runner that halted first.</returns>
+    public async Task<ProjectionStatus?> ConfirmAsync(JournalOffset offset, CancellationToken cancellationToken)
+    {
+        var stored = await TryReadAsync(cancellationToken).ConfigureAwait(false);
+        return stored > offset ? null : await RecheckAsync(stored).WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Has the runner compare its checkpoint with the sink's. Never fails.</summary>
+    /// <param name="found">The sink's checkpoint; null if it is not known.</param>
+    /// <returns>Null, or the status of a runner that halted first.</returns>
+    public Task<ProjectionStatus?> RecheckAsync(JournalOffset? found)
+    {
+        CancellationTokenSource? idle;
+        Task<ProjectionStatus?> answer;
+        lock (_lock)
+        {
+            if (_ended is not null)
+                return Task.FromResult<ProjectionStatus?>(_ended);
+            answer = (_requested ??= new(scheduler)).Task;
+            (_found, idle, _idle) = (found ?? _found, _idle, null);
+        }
+        if (idle is not null)
+            _ = InterruptAsync(idle);
+        return answer;
+    }
+
+    /// <summary>Runs a wait of the runner until it ends or a recheck is requested.</summary>
+    /// <returns>False if the runner must start again.</returns>
+    public async ValueTask<bool> WaitAsync(Func<CancellationToken, Task> wait, CancellationToken stop)
+    {
+        using var idle = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        lock (_lock)
+        {
+            if (_requested is not null)
+                return false;
+            _idle = idle;
+        }
+        try
+        {
+            await wait(idle.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (OperationCanceledException) when (idle.IsCancellationRequested && !stop.IsCancellationRequested)
+        {
+            return false;
+        }
+        finally
+        {
+            lock (_lock)
+                _idle = null;
+        }
+    }
+
+    /// <summary>Performs a step of the runner. A sink that has lost the claim rejects a write as stale, just as it does for an owner that
+    /// was overtaken. Claiming again tells the two apart.</summary>
+    public async ValueTask<RunnerInput> PerformAsync(
+        RunnerStep step, Func<RunnerStep, CancellationToken, ValueTask<RunnerInput>> perform, CancellationToken stop)
+    {
+        if (step.Act is RunnerAct.Start or RunnerAct.Apply)
+            TakeRequest();
+        try
+        {
+            return await perform(step, stop).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.StaleEpoch && step.Act is RunnerAct.Apply or RunnerAct.TellCaughtUp)
+        {
+            await writer.StartAsync(feed.Partition, feed.Epoch, stop).ConfigureAwait(false);
+            throw new DaybookException(ErrorCode.VersionMismatch,
+                $"The sink has lost the claim of projection {writer.Projection} on partition {feed.Partition}.", e);
+        }
+    }
+
+    /// <summary>Answers rechecks. Call it after the runner has published the status that follows from an input.</summary>
+    public void Observe(RunnerInput input, ProjectionStatus status)
+    {
+        var (before, isCompared) = (_checkpoint, input is RunnerInput.Started or RunnerInput.Applied);
+        var lowest = input is RunnerInput.Started ? Limit(status.Checkpoint) : status.Checkpoint; // a start may refill what was lost
+        lock (_lock)
+            (_checkpoint, _found) = (status.Checkpoint, isCompared && _requested is null ? null : _found);
+        if (lowest < before)
+        {
+            Interlocked.Increment(ref _rollbacks);
+            rolledBack(before, lowest);
+        }
+        if (isCompared || status.State == ProjectionState.Parked)
+            Answer(isCompared ? null : status);
+    }
+
+    /// <summary>The runner has ended, and answers no more rechecks.</summary>
+    public void End(ProjectionStatus status)
+    {
+        lock (_lock)
+            _ended = status;
+        TakeRequest();
+        Answer(status);
+    }
+
+    private void TakeRequest()
+    {
+        lock (_lock)
+        {
+            if (_requested is not null)
+                _taken.Add(_requested);
+            _requested = null;
+        }
+    }
+
+    private void Answer(ProjectionStatus? halted)
+    {
+        foreach (var request in _taken)
+            request.TrySetResult(halted);
+        _taken.Clear();
+    }
+
+    private async ValueTask<JournalOffset?> TryReadAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return sink is null ? null : (await sink.ReadCheckpointsAsync([Key], cancellationToken).ConfigureAwait(false))?[0];
+        }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            return null; // the runner meets the same failure, and reports it
+        }
+    }
+
+    /// <summary>The wait may just have ended and disposed its source.</summary>
+    private async Task InterruptAsync(CancellationTokenSource idle)
+    {
+        try
+        {
+            await scheduler.CancelAsync(idle).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        catch (ObjectDisposedException)
+        {
+        }
+    }
+}

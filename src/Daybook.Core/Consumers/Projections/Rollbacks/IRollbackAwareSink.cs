@@ -1,0 +1,27 @@
+namespace Daybook.Projections;
+
+/// <summary>
+/// An optional interface for an <see cref="IProjectionSink"/>, with which a book finds out cheaply that the sink has lost commits. Without
+/// it, the book calls <see cref="IProjectionWriter.StartAsync"/> again: every five seconds on each idle partition, and before a wait for a
+/// position that was applied earlier returns.
+/// </summary>
+public interface IRollbackAwareSink
+{
+    /// <summary>Whether the sink can lose commits while this process runs. If not, it is never checked. Default true.</summary>
+    bool CanRollBack => true;
+
+    /// <summary>Reads stored checkpoints without claiming them. Called once a second for all projections and partitions of this process,
+    /// and for single waits. Calls may overlap with each other and with batches.</summary>
+    /// <param name="keys">The checkpoints to read.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <returns>For each key, the first offset that is not applied; 0 if there is no checkpoint. Default: null, for a sink that cannot
+    /// tell.</returns>
+    ValueTask<IReadOnlyList<JournalOffset>?> ReadCheckpointsAsync(
+        IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default) => default;
+}
+
+/// <summary>Identifies one checkpoint in a sink.</summary>
+/// <param name="Projection">The projection and its version.</param>
+/// <param name="Build">See <see cref="IProjectionWriter.Build"/>.</param>
+/// <param name="Partition">The partition.</param>
+public readonly record struct CheckpointKey(ProjectionId Projection, int Build, PartitionId Partition);

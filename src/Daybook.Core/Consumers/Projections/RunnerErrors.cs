@@ -1,0 +1,21 @@
+namespace Daybook.Projections;
+
+/// <summary>The errors that a runner gives to those who wait for it or try to resume it.</summary>
+internal static class RunnerErrors
+{
+    public static DaybookException Halted(ProjectionStatus status, Exception? cause)
+    {
+        var isParked = status.State == ProjectionState.Parked;
+        var what = $"{status.Projection.Label} on partition {status.Partition} is {(isParked ? "parked" : "stopped")} at " +
+            $"offset {status.Checkpoint}: {status.Error}";
+        var code = isParked ? ErrorCode.PoisonEvent : status.Code == ErrorCode.OtherBook ? ErrorCode.OtherBook : ErrorCode.NotOwner;
+        return new DaybookException(code, isParked ? $"{what.TrimEnd('.')}. {Cure(status)}" : what, ExceptionText.Readable(cause));
+    }
+
+    private static string Cure(ProjectionStatus status) =>
+        $"Correct the cause, then call IProjections.Retry for '{status.Projection.Name}' and partition {status.Partition}" +
+        (status.ParkedAt is { } parked ? $", or IProjections.Skip for position {parked.Position} to continue without that event." : ".");
+
+    public static DaybookException Refused(ProjectionStatus status, string why) => new(ErrorCode.InvalidArgument,
+        $"{status.Projection.Label} on partition {status.Partition} {why}; it is {status.State} at offset {status.Checkpoint}.");
+}

@@ -1,0 +1,72 @@
+using Daybook.Core.Tests.Projections;
+using Daybook.Core.Tests.Upgrading;
+using Daybook.Testing.Time;
+
+namespace Daybook.Core.Tests.Shapes;
+
+/// <summary>Aggregates stay readable when their events are deleted, whichever program does it or comes next.</summary>
+public sealed class DeletedEventTests
+{
+    private readonly ReleasedBook _book = new(builder => builder.Configure(o => o.Partitions = 1));
+
+    [Fact]
+    public async Task Program_without_a_state_truncates_nothing()
+    {
+        await FillAsync();
+        await using (var job = await _book.OpenAsync())
+        {
+            var refused = await Assert.ThrowsAsync<DaybookException>(() => ReleasedBook.TruncateAsync(job));
+            Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+            Assert.Contains("RetireCategory(\"pot\")", refused.Message, StringComparison.Ordinal);
+        }
+
+        await using var book = await Application().OpenAsync();
+        Assert.Equal(new Pot(1000), (await book.ReadAsync<Pot>("a")).State);
+    }
+
+    [Fact]
+    public async Task Events_of_a_retired_category_are_truncated()
+    {
+        await FillAsync();
+        await using var book = await _book.Builder().RetireCategory("pot").OpenAsync();
+
+        await ReleasedBook.TruncateAsync(book);
+
+        await ExpectDeletedAsync(book);
+    }
+
+    [Fact]
+    public async Task State_with_a_new_optional_member_is_read_after_its_events_have_expired()
+    {
+        var time = new ManualTime();
+        await FillAsync(time);
+        time.Advance(TimeSpan.FromDays(40));
+        var expiring = Application().WithRetention(r => r.Category<Pot>(Retention.For(TimeSpan.FromDays(30))));
+        await using (var old = await expiring.OpenAsync(time: time))
+            await old.Expiry!.WorkAsync(rests: false, default);
+
+        await using var book = await _book.Builder().AddAggregate<LabelledPot>().OpenAsync(time: time);
+
+        await ExpectDeletedAsync(book);
+        Assert.Equal(new LabelledPot(1000), (await book.ReadAsync<LabelledPot>("a")).State);
+    }
+
+    private static async Task ExpectDeletedAsync(Book book) => Assert.Equal(ErrorCode.Truncated,
+        (await Assert.ThrowsAsync<DaybookException>(async () => await book.Streams.ReadAsync(new StreamId("pot/a")).ToListAsync())).Code);
+
+    private DaybookBuilder Application() => _book.Builder().AddHandlers(typeof(PotHandlers));
+
+    private async Task FillAsync(TimeProvider? time = null)
+    {
+        await using var book = await Application().OpenAsync(time: time);
+        await book.FillAsync("a", 1000);
+    }
+
+    [Aggregate("pot")]
+    public sealed record LabelledPot(int Amount, string? Label = null)
+    {
+        public static LabelledPot Create(PotFilled e) => new(e.Amount);
+
+        public LabelledPot Apply(PotFilled e) => this with { Amount = Amount + e.Amount };
+    }
+}

@@ -1,0 +1,68 @@
+using Daybook.Embedded.Tests.Truncation;
+using Daybook.Projections;
+using Microsoft.Data.Sqlite;
+
+namespace Daybook.Embedded.Tests.Sqlite;
+
+/// <summary>The file of the read models is deleted or replaced while the book runs.</summary>
+public sealed class ReplacedFileTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    private string Path => _folder["read.db"];
+
+    public void Dispose() => _folder.Dispose();
+
+    [SkippableTheory, InlineData(true), InlineData(false)]
+    public async Task New_file_gets_every_event_before_a_wait_returns(bool isReplaced)
+    {
+        Skip.IfNot(OperatingSystem.IsLinux());
+        await using var book = await new DaybookBuilder().UseMemory().UseSqliteProjections(Path).AddHandlers(typeof(JarHandlers))
+            .AddProjection<Levels, Level>().Configure(o => o.Partitions = 1).OpenAsync();
+        await FillAsync(book, 1);
+        Execute($"VACUUM INTO '{_folder["older.db"]}'");
+        var last = await FillAsync(book, 2);
+        Assert.Equal(new Level(3), await book.ReadModel<Level>().GetAsync("jar/a"));
+
+        if (isReplaced)
+            File.Move(_folder["older.db"], Path, overwrite: true);
+        else
+            File.Delete(Path);
+        await book.Projections.WaitForAsync("levels", last);
+
+        Assert.Equal(new Level(3), await book.ReadModel<Level>().GetAsync("jar/a"));
+        Assert.Equal(book.Partitions[0].Head!.Value.Value, Execute("SELECT next_offset FROM daybook_checkpoints"));
+        Assert.Equal("ok", Execute("PRAGMA integrity_check"));
+    }
+
+    [SkippableFact]
+    public async Task Reaction_whose_checkpoint_went_with_the_file_is_told_to_start_again()
+    {
+        Skip.If(OperatingSystem.IsWindows());
+        await using var books = new SqliteBooks();
+        var progress = books.Sink.Checkpoints("reaction:mail");
+        await progress.StartAsync(default, new Epoch(1), default);
+
+        File.Delete(books.Path);
+        var lost = await Assert.ThrowsAsync<DaybookException>(
+            async () => await progress.AdvanceAsync(default, new Epoch(1), default, new JournalOffset(1)));
+
+        Assert.Equal(FailureKind.Retry, ProjectionFailures.Of(lost));
+    }
+
+    private static async Task<Position> FillAsync(Book book, int by)
+    {
+        var accepted = Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Fill("a", by), new CommandId(Guid.NewGuid())));
+        await book.Projections.WaitForAsync("levels", accepted.Position);
+        return accepted.Position;
+    }
+
+    private object? Execute(string sql)
+    {
+        using var connection = new SqliteConnection($"Data Source={Path};Pooling=False");
+        connection.Open();
+        using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        return command.ExecuteScalar();
+    }
+}
