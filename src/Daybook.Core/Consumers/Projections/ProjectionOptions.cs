@@ -32,7 +32,7 @@ public sealed record ProjectionOptions
     public int MaxDeadLetters { get; init; } = 1000;
 
     /// <summary>How long a replayed dead letter is kept for restores to a time before the replay, unless new letters need its place.
-    /// Default 7 days.</summary>
+    /// Default 7 d.</summary>
     public TimeSpan ReplayedLetterRetention { get; init; } = TimeSpan.FromDays(7);
 
     /// <summary>Checks the values.</summary>
