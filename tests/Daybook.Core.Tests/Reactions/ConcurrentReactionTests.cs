@@ -1,3 +1,4 @@
+using Daybook.Core.Tests.Engine;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Testing.Compliance;
@@ -139,6 +140,23 @@ public sealed class ConcurrentReactionTests
 
         Assert.Equal(["Ada", "forgotten", "forgotten"], _script.Calls.Select(call => ((Added)call.Context.Event).Keys[0]));
     });
+
+    [Fact]
+    public void Replay_of_a_dead_letter_waits_for_the_call_of_its_stream()
+    {
+        var script = new Script { Concurrency = 4, Retry = new() { Then = GiveUp.DeadLetter } };
+        script.FailWith(_ => new InvalidOperationException());
+        ScriptedBook.Run(script, async book =>
+        {
+            await book.PassedAsync(await book.OpenWalletAsync("a"));
+            script.React = (context, token) => script.PassAsync(context.Event is Changed ? 10 : 1, token);
+            await book.Book.SendAsync(new Change("a", ScriptedBook.Trigger), new CommandId(script.Scheduler.NewId()));
+            await script.PassAsync(1);
+            await book.Book.DeadLetters.ReplayAsync("scripted", new StreamId("wallet/a"), new StreamVersion(1));
+        });
+
+        Assert.Equal([2, 1], script.Handled.Select(handled => handled.Version.Value));
+    }
 
     private static ulong RandomRun(int seed)
     {

@@ -69,6 +69,29 @@ public sealed class ResentCommandTests
     });
 
     [Fact]
+    public void Compensated_rejection_stands_after_a_restart() => ScriptedBook.Run(_script, async book =>
+    {
+        var isDone = false;
+        _script.React = async (context, token) =>
+        {
+            if (await context.SendAsync(new Change("late", 5), cancellationToken: token) is Outcome.Accepted)
+                return;
+            if (context.Attempt >= 3)
+                await context.SendAsync(new Change("first", 5), "refund", cancellationToken: token);
+            if (context.Attempt < 3 || !isDone)
+                throw new TimeoutException();
+        };
+        var trigger = await book.OpenWalletAsync("first");
+        await _script.PassAsync(2);
+        await book.OpenWalletAsync("late", 100);
+        await book.ReopenAsync();
+        isDone = true;
+        await book.PassedAsync(trigger);
+
+        Assert.Equal((5, 0), (await book.AmountOfAsync("first"), await book.AmountOfAsync("late")));
+    });
+
+    [Fact]
     public void Rejection_by_a_behavior_is_not_recorded_so_the_id_stays() => ScriptedBook.Run(_script, async book =>
     {
         _script.React = PayAsync;
@@ -99,6 +122,8 @@ public sealed class ResentCommandTests
     {
         Assert.Equal(default(IdempotencyId).ToCommandId("pay"), CommandAttempts.IdOf(default, "pay", 0));
         Assert.Equal(new Guid("df4904a6-f0a9-8eb6-b8f1-60ad97d3004d"), CommandAttempts.IdOf(default, "pay", 2).Value);
+        Assert.Equal(new IdempotencyId(CommandAttempts.IdOf(default, "pay", 0).Value).ToCommandId("final"),
+            CommandAttempts.MarkOf(default, "pay"));
     }
 
     private async Task PayAsync(ReactionContext context, CancellationToken cancellationToken)

@@ -42,7 +42,8 @@ internal sealed class Scripted(Script script) : IReaction
 
     public int Concurrency => script.Concurrency;
 
-    public bool Concerns(ProjectedEvent projected) => projected.Body is Added or Opened { Limit: ScriptedBook.Trigger };
+    public bool Concerns(ProjectedEvent projected) =>
+        projected.Body is Added or Opened { Limit: ScriptedBook.Trigger } or Changed { By: ScriptedBook.Trigger };
 
     public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
     {

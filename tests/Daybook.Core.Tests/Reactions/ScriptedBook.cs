@@ -7,7 +7,7 @@ namespace Daybook.Core.Tests.Reactions;
 /// <summary>A scripted reaction in a book of wallets with one partition, in simulated time.</summary>
 internal sealed class ScriptedBook(Script script, Action<DaybookBuilder>? configure)
 {
-    /// <summary>The reaction gets the opening of wallets with this limit.</summary>
+    /// <summary>The reaction gets the opening of wallets with this limit, and changes by this amount.</summary>
     internal const int Trigger = 77;
 
     private readonly MemoryLedgerStore _ledgers = new() { Scheduler = script.Scheduler };

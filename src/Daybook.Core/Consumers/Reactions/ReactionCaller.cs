@@ -37,7 +37,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     public async ValueTask CallAsync(ProjectedEvent projected, Delivery delivery, Slots slots, CancellationToken cancellationToken)
     {
         var book = await BookAsync(cancellationToken).ConfigureAwait(false);
-        using var slot = await slots.TakeAsync(cancellationToken).ConfigureAwait(false);
+        using var slot = await slots.TakeAsync(projected.Recorded.Stream, cancellationToken).ConfigureAwait(false);
         if (delivery.Attempts == 1)
             delivery.Began = time.GetTimestamp();
         if (!reaction.Concerns(projected))

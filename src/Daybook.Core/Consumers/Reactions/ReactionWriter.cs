@@ -52,7 +52,7 @@ internal sealed class ReactionWriter : SideEffectWriter, IRedelivering
         {
             await _caller.CallAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
         }
-        catch (Exception) when (delivery.Commands is { WouldResend: true })
+        catch (Exception) when (delivery.Commands is { MayResend: true })
         {
             // It failed on the recorded rejection of an earlier attempt. Only the next call sends that command again.
             await _caller.CallAsync(projected, delivery, slots, cancellationToken).ConfigureAwait(false);
