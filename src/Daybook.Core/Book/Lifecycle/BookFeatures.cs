@@ -12,7 +12,11 @@ internal static class BookFeatures
     /// <summary>The engine is built, and nothing runs yet.</summary>
     public static void Attach(Book book, BookEngine engine)
     {
-        if (!engine.Plan.ReadModels.SendsTimers)
+        var (models, sendsTimers) = (engine.Plan.Models, engine.Plan.ReadModels.SendsTimers);
+        engine.Local.Truncation.Carry = new TimerCarrier(models, engine.Storage, sendsTimers).CarryAsync;
+        if (sendsTimers)
+            engine.Projections.Timers = new TimerRecovery(book, models, () => book.ReadModels.Opened().Sink, engine.Plan.Logger);
+        else
             engine.Projections.Unsent = new UnsentTimers(engine.Services, engine.Plan.Logger);
         if (engine.Plan.Retention is { } rules)
             book.Expiry = engine.Parts.Own(new ExpiryWorker(engine.Router, engine.Services, rules, engine.Projections.SettleAsync));

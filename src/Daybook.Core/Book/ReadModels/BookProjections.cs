@@ -32,6 +32,9 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Reports pending timers in a book that sends none; null in one that does.</summary>
     public UnsentTimers? Unsent { get; set; }
 
+    /// <summary>Refills the timer table of a truncated book; null in a book that sends no timers.</summary>
+    public TimerRecovery? Timers { get; set; }
+
     /// <summary>Why some read models cannot be read; null when all can.</summary>
     public string? Error => _sets.Select(set => set.Models.Opening.Why?.Message).FirstOrDefault(why => why is not null);
 
@@ -78,6 +81,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     public void Attach(PartitionOwner owner)
     {
         Unsent?.Watch(owner);
+        Timers?.Attach(owner);
         lock (_lock)
         {
             foreach (var set in _sets)
@@ -93,7 +97,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     public ValueTask SettleAsync(PartitionId partition, JournalOffset next, CancellationToken cancellationToken) => closing.EndsAsync(
         async token =>
         {
-            var running = new List<ProjectionId>();
+            List<ProjectionId> running = [FailedTimers.Id]; // its events never expire, and the TimerCarrier checks a cut for them
             foreach (var set in _sets)
             {
                 var host = await set.OpenedAsync(token).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Partition;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 using static Daybook.Projections.RunnerErrors;
@@ -179,6 +180,8 @@ internal sealed class ProjectionRunner
             case RunnerAct.Start:
                 _ahead.Drop();
                 _applied = await StartAsync(stop).ConfigureAwait(false);
+                if (_feed is PartitionFeed { Recover: { } recover })
+                    _applied = await recover(_writer, _applied, stop).ConfigureAwait(false);
                 var head = _feed.Head;
                 if (_applied > head)
                     await _writer.DisownAsync(_feed.Partition, _feed.Epoch, head, stop).ConfigureAwait(false);

@@ -5,17 +5,25 @@ namespace Daybook.Core.Features;
 
 /// <summary>
 /// Takes over the commands of timers that failed permanently, so that they hold up no others: it tries each once more, and parks there as
-/// every reaction does.
+/// every reaction does. It also parks at <see cref="TimersLost"/>.
 /// </summary>
 [Reaction("failed_timers")]
 internal sealed class FailedTimers : IReaction
 {
     private static readonly IReaction s_rules = new FailedTimers();
 
-    public bool Concerns(ProjectedEvent projected) => projected.Body is TimersEnded { Failed: not null };
+    public static ProjectionId Id { get; } = ProjectionId.OfReaction(typeof(FailedTimers));
+
+    public bool Concerns(ProjectedEvent projected) => projected.Body is TimersEnded { Failed: not null } or TimersLost;
 
     public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
     {
+        if (context.Event is TimersLost lost)
+        {
+            if (!context.IsResumed)
+                throw lost.ToError();
+            return;
+        }
         var command = ((TimersEnded)context.Event).Failed!;
         // Its headers only count the chain, and an operator's retry begins a new one.
         await SendAsync(context.IsResumed ? command with { Headers = null } : command, context.Book, cancellationToken)

@@ -14,6 +14,9 @@ internal sealed class PendingTimers
             case CommandScheduled e:
                 _pending[TimerTable.TimerOf(recorded, e.Name)] = (recorded with { Data = default }, e);
                 break;
+            case TimerAdopted e: // its name is lost
+                _pending[e.Timer] = (recorded with { Data = default }, new($"{e.Timer}", e.At, e.Command.Type, e.Command.Body));
+                break;
             case CancelledCommand e:
                 _pending.Remove(TimerTable.TimerOf(recorded, e.Name));
                 break;

@@ -6,5 +6,7 @@ namespace Daybook.Core.Features;
 [JsonSerializable(typeof(CommandScheduled))]
 [JsonSerializable(typeof(CancelledCommand))]
 [JsonSerializable(typeof(TimersEnded))]
+[JsonSerializable(typeof(TimerAdopted))]
+[JsonSerializable(typeof(TimersLost))]
 [JsonSerializable(typeof(TimerRow))]
 internal sealed partial class TimerJson : JsonSerializerContext;

@@ -21,13 +21,14 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
         var recorded = projected.Recorded;
         return projected.Body switch
         {
-            CommandScheduled e => [KeyOf(TimerOf(recorded, e.Name)),
-                PlaceOf(recorded, TimerOf(recorded, e.Name), e.At, recorded.Version.Value)],
+            CommandScheduled e => RowsOf(new EndedTimer(TimerOf(recorded, e.Name), e.At, recorded.Version.Value)),
+            TimerAdopted e => RowsOf(new EndedTimer(e.Timer, e.At, recorded.Version.Value)),
             CancelledCommand e => [KeyOf(TimerOf(recorded, e.Name))],
-            TimersEnded e => e.Timers.SelectMany(
-                ended => new[] { KeyOf(ended.Timer), PlaceOf(recorded, ended.Timer, ended.At, ended.Version) }),
+            TimersEnded e => e.Timers.SelectMany(RowsOf),
             _ => [],
         };
+
+        string[] RowsOf(EndedTimer timer) => [KeyOf(timer.Timer), PlaceOf(recorded.Position.Partition, timer)];
     }
 
     public TimerRow? Apply(string key, TimerRow? document, ProjectedEvent projected) => projected.Body switch
@@ -35,6 +36,7 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
         CommandScheduled e => new TimerRow(
             TimerOf(projected.Recorded, e.Name), e.At, projected.Recorded.Version.Value,
             key[0] == Queue ? CommandOf(e, projected.Recorded) : null),
+        TimerAdopted e => new TimerRow(e.Timer, e.At, projected.Recorded.Version.Value, key[0] == Queue ? e.Command : null),
         // it was replaced meanwhile
         TimersEnded e when key[0] != Queue && document is not null && e.Timers.BinarySearch(document.Ended) < 0 => document,
         _ => null,
@@ -46,16 +48,20 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
     /// <summary>What the keys of a partition's queue begin with.</summary>
     public static string QueueOf(PartitionId partition) => string.Create(CultureInfo.InvariantCulture, $"{Queue}/{partition.Value:D4}/");
 
-    private static string PlaceOf(RecordedEvent recorded, Guid timer, DateTimeOffset at, long version) =>
-        string.Create(CultureInfo.InvariantCulture, $"{QueueOf(recorded.Position.Partition)}{at.UtcTicks:D19}/{timer:N}/{version}");
+    /// <summary>The key of a timer in the queue.</summary>
+    public static string PlaceOf(PartitionId partition, EndedTimer timer) =>
+        string.Create(CultureInfo.InvariantCulture, $"{QueueOf(partition)}{timer.At.UtcTicks:D19}/{timer.Timer:N}/{timer.Version}");
 
     /// <summary>The timer that has a name in the stream of an event.</summary>
     public static Guid TimerOf(RecordedEvent recorded, string name) => NameBasedId.Of("daybook.timer", recorded.Stream.Value, name);
 
+    /// <summary>The id of the command that an event schedules.</summary>
+    public static Guid CommandIdOf(RecordedEvent recorded) => IdempotencyId.Of(Name, recorded).ToCommandId().Value;
+
     private static StoredCommand CommandOf(CommandScheduled scheduled, RecordedEvent recorded)
     {
-        var (id, from) = (IdempotencyId.Of(Name, recorded).ToCommandId(), recorded.Metadata);
-        return new StoredCommand(id.Value, scheduled.Command, scheduled.Body, from.CommandId.ToString(), from.CorrelationId, from.Tenant,
+        var (id, from) = (CommandIdOf(recorded), recorded.Metadata);
+        return new StoredCommand(id, scheduled.Command, scheduled.Body, from.CommandId.ToString(), from.CorrelationId, from.Tenant,
             CommandChain.AfterTimer(from, scheduled.At));
     }
 }

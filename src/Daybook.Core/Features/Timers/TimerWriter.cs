@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Core.Partition;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -45,6 +46,9 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
         var book = await _book.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         await TimerMark.SetAsync(book, feed.Partition, cancellationToken).WaitAsync(s_patience, time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (feed is PartitionFeed { LacksTimers: true }) // the table adopts them as it starts; in a large book, in the background
+            await book.Projections.WaitForAsync(TimerTable.Name, new Position(feed.Partition, feed.Head.Plus(-1)), cancellationToken)
+                .AsTask().WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     protected override async ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken)

@@ -15,6 +15,8 @@ internal sealed class TimersFeature : IModelFeature
         types.Add(typeof(CommandScheduled), isIdentity: false);
         types.Add(typeof(CancelledCommand), isIdentity: true);
         types.Add(typeof(TimersEnded), isIdentity: false);
+        types.Add(typeof(TimerAdopted), isIdentity: false);
+        types.Add(typeof(TimersLost), isIdentity: true);
     }
 
     /// <summary>The events are always known, so that streams stay readable in a book that has stopped running timers.</summary>
@@ -23,6 +25,8 @@ internal sealed class TimersFeature : IModelFeature
         model.AddEvent(typeof(CommandScheduled));
         model.AddEvent(typeof(CancelledCommand));
         model.AddEvent(typeof(TimersEnded));
+        model.AddEvent(typeof(TimerAdopted));
+        model.AddEvent(typeof(TimersLost));
     }
 
     public void Compile(BookModelBuilder model, EventCodec codec)

@@ -24,22 +24,23 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
 
     public void Watch(PartitionOwner owner)
     {
-        if (owner.OwnStreamAtTakeover is { } own)
-            _ = WatchAsync(owner, own, services.Closing.Token);
+        if (owner.OwnStreamAtTakeover is not null || owner.Journal.Manifest.Timers?.Ledger is not null)
+            _ = WatchAsync(owner, services.Closing.Token);
     }
 
-    private async Task WatchAsync(PartitionOwner owner, StreamView own, CancellationToken closing)
+    private async Task WatchAsync(PartitionOwner owner, CancellationToken closing)
     {
         await services.Scheduler.YieldAsync().ConfigureAwait(false);
         try
         {
-            var events = owner.Reads.Streams.BackwardsAsync(services.Map.OwnStreamOf(owner.Id).Value, own, own.Version, closing);
-            var isMarked = await TimerMark.IsInAsync(events, closing).ConfigureAwait(false);
+            var isMarked = owner is { Journal.Manifest.Timers.Ledger: not null } || owner.OwnStreamAtTakeover is not { } own ? true
+                : await TimerMark.IsInAsync(owner.Reads.Streams.BackwardsAsync(owner.OwnStream.Value, own, own.Version, closing), closing)
+                    .ConfigureAwait(false);
             if (isMarked == false)
                 return;
             // The only other events of that stream are erasures of personal data.
-            if (owner.Journal.Manifest.Start.Value > 0 && (isMarked ?? !Codec.Transforms))
-                logger.TimersUnknown(owner.Id, "the records that may have set them were truncated");
+            if (!owner.Journal.Manifest.HasAllTimers && (isMarked ?? !Codec.Transforms))
+                logger.TimersUnknown(owner.Id, "an earlier release truncated the records that may have set them");
             await FollowAsync(owner, closing).ConfigureAwait(false);
         }
         catch (Exception e)
@@ -56,23 +57,24 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
     /// <summary>Reads the journal, and follows it until no timer is pending: handlers may still cancel them.</summary>
     private async Task FollowAsync(PartitionOwner owner, CancellationToken closing)
     {
-        var (pending, next) = (new PendingTimers(), owner.Journal.Manifest.Start);
-        for (var hasChanged = true; pending.All.Count > 0 || next < owner.Feed.TakenOverAt;)
+        var (pending, next) = (new PendingTimers(), owner.Feed.TakenOverAt);
+        await foreach (var recorded in new TimerHistory(owner.Id, owner.Journal.Reader).ReadAsync(next, closing).ConfigureAwait(false))
+            Apply(pending, recorded);
+        for (var hasChanged = true; pending.All.Count > 0;)
         {
-            var batch = await owner.Feed.ReadAsync(next, Records, closing).ConfigureAwait(false);
-            foreach (var recorded in batch.Events.Where(EventAudience.Timers.Gets))
-            {
-                var body = Codec.Read(recorded.Type, recorded.Data.Span);
-                pending.Apply(recorded, body is CommandScheduled timer ? timer with { Body = [] } : body); // there may be millions
-                hasChanged = true;
-            }
-            next = batch.Next;
-            if (hasChanged && pending.All.Count > 0 && next >= owner.Feed.TakenOverAt)
-            {
+            if (hasChanged)
                 Report(owner, pending, next);
-                hasChanged = false;
-            }
+            var batch = EventAudience.Timers.Narrow(await owner.Feed.ReadAsync(next, Records, closing).ConfigureAwait(false));
+            foreach (var recorded in batch.Events)
+                Apply(pending, recorded);
+            (next, hasChanged) = (batch.Next, batch.Events.Count > 0);
         }
+    }
+
+    private void Apply(PendingTimers pending, RecordedEvent recorded)
+    {
+        var body = Codec.Read(recorded.Type, recorded.Data.Span);
+        pending.Apply(recorded, body is CommandScheduled timer ? timer with { Body = [] } : body); // there may be millions
     }
 
     private void Report(PartitionOwner owner, PendingTimers pending, JournalOffset next)

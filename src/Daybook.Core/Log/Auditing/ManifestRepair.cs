@@ -87,9 +87,12 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         var point = start == default ? null : await RecoveryPointAsync(own, start, cancellationToken).ConfigureAwait(false);
         if (start > default(JournalOffset) && point is null)
             LeaveOut($" in '{key}': what stands before offset {start}, for there is no recovery point.");
+        var intact = now?.Start == start ? now : null;
+        if (intact?.Timers is null && own.Find(ledger => ledger.Origin?.Purpose == LedgerPurpose.Timers) is { } timers)
+            LeaveOut($" in '{key}': the pending timers in {timers}. The book adopts them from its read models, if those have them.");
         report($"'{key}': {Describe(chain, next ?? start)}.");
         var epoch = own.Select(ledger => ledger.Origin?.Epoch ?? default).Append(now?.Epoch ?? default).Max();
-        return new JournalManifest { Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point };
+        return new JournalManifest { Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = intact?.Timers };
     }
 
     private static string Describe(List<JournalLedger> chain, JournalOffset next)

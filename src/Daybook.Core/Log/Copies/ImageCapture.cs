@@ -75,6 +75,8 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
         {
             await ForClosedAsync(journal, AddAsync, cancellationToken).ConfigureAwait(false);
             await AddAsync(journal.Ledgers[^1].Stored, cut.Cuts[journal.Ledgers[^1].Stored]).ConfigureAwait(false);
+            if (journal.Timers?.Ledger is { } timers)
+                await AddAsync(timers, await ends.OfAsync(timers, null, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
             records[BookKeys.Manifest(partition)] = JsonElement.Parse(journal.ToBytes());
         }
         long[] split = [.. cut.Cuts.Where(each => !each.Value.Rest.IsEmpty).Select(each => each.Key.Value)];

@@ -64,6 +64,16 @@ internal sealed class Journal(
     public ValueTask<ILedgerWriter> CreateSideLedgerAsync(CancellationToken cancellationToken) =>
         ledgers.CreateAsync(identity.Origin(LedgerPurpose.RecoveryPoint, Epoch).ToBytes(), cancellationToken);
 
+    /// <summary>Creates a <see cref="TimerLedger"/>.</summary>
+    public ValueTask<ILedgerWriter> CreateTimerLedgerAsync(CancellationToken cancellationToken) =>
+        ledgers.CreateAsync(identity.Origin(LedgerPurpose.Timers, Epoch).ToBytes(), cancellationToken);
+
+    /// <summary>Names the timers that an earlier release left to the sink.</summary>
+    /// <param name="timers">The timers.</param>
+    /// <param name="asOf">They lack those that ended before this offset, so the book cannot be restored to an earlier one.</param>
+    public ValueTask AdoptAsync(CarriedTimers timers, JournalOffset asOf) =>
+        ChangeAsync((r, _) => new(r with { Timers = timers, States = asOf > r.States ? asOf : r.States }), CancellationToken.None);
+
     /// <summary>Creates a ledger for the records of a closed link of the chain, less their expired events.</summary>
     public ValueTask<ILedgerWriter> CreateRewrittenAsync(JournalLedger link, CancellationToken cancellationToken)
     {
@@ -128,8 +138,10 @@ internal sealed class Journal(
     /// <param name="before">The offset.</param>
     /// <param name="states">The offset after the snapshots that stand for them.</param>
     /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="timers">What stands for their pending timers; it replaces what the manifest has.</param>
     /// <returns>The first offset that is kept.</returns>
-    public async ValueTask<JournalOffset> TruncateAsync(JournalOffset before, JournalOffset states, CancellationToken cancellationToken)
+    public async ValueTask<JournalOffset> TruncateAsync(
+        JournalOffset before, JournalOffset states, CancellationToken cancellationToken, CarriedTimers? timers = null)
     {
         using var turn = await _removing.EnterAsync(cancellationToken).ConfigureAwait(false);
         var kept = await Reader.SearchAsync(before, static (chain, offset, token) => chain.LedgerOfAsync(offset, token), cancellationToken)
@@ -139,7 +151,8 @@ internal sealed class Journal(
         await DeleteTruncatedAsync(cancellationToken).ConfigureAwait(false);
         while (Manifest.Start < kept.First)
         {
-            await ChangeAsync((r, edit) => edit.TruncateAsync(r, kept.First, states), cancellationToken).ConfigureAwait(false);
+            await ChangeAsync(async (r, edit) => With(await edit.TruncateAsync(r, kept.First, states).ConfigureAwait(false), timers),
+                cancellationToken).ConfigureAwait(false);
             await DeleteTruncatedAsync(cancellationToken).ConfigureAwait(false);
         }
         return Manifest.Start;
@@ -151,6 +164,11 @@ internal sealed class Journal(
 
     public ValueTask DisposeAsync() => writer.DisposeAsync();
 
+    private static JournalManifest With(JournalManifest cut, CarriedTimers? timers) =>
+        cut.Timers?.Ledger is { } replaced && replaced != timers?.Ledger
+            ? cut with { Timers = timers, Truncated = [.. cut.Truncated!, replaced] }
+            : cut with { Timers = timers };
+
     private async ValueTask DeleteTruncatedAsync(CancellationToken cancellationToken)
     {
         foreach (var gone in Manifest.Truncated ?? [])
@@ -161,7 +179,7 @@ internal sealed class Journal(
     }
 
     private async ValueTask<bool> IsNamedAsync(LedgerId ledger, LedgerOrigin origin, CancellationToken cancellationToken) =>
-        Manifest.RecoveryPoint?.Ledger == ledger || Manifest.Truncated?.Contains(ledger) == true
+        Manifest.RecoveryPoint?.Ledger == ledger || Manifest.Timers?.Ledger == ledger || Manifest.Truncated?.Contains(ledger) == true
         || (await Reader.FindLinkAsync(origin.Rewrites ?? ledger, cancellationToken).ConfigureAwait(false))?.Stored == ledger;
 
     private async ValueTask ChangeAsync(

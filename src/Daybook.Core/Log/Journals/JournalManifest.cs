@@ -14,8 +14,10 @@ internal sealed record JournalManifest
 
     private const int SealedFormat = 3;
 
-    /// <summary>The newest that can be read: chains with pages.</summary>
-    private const int NewestFormat = 4;
+    private const int PagedFormat = 4;
+
+    /// <summary>The newest that can be read: with a ledger of pending timers.</summary>
+    private const int NewestFormat = 5;
 
     /// <summary>The earliest format that has all that the manifest uses.</summary>
     public int Format { get; init; } = 1;
@@ -48,6 +50,14 @@ internal sealed record JournalManifest
     [JsonPropertyName("checkpoint")]
     public RecoveryPoint? RecoveryPoint { get; init; }
 
+    /// <summary>What stands for the timers that truncated records had set; null if nothing was truncated, or only by earlier
+    /// releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CarriedTimers? Timers { get; init; }
+
+    /// <summary>Whether the pending timers can be recovered from the book alone.</summary>
+    internal bool HasAllTimers => Start.Value == 0 || Timers is { IsPartial: false };
+
     /// <summary>Ledgers that were truncated and whose deletion may not be done; null when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LedgerId>? Truncated { get; init; }
@@ -63,17 +73,19 @@ internal sealed record JournalManifest
     /// <summary>Every ledger that must exist, or may, in any role.</summary>
     internal IEnumerable<LedgerId> Named =>
         [.. Ledgers.Select(ledger => ledger.Stored), .. Truncated ?? [],
-            .. RecoveryPoint is { } point ? [point.Ledger] : (ReadOnlySpan<LedgerId>)[]];
+            .. RecoveryPoint is { } point ? [point.Ledger] : (ReadOnlySpan<LedgerId>)[],
+            .. Timers?.Ledger is { } timers ? [timers] : (ReadOnlySpan<LedgerId>)[]];
 
     /// <summary>A ledger of the chain; null for one that was truncated or never was in it.</summary>
     public JournalLedger? Find(LedgerId ledger) => Ledgers.IndexOf(ledger) is var at and >= 0 ? Ledgers[at] : null;
 
-    /// <summary>Whether no event was deleted since an earlier state of the manifest.</summary>
-    public bool HasAllOf(JournalManifest earlier) =>
-        Start == earlier.Start && Ledgers.All(ledger => earlier.Find(ledger.Id) is not { } before || before.Stored == ledger.Stored);
+    /// <summary>Whether no event was deleted, and no timers were adopted, since an earlier state of the manifest.</summary>
+    public bool HasAllOf(JournalManifest earlier) => Start == earlier.Start && Timers == earlier.Timers
+        && Ledgers.All(ledger => earlier.Find(ledger.Id) is not { } before || before.Stored == ledger.Stored);
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(
-        Earlier is not null ? this with { Format = NewestFormat }
+        Timers?.Ledger is not null ? this with { Format = NewestFormat }
+        : Earlier is not null ? this with { Format = PagedFormat }
         : IsSealed ? this with { Format = SealedFormat }
         : Ledgers.Any(ledger => ledger.Rewritten is not null) ? this with { Format = RewrittenFormat }
         : this, JournalManifestJson.Default.JournalManifest);

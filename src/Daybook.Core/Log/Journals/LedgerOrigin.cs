@@ -17,6 +17,9 @@ internal enum LedgerPurpose
 
     /// <summary>The records of a link of a chain without their expired events. It counts only once the manifest names it.</summary>
     Rewritten,
+
+    /// <summary>The events of pending timers that truncation carried, beside the chain.</summary>
+    Timers,
 }
 
 /// <summary>

@@ -22,6 +22,20 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     /// <summary>Where the positions of the book lie in the other.</summary>
     public IReadOnlyList<long[]> Marks => _marks;
 
+    /// <summary>Places the timers that truncation carried. They come before all records.</summary>
+    public async ValueTask PlaceTimersAsync(CancellationToken cancellationToken)
+    {
+        foreach (var source in from)
+        {
+            await source.ReadTimersAsync(async (entry, manifest) =>
+            {
+                _placement.PlaceTimers(source.Partition, entry, manifest);
+                foreach (var journal in to)
+                    await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
+            }, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Places all records before some offsets.</summary>
     /// <param name="ends">The offset after the last record of each journal.</param>
     /// <param name="placed">Receives the total number of placed records from time to time.</param>
@@ -62,7 +76,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
         foreach (var journal in from)
         {
             if (await journal.TruncatedAsync(cancellationToken).ConfigureAwait(false) is { } truncated)
-                _placement.Complete(truncated);
+                _placement.Complete(journal, truncated);
         }
     }
 

@@ -37,15 +37,34 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
             Place(from, record, format);
     }
 
+    /// <summary>Puts the events of a <see cref="TimerLedger"/> back at their versions, among events that count as expired.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the aggregate of a timer is unknown.</exception>
+    public void PlaceTimers(PartitionId from, JournalEntry entry, JournalManifest manifest)
+    {
+        _routing.IsTruncated = true;
+        for (var cursor = entry.Records; cursor.MoveNext();)
+        {
+            var record = cursor.Read();
+            if (!TimerLedger.Counts(record, manifest))
+                continue;
+            if (PartitionMap.IsOwnStream(record.Groups.Next().Stream))
+                throw Refused(from, "it adopted timers from the read models without finding their aggregates. Truncate it again after " +
+                    "they have ended");
+            Commit(new TransactionId(from, epoch, ++_number), record, entry.Data.Span[1]);
+        }
+    }
+
     /// <summary>Gives streams whose first events were truncated the versions that they had.
     /// Call it when all that was kept by then has been placed.</summary>
-    public void Complete(PartitionState truncated)
+    public void Complete(SourceJournal from, PartitionState truncated)
     {
         _decided.UnionWith(truncated.Decided.Keys);
         foreach (var stream in truncated.Streams.All)
         {
             if (!PartitionMap.IsOwnStream(Encoding.UTF8.GetBytes(stream.Name)))
                 _routing.Fill(Encoding.UTF8.GetBytes(stream.Name), stream.Version);
+            else if (from.MayLackTimers && stream.Version > 0)
+                throw NotAdopted(from.Partition);
         }
     }
 
@@ -65,6 +84,8 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     {
         var record = cursor.Read();
         record.ThrowIfUnknown(from.Entry.Ledger);
+        if (from.MayLackTimers && TimerHistory.EventsIn(record, default) is not null)
+            throw NotAdopted(from.Partition);
         if (record.IsAccepted)
             Accept(from, record, format);
         else if (record.HasOutcome && from.IsRemembered)
@@ -149,15 +170,20 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     private void Commit(byte[] body, byte format)
     {
         var prepared = new JournalRecord(RecordKind.Prepared, body);
+        Commit(prepared.Transaction, prepared, format);
+    }
+
+    private void Commit(TransactionId transaction, in JournalRecord prepared, byte format)
+    {
         _routing.Route(prepared.Groups);
         foreach (var partition in _routing.Partitions)
         {
             var journal = journals[partition.Value];
             var (at, encoder) = journal.Begin(RecordKind.Prepared, format);
-            RecordBodies.WritePrepared(encoder, prepared.Transaction, prepared.Command, _routing.CountIn(partition));
+            RecordBodies.WritePrepared(encoder, transaction, prepared.Command, _routing.CountIn(partition));
             _routing.Write(prepared.Groups, partition);
             journal.Complete();
-            _routing.Advance(partition, journal.Resolve(prepared.Transaction, at));
+            _routing.Advance(partition, journal.Resolve(transaction, at));
         }
     }
 
@@ -168,4 +194,10 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         foreach (var partition in outcome is Outcome.Conflict conflict ? [_map.Of(conflict.Stream)] : _heirs[from.Partition.Value])
             journals[partition.Value].State.Commands.Add(outcome.CommandId, journals[partition.Value].Copy(record, format));
     }
+
+    private static DaybookException NotAdopted(PartitionId partition) => Refused(partition,
+        "an earlier release truncated it, so only the read models have its older timers. Open the book once with AddTimers()");
+
+    private static DaybookException Refused(PartitionId partition, string why) => new(ErrorCode.InvalidArgument,
+        $"The book was not re-partitioned, because partition {partition} would lose timers: {why}.");
 }

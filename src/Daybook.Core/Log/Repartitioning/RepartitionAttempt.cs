@@ -69,6 +69,7 @@ internal sealed class RepartitionAttempt(
     private async ValueTask CopyWhileRunningAsync(JournalMerge merge, TargetJournal[] targets, CancellationToken cancellationToken)
     {
         await EachAsync(targets, target => target.BeginLedgerAsync(cancellationToken)).ConfigureAwait(false);
+        await merge.PlaceTimersAsync(cancellationToken).ConfigureAwait(false);
         await FollowAsync(merge, cancellationToken).ConfigureAwait(false);
         await merge.CompleteAsync(cancellationToken).ConfigureAwait(false);
         await EachAsync(targets, target => target.TakeRecoveryPointAsync(cancellationToken)).ConfigureAwait(false);

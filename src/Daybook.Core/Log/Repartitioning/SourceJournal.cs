@@ -14,6 +14,7 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     private readonly string _key = BookKeys.Manifest(partition);
     private readonly ManifestRecord _record = new(coordinator, BookKeys.Manifest(partition));
     private JournalReader? _reader;
+    private JournalManifest? _first;
     private JournalCursor? _cursor;
     private JournalOffset _remembered;
 
@@ -34,6 +35,9 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     /// <summary>Whether its first records were deleted.</summary>
     public bool IsTruncated => _reader?.Manifest.Start.Value > 0;
 
+    /// <summary>Whether an earlier release truncated it, and its timers had not been adopted when the copy began.</summary>
+    public bool MayLackTimers => _first is { HasAllTimers: false };
+
     /// <summary>The epoch of its owner.</summary>
     public Epoch Epoch => _reader?.Manifest.Epoch ?? default;
 
@@ -45,7 +49,7 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
         if (_reader is null)
         {
             _reader = new JournalReader(ledgers, _key, manifest);
-            Next = manifest.Start;
+            (_first, Next) = (manifest, manifest.Start);
         }
         _reader.Manifest = manifest;
     }
@@ -73,6 +77,23 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
             ? await new RecoveryPointRestore(new PartitionState(1)).ReadAsync(_reader, point.Ledger, cancellationToken)
                 .ConfigureAwait(false)
             : null;
+
+    /// <summary>Hands over the entries of the <see cref="TimerLedger"/>, with the manifest that names it.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: a later truncation has replaced the ledger.</exception>
+    public async ValueTask ReadTimersAsync(Func<JournalEntry, JournalManifest, ValueTask> place, CancellationToken cancellationToken)
+    {
+        if (_reader is null || _first is null)
+            return;
+        try
+        {
+            await foreach (var entry in TimerLedger.ReadAsync(_reader, _first, cancellationToken).ConfigureAwait(false))
+                await place(entry, _first).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
+        {
+            throw new DaybookException(ErrorCode.Truncated, $"The pending timers of the journal '{_key}' cannot be read: {e.Message}", e);
+        }
+    }
 
     /// <summary>Goes to the next entry, if there is one before an offset.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: it was deleted before.</exception>

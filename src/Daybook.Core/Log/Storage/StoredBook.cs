@@ -128,7 +128,7 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
         }
     }
 
-    /// <summary>The ledgers of all journals with their links in the chain, and the recovery points, which have none.</summary>
+    /// <summary>The ledgers of all journals with their links in the chain, and those beside the chain, which have none.</summary>
     public async ValueTask<IEnumerable<(PartitionId Partition, LedgerId Ledger, JournalLedger? Link)>> ListLedgersAsync(
         CancellationToken cancellationToken)
     {
@@ -138,6 +138,8 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
             found.AddRange(manifest.Ledgers.Select(link => (BookKeys.PartitionOf(key), link.Stored, (JournalLedger?)link)));
             if (manifest.RecoveryPoint is { } point)
                 found.Add((BookKeys.PartitionOf(key), point.Ledger, null));
+            if (manifest.Timers?.Ledger is { } timers)
+                found.Add((BookKeys.PartitionOf(key), timers, null));
         }
         return found;
     }

@@ -13,12 +13,15 @@ internal static class EngineEvents
     public const string Scheduled = "daybook.command-scheduled.v1";
     public const string Cancelled = "daybook.command-cancelled.v1";
     public const string Ended = "daybook.timers-ended.v1";
+    public const string Adopted = "daybook.timer-adopted.v1";
+    public const string Lost = "daybook.timers-lost.v1";
 
     private static readonly FrozenSet<string> s_types = FrozenSet.Create(StringComparer.Ordinal,
-        Scheduled, Cancelled, Ended, OperatorAction.Type, "daybook.value-taken.v1", "daybook.value-freed.v1");
+        Scheduled, Cancelled, Ended, Adopted, Lost, OperatorAction.Type, "daybook.value-taken.v1", "daybook.value-freed.v1");
 
     /// <summary>The stored names of the events that set, cancel and end timers.</summary>
-    public static IReadOnlySet<string> OfTimers { get; } = FrozenSet.Create(StringComparer.Ordinal, Scheduled, Cancelled, Ended);
+    public static IReadOnlySet<string> OfTimers { get; } =
+        FrozenSet.Create(StringComparer.Ordinal, Scheduled, Cancelled, Ended, Adopted, Lost);
 
     /// <summary>Whether a stored name is that of an engine event.</summary>
     public static bool Has(string type) => type.StartsWith("daybook.", StringComparison.Ordinal) && s_types.Contains(type);

@@ -27,6 +27,7 @@ internal static class ReleaseCheck
         var (plan, _) = await new ShapeCheck(book.Storage.Value!, book.Model.Shapes).CompareAsync(cancellationToken).ConfigureAwait(false);
         var (shapes, timers) = (new StoredShapes(book.Model, plan), new StoredTimers(book.Model));
         var fold = new StoredFold(book.Model, isProjected, shapes.ErrorOf);
+        await timers.AddCarriedAsync(book.Storage.Value!, cancellationToken).ConfigureAwait(false);
         await foreach (var recorded in book.StoredEventsAsync(cancellationToken).ConfigureAwait(false))
         {
             fold.Add(recorded);

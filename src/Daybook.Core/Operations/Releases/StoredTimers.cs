@@ -1,4 +1,5 @@
 using Daybook.Core.Features;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 
@@ -30,6 +31,16 @@ internal sealed class StoredTimers(BookModel model)
             }
         }
         return failures;
+    }
+
+    /// <summary>Adds the timers whose records were truncated. Call it before any event is added.</summary>
+    public async Task AddCarriedAsync(StoredBook book, CancellationToken cancellationToken)
+    {
+        await foreach (var (partition, journal) in book.ReadJournalsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            await foreach (var recorded in new TimerHistory(partition, journal).CarriedAsync(cancellationToken).ConfigureAwait(false))
+                Add(recorded);
+        }
     }
 
     public void Add(RecordedEvent recorded)

@@ -24,6 +24,13 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
 
     public JournalOffset Head => new(Volatile.Read(ref _head));
 
+    /// <summary>Whether the timers of an earlier release's truncation are still only in the sink.</summary>
+    public bool LacksTimers => !journal.Manifest.HasAllTimers;
+
+    /// <summary>Gets a writer that has just started, and its checkpoint. If it can make up for truncated events, it advances the writer
+    /// past them. It returns the checkpoint to continue from. Set by a feature before any projection reads.</summary>
+    public Func<IProjectionWriter, JournalOffset, CancellationToken, ValueTask<JournalOffset>>? Recover { get; set; }
+
     /// <summary>
     /// Takes an entry that is being appended, so that readers at the end need not read it back. Call it for each sealed entry, in order.
     /// Its bytes are copied before it returns, and only when somebody reads there;

@@ -69,6 +69,9 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
 
     public PartitionFeed Feed { get; }
 
+    /// <inheritdoc cref="PartitionMap.OwnStreamOf"/>
+    public StreamId OwnStream => _services.Map.OwnStreamOf(Id);
+
     /// <summary>The partition's own stream as this owner found it; null when it had no events.</summary>
     public StreamView? OwnStreamAtTakeover { get; }
 

@@ -1,10 +1,13 @@
+using System.Collections.Concurrent;
 using Daybook.Core.Common;
+using Daybook.Core.Log;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
 
 /// <summary>
 /// Truncates a partition, in an order in which a crash at any point loses nothing but the records: find how far, keep every
-/// state in a snapshot, let the projections pass, then the journal's record, then the ledgers (invariant L21).
+/// state in a snapshot, let the projections pass, carry the pending timers, then the journal's record, then the ledgers (invariant L21).
 /// </summary>
 /// <param name="router">Finds the owner.</param>
 /// <param name="services">What the partitions share.</param>
@@ -13,6 +16,11 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
     Func<PartitionId, JournalOffset, CancellationToken, ValueTask> settle)
 {
     private const int SnapshotsAtOnce = 256;
+
+    private readonly ConcurrentDictionary<PartitionId, AsyncLock> _cutting = new();
+
+    /// <summary>Saves the timers that are pending at the cut. Set by a feature before the book starts.</summary>
+    public Func<PartitionOwner, TruncationPlan, CancellationToken, ValueTask<CarriedTimers>> Carry { get; set; } = null!;
 
     /// <summary>Throws unless this program can write a snapshot of every kind of aggregate in the book.</summary>
     public required Func<CancellationToken, ValueTask> RequireStates { get; init; }
@@ -34,8 +42,11 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
         await RequireStates(cancellationToken).ConfigureAwait(false);
         await KeepAllAsync(owner, plan, cancellationToken).ConfigureAwait(false);
         await settle(partition, plan.Recorded, cancellationToken).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-        return await CutAsync(owner, plan.Start).ConfigureAwait(false);
+        using var turn = await _cutting.GetOrAdd(partition, _ => new AsyncLock(services.Scheduler)).EnterAsync(cancellationToken)
+            .ConfigureAwait(false);
+        if (plan.Start <= owner.Journal.Manifest.Start) // another call has cut meanwhile
+            return owner.Journal.Manifest.Start;
+        return await CutAsync(owner, plan.Start, await Carry(owner, plan, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
     }
 
     /// <summary>Keeps the states of all streams. One that comes meanwhile has no events before the plan.</summary>
@@ -64,11 +75,11 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
     }
 
     /// <summary>From here on there is no way back; a lost compare-and-set shows that there is a later owner (invariant J2).</summary>
-    private static async ValueTask<JournalOffset> CutAsync(PartitionOwner owner, JournalOffset start)
+    private static async ValueTask<JournalOffset> CutAsync(PartitionOwner owner, JournalOffset start, CarriedTimers timers)
     {
         try
         {
-            return await owner.Journal.TruncateAsync(start, owner.Feed.Head, CancellationToken.None).ConfigureAwait(false);
+            return await owner.Journal.TruncateAsync(start, owner.Feed.Head, CancellationToken.None, timers).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch)
         {

@@ -1,0 +1,110 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// Copies the events of pending timers into a ledger before a journal is truncated. It folds them from the book, not from the sink, so it
+/// also works in a program that sends no timers. It reads twice, so that only their ids are in memory.
+/// </summary>
+/// <param name="models">Reads the events.</param>
+/// <param name="storage">The book; open whenever a partition is owned.</param>
+/// <param name="sendsTimers">Whether this program runs timers. If so, they have been adopted and the failed ones handled by now.</param>
+internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> storage, bool sendsTimers)
+{
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: only a program that runs timers can truncate this
+    /// journal without losing any.</exception>
+    public async ValueTask<CarriedTimers> CarryAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken)
+    {
+        var manifest = owner.Journal.Manifest;
+        var isMarked = sendsTimers || await HasOwnEventsAsync(owner, cancellationToken).ConfigureAwait(false);
+        if (!isMarked && manifest.Timers is { Ledger: null } none)
+            return none with { Next = plan.Recorded };
+        if (isMarked && !manifest.HasAllTimers)
+            throw NotAdopted(owner.Id);
+
+        // 0.1.0 set timers without a mark. One look at the whole journal rules them out for all later truncations.
+        var history = new TimerHistory(owner.Id, owner.Journal.Reader);
+        var (pending, handled) = (new Dictionary<Guid, long>(), await HandledAsync(owner.Id, cancellationToken).ConfigureAwait(false));
+        var events = history.ReadAsync(isMarked ? plan.Start : plan.Recorded, plan.Recorded, cancellationToken);
+        await foreach (var recorded in events.ConfigureAwait(false))
+            Fold(pending, manifest.HasAllTimers ? recorded : throw NotAdopted(owner.Id), handled);
+
+        var next = manifest.Timers is { } before && before.Next > history.Next ? before.Next : history.Next;
+        if (pending.Count == 0)
+            return new CarriedTimers(null, next) { IsPartial = !manifest.HasAllTimers };
+        var carried = history.ReadAsync(history.Next, cancellationToken).Where(recorded =>
+            TimerSetBy(recorded, Read(recorded)) is { } timer && pending.GetValueOrDefault(timer) == recorded.Version.Value);
+        var ledger = await TimerLedger.WriteAsync(owner.Journal, carried, models.Now.Codec.Transform, cancellationToken)
+            .ConfigureAwait(false);
+        return new CarriedTimers(ledger, next);
+    }
+
+    /// <summary>The <see cref="TimerMark"/> itself may have been truncated, but the version of its stream stays.</summary>
+    private static async ValueTask<bool> HasOwnEventsAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    {
+        var request = new ReadRequest(owner.OwnStream, null);
+        owner.Post(request);
+        return (await request.AnswerAsync(cancellationToken).ConfigureAwait(false)).Version > 0;
+    }
+
+    /// <summary>The offset before which no failed timer is needed any more.</summary>
+    private async ValueTask<JournalOffset> HandledAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        var all = new JournalOffset(long.MaxValue);
+        return sendsTimers ? all
+            : await storage.Value!.Progress.ReadAsync(FailedTimers.Id.Name, partition, cancellationToken).ConfigureAwait(false) switch
+            {
+                { IsRetired: true } => all,
+                { IsTentative: false } progress => progress.Next,
+                _ => default,
+            };
+    }
+
+    private static Guid? TimerSetBy(RecordedEvent recorded, object body) => body switch
+    {
+        CommandScheduled scheduled => TimerTable.TimerOf(recorded, scheduled.Name),
+        TimerAdopted adopted => adopted.Timer,
+        _ => null,
+    };
+
+    /// <summary>Keeps the version that set each pending timer.</summary>
+    private void Fold(Dictionary<Guid, long> pending, RecordedEvent recorded, JournalOffset handled)
+    {
+        switch (Read(recorded))
+        {
+            case TimersEnded { Failed: not null } or TimersLost when recorded.Position.Offset >= handled:
+                throw Refused(recorded.Position.Partition, $"the failed timer at offset {recorded.Position.Offset} is not handled");
+            case TimersEnded ended:
+                foreach (var timer in ended.Timers.Where(timer => pending.GetValueOrDefault(timer.Timer) == timer.Version))
+                    pending.Remove(timer.Timer);
+                break;
+            case CancelledCommand cancelled:
+                pending.Remove(TimerTable.TimerOf(recorded, cancelled.Name));
+                break;
+            case var body when TimerSetBy(recorded, body) is { } timer:
+                pending[timer] = recorded.Version.Value;
+                break;
+        }
+    }
+
+    private object Read(RecordedEvent recorded)
+    {
+        try
+        {
+            return models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw new DaybookException(ErrorCode.PoisonEvent,
+                $"Nothing was truncated: the timer event at {recorded.Position} cannot be read. {ExceptionText.Of(e)}", e);
+        }
+    }
+
+    private static DaybookException NotAdopted(PartitionId partition) =>
+        Refused(partition, "an earlier release truncated it, so only the read models have its older timers");
+
+    private static DaybookException Refused(PartitionId partition, string why) => new(ErrorCode.InvalidArgument,
+        $"Partition {partition} was not truncated: {why}. Truncate it from a program that calls AddTimers().");
+}

@@ -1,0 +1,58 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Projections;
+using Daybook.Reactions;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Core.Features;
+
+/// <summary>Gets the readers of timer events past the cut of a truncated journal, where any other projection would park.</summary>
+/// <param name="book">Records that timers are lost.</param>
+/// <param name="models">Reads and writes the events.</param>
+/// <param name="sink">The open sink.</param>
+/// <param name="logger">Where to log.</param>
+internal sealed class TimerRecovery(IReactingBook book, CurrentModel models, Func<IProjectionSink> sink, ILogger logger)
+{
+    public void Attach(PartitionOwner owner) => owner.Feed.Recover = (writer, checkpoint, token) =>
+        owner.Journal.Manifest.Start.Value == 0 || checkpoint > owner.Feed.Head ? new(checkpoint)
+        : writer.Projection.Name == TimerTable.Name ? RefillAsync(owner, writer, checkpoint, token)
+        : writer.Projection.Name == FailedTimers.Id.Name ? PassAsync(owner, writer, checkpoint, token)
+        : new(checkpoint);
+
+    /// <summary>A journal is not truncated while a failure before <see cref="CarriedTimers.Next"/> is unhandled.</summary>
+    private static async ValueTask<JournalOffset> PassAsync(
+        PartitionOwner owner, IProjectionWriter failed, JournalOffset checkpoint, CancellationToken cancellationToken)
+    {
+        var manifest = owner.Journal.Manifest;
+        if (manifest.Timers is null && checkpoint < manifest.Start)
+            throw new DaybookException(ErrorCode.Unavailable, $"The timers of partition {owner.Id} are being adopted.");
+        if (manifest.Timers is not { Next: var next } || checkpoint >= next)
+            return checkpoint;
+        await failed.ApplyAsync(new ProjectionBatch(owner.Id, owner.Feed.Epoch, checkpoint, next, []), cancellationToken)
+            .ConfigureAwait(false);
+        return next;
+    }
+
+    private async ValueTask<JournalOffset> RefillAsync(
+        PartitionOwner owner, IProjectionWriter writer, JournalOffset checkpoint, CancellationToken cancellationToken)
+    {
+        var queue = new TimerQueue(sink().ReadModel(new TimerTable()), owner.Id);
+        if (!owner.Journal.Manifest.HasAllTimers)
+            await new TimerAdoption(owner, queue, book, models.Now.Codec, logger).RunAsync(checkpoint, cancellationToken)
+                .ConfigureAwait(false);
+        var next = owner.Journal.Manifest.Timers!.Next;
+        if (checkpoint >= next)
+            return checkpoint;
+
+        var refill = new TableRefill(writer, owner.Id, owner.Feed.Epoch, checkpoint, next);
+        await foreach (var stale in queue.PagesAsync(cancellationToken).ConfigureAwait(false))
+            await refill.RemoveAsync(stale, cancellationToken).ConfigureAwait(false);
+        await foreach (var recorded in new TimerHistory(owner.Id, owner.Journal.Reader).ReadAsync(next, cancellationToken)
+            .ConfigureAwait(false))
+            await refill.AddAsync(models.Now.Codec.Read(recorded.Type, recorded.Data.Span), recorded, cancellationToken)
+                .ConfigureAwait(false);
+        await refill.CompleteAsync(cancellationToken).ConfigureAwait(false);
+        return next;
+    }
+}

@@ -1,0 +1,58 @@
+using System.Text;
+using System.Text.Json;
+using Daybook.Core.Partition;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// Finds the aggregate of an adopted timer, which re-partitioning needs. The timer's row does not name it, but the id of its command is a
+/// hash of the stream, so a guess can be verified. Most commands contain the key of that aggregate.
+/// </summary>
+/// <param name="streams">The streams of the partition.</param>
+internal sealed class TimerStreams(IReadOnlyList<StreamId> streams)
+{
+    private readonly ILookup<string, StreamId> _byKey =
+        streams.ToLookup(stream => stream.Value[(stream.Value.IndexOf('/', StringComparison.Ordinal) + 1)..], StringComparer.Ordinal);
+
+    /// <summary>Limits the search through all streams to a few seconds for the whole partition.</summary>
+    private long _guessesLeft = 2_000_000;
+
+    public static async ValueTask<TimerStreams> ListAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    {
+        var streams = new List<StreamId>();
+        for (var (from, places) = (0, 1); from < places; from += KeptStreamsRequest.Most)
+        {
+            var request = new KeptStreamsRequest(from);
+            owner.Post(request);
+            (var kept, places) = await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
+            streams.AddRange(kept.Select(each => each.Stream));
+        }
+        return new TimerStreams(streams);
+    }
+
+    /// <summary>The event in the stream that scheduled a command; unchanged if that is not found.</summary>
+    /// <param name="recorded">Has the version and the command id of the event that set the timer.</param>
+    /// <param name="command">The timer's command.</param>
+    public RecordedEvent Locate(RecordedEvent recorded, StoredCommand command) =>
+        ValuesIn(command.Body).SelectMany(value => _byKey[value]).Concat(streams.TakeWhile(_ => _guessesLeft-- > 0))
+            .Select(stream => recorded with { Stream = stream })
+            .FirstOrDefault(guess => TimerTable.CommandIdOf(guess) == command.Id, recorded);
+
+    private static List<string> ValuesIn(byte[] json)
+    {
+        var values = new List<string>();
+        try
+        {
+            for (var reader = new Utf8JsonReader(json); reader.Read();)
+            {
+                if (reader.TokenType is JsonTokenType.String or JsonTokenType.Number)
+                    values.Add(reader.TokenType == JsonTokenType.String ? reader.GetString()! : Encoding.UTF8.GetString(reader.ValueSpan));
+            }
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            // Another serializer wrote it.
+        }
+        return values;
+    }
+}
