@@ -48,18 +48,12 @@ internal sealed class FailureCheck(SteppedBook book)
     private static string Lines(List<DeadLetter> letters) => string.Concat(letters.Select(letter =>
         $"\nReaction '{letter.Reaction}' gave up on '{letter.Type}' of '{letter.Stream}' in attempt {letter.Attempts}: {letter.Error}"));
 
-    /// <summary>A status has only the text of its error. Waiting for the projection throws the exception, with its cause.</summary>
+    /// <summary>A status has only the text of its error. A wait fails with the cause too, unless it waits for another stream.</summary>
     private async Task<DaybookException> ErrorOfAsync(ProjectionStatus parked)
     {
-        try
-        {
-            var position = new Position(parked.Partition, parked.Checkpoint);
-            await book.PatientlyAsync(book.Book.Projections.WaitForAsync(parked.Projection.Name, position).AsTask());
-            return new DaybookException(ErrorCode.PoisonEvent, $"{parked.Error}");
-        }
-        catch (DaybookException e)
-        {
-            return e;
-        }
+        var position = new Position(parked.Partition, parked.Checkpoint);
+        var wait = book.Book.Projections.WaitForAsync(parked.Projection.Name, position).AsTask();
+        await book.RestAsync();
+        return wait.Exception?.InnerException as DaybookException ?? new DaybookException(ErrorCode.PoisonEvent, $"{parked.Error}");
     }
 }
