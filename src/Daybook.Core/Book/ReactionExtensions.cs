@@ -8,7 +8,8 @@ public static class ReactionExtensions
 {
     /// <summary>
     /// Gives up the events that a reaction or outlet has not handled, after it was removed from the application. Until then truncation and
-    /// retention keep them. If the name is registered again later, it starts as a new reaction.
+    /// retention keep them. If the name is registered again later, it starts as a new reaction, but not before a checkpoint that the
+    /// read models still have.
     /// </summary>
     /// <param name="book">The book.</param>
     /// <param name="name">The name of the reaction, with or without the prefix <c>reaction:</c>.</param>

@@ -180,6 +180,18 @@ public sealed class ProgressTests
         Assert.Equal([1, 3], book.Charged);
     });
 
+    [Fact]
+    public void Events_before_a_start_that_the_sink_has_not_confirmed_are_kept() => ProgressBook.Run(async book =>
+    {
+        await book.OpenAsync(reacts: false);
+        await book.OrderAsync(1);
+        book.Sink = null;
+        await book.OpenAsync();
+        book.Sink = new();
+        await book.OpenAsync(reacts: false);
+        Assert.Equal(ErrorCode.InvalidArgument, (await Assert.ThrowsAsync<DaybookException>(book.SettleAsync)).Code);
+    });
+
     [Theory]
     [InlineData("reaction:charge", ErrorCode.InvalidArgument)]
     [InlineData("other", ErrorCode.UnknownType)]

@@ -38,6 +38,20 @@ public sealed class ProgressRecordTests
     }
 
     [Theory]
+    [InlineData(2, 12)]
+    [InlineData(15, 15)]
+    [InlineData(30, 20)]
+    public void Restored_progress_is_where_a_feed_can_read(long recorded, long expected)
+    {
+        var (partition, state) = (new PartitionId(3), ProgressState.StartingAt(new JournalOffset(recorded), new Epoch(7), s_start));
+        var journal = new JournalManifest { Start = new JournalOffset(10), Timers = new CarriedTimers(null, new JournalOffset(12)) };
+        var cut = new BookCut(
+            [0, 0, 0, 20], new Dictionary<PartitionId, JournalManifest> { [partition] = journal }, new Dictionary<LedgerId, LedgerEnd>());
+        var restored = ProgressCopies.Restore([new CoordinationRecord(Key, state.ToBytes(), 0)], cut, dropped: null);
+        Assert.Equal(expected, ProgressState.Parse(Assert.Single(restored)).Next.Value);
+    }
+
+    [Theory]
     [InlineData(null, 4)]
     [InlineData("""{"format":1,"epoch":7,"history":[[1,9]],"isTentative":true}""", 4)]
     [InlineData("""{"format":1,"epoch":7,"history":[[1,9]]}""", 9)]

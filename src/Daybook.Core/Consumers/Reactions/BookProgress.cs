@@ -70,9 +70,9 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
         foreach (var (reaction, _) in all.Where(each => each.Partition == partition && running.All(id => id.Name != each.Reaction)))
         {
             if (await Storage.Progress.ReadAsync(reaction, partition, cancellationToken).ConfigureAwait(false) is { IsRetired: false } state
-                && state.Next < next)
+                && (state.IsTentative ? default : state.Next) is var handled && handled < next) // the sink may have an earlier start
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"{new ProjectionId(reaction, 1).Label} has not handled the events of partition {partition} from offset {state.Next} " +
+                    $"{new ProjectionId(reaction, 1).Label} has not handled the events of partition {partition} from offset {handled} " +
                     "on, and this program does not run it, so no events were deleted. Register it again, or retire it for good with " +
                     "RetireReactionAsync or 'daybook reactions retire'.");
         }

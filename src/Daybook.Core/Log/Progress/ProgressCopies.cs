@@ -40,7 +40,7 @@ internal static class ProgressCopies
         return others.Concat(
             from each in progress
             let state = dropped is { } time ? each.State.Before(time - s_clockSkew) : each.State
-            let start = cut.Journals.GetValueOrDefault(each.Partition)?.Start ?? default
+            let start = FirstReadable(cut.Journals.GetValueOrDefault(each.Partition))
             select RecordOf(ProgressRecords.KeyOf(each.Reaction, each.Partition),
                 state.Within(start, new JournalOffset(cut.Ends[each.Partition.Value])) with { Epoch = 0 }));
     }
@@ -66,6 +66,10 @@ internal static class ProgressCopies
 
         static Position ProgressAt(Entry each, long time) => new(each.Partition, ProgressHistory.At(each.State.History, time));
     }
+
+    /// <summary>Truncation waited for every reaction to pass this offset. A feed cannot always read from the journal's start, where
+    /// records may commit events that are gone.</summary>
+    private static JournalOffset FirstReadable(JournalManifest? journal) => journal?.Timers?.Next ?? journal?.Start ?? default;
 
     /// <summary>Leaves out retired reactions: a new book has a new sink, so nothing can bring them back.</summary>
     private static (List<Entry> Progress, List<CoordinationRecord> Others) Split(IEnumerable<CoordinationRecord> records, int partitions)
