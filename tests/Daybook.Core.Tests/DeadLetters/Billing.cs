@@ -39,11 +39,12 @@ internal sealed class Billing
 
     public ProjectionOptions Options { get; init; } = new();
 
-    public ValueTask<Book> OpenAsync(bool reacts = true)
-    {
-        var builder = Books.Builder(_ledgers, Coordinator, options => options.Partitions = 2).ConfigureProjections(_ => Options);
-        return (reacts ? builder.AddReaction<Charge>() : builder).OpenAsync(time: Time, logging: Log);
-    }
+    public ValueTask<Book> OpenAsync() => OpenAsync(builder => builder.AddReaction<Charge>());
+
+    /// <summary>Opens the book with other reactions.</summary>
+    public ValueTask<Book> OpenAsync(Func<DaybookBuilder, DaybookBuilder> add) =>
+        add(Books.Builder(_ledgers, Coordinator, options => options.Partitions = 2).ConfigureProjections(_ => Options))
+            .OpenAsync(time: Time, logging: Log);
 
     public async Task<List<LetterEntry>> EntriesAsync() => await new LetterStore(Coordinator).ListAsync(default);
 }

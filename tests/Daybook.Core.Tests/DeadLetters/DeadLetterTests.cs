@@ -75,11 +75,23 @@ public sealed class DeadLetterTests
     {
         await using (var first = await _billing.OpenAsync())
             await first.ChargeAsync("a", failures: 1);
-        await using var book = await _billing.OpenAsync(reacts: false);
+        await using var book = await _billing.OpenAsync(builder => builder);
         var letter = Assert.Single(await book.DeadLetters.ListAsync());
 
         Assert.Equal(ErrorCode.UnknownType, (await Assert.ThrowsAsync<DaybookException>(() => book.ReplayAsync(letter))).Code);
         Assert.True(await book.DropAsync(letter));
+    }
+
+    [Fact]
+    public async Task Letters_are_still_counted_and_replayed_after_the_reaction_was_changed_to_park()
+    {
+        await using (var first = await _billing.OpenAsync())
+            await first.ChargeAsync("a", failures: 1);
+        await using var book = await _billing.OpenAsync(builder => builder.AddReaction<ParkingCharge>());
+
+        await _billing.Time.SkipUntilAsync(() => book.CountedLetters() == 1, "the letter is counted");
+
+        Assert.True((await book.ReplayAsync(Assert.Single(await book.DeadLetters.ListAsync()))).Succeeded);
     }
 
     [Fact]
@@ -129,6 +141,14 @@ public sealed class DeadLetterTests
 
         await book.PersonalData.ForgetAsync(Shop.Ann);
         Assert.True((await book.ReplayAsync(letter)).Succeeded);
+    }
+
+    [Reaction(Charge.Name)]
+    private sealed class ParkingCharge : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => projected.Body is Changed;
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => default;
     }
 
     [Reaction("greeting")]

@@ -90,8 +90,7 @@ internal sealed class BookStart(
         try
         {
             var opened = await sink.OpenedAsync().ConfigureAwait(false);
-            foreach (var reaction in opened.Reactions)
-                reaction.Bind(book);
+            opened.Bind(book);
             await storage.OpenedAsync().ConfigureAwait(false);
             if (!ownership.IsWhole)
             {

@@ -143,8 +143,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
         try
         {
             var opened = await set.Models.Opening.OpenedAsync().ConfigureAwait(false);
-            foreach (var reaction in opened.Reactions)
-                reaction.Bind(book);
+            opened.Bind(book);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Closed)
         {

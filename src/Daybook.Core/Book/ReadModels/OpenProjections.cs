@@ -37,6 +37,15 @@ internal sealed record OpenProjections(
         }
     }
 
+    /// <summary>Sets the book that reactions send commands to.</summary>
+    public void Bind(IReactingBook book)
+    {
+        foreach (var reaction in Reactions)
+            reaction.Bind(book);
+        if (Reactions.OfType<IRedelivering>().Any())
+            book.DeadLetters.CountSoon();
+    }
+
     /// <summary>Opens the sink and the projections on it; when anything fails, nothing stays open.</summary>
     public static async ValueTask<OpenProjections> OpenAsync(
         ReadModelPlan plan, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)

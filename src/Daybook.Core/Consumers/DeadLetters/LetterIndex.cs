@@ -38,6 +38,12 @@ internal sealed class LetterIndex(LetterContext context)
         await CountAsync(store, cancellationToken).ConfigureAwait(false);
     }
 
+    public void ScheduleSweep()
+    {
+        if (!context.Router.Closing.HasBegun && !Interlocked.Exchange(ref _isSweepScheduled, true))
+            _ = SweepAsync(context.Router.Closing.Token);
+    }
+
     private async ValueTask<List<LetterEntry>> CountAsync(LetterStore store, CancellationToken cancellationToken)
     {
         var entries = await store.ListAsync(cancellationToken).ConfigureAwait(false);
@@ -47,12 +53,6 @@ internal sealed class LetterIndex(LetterContext context)
         if (entries.Count > 0)
             ScheduleSweep();
         return entries;
-    }
-
-    private void ScheduleSweep()
-    {
-        if (!context.Router.Closing.HasBegun && !Interlocked.Exchange(ref _isSweepScheduled, true))
-            _ = SweepAsync(context.Router.Closing.Token);
     }
 
     private async Task SweepAsync(CancellationToken closing)

@@ -12,6 +12,7 @@ internal sealed class LocalDeadLetters : IDeadLetters
     private readonly LetterIndex _index;
     private readonly LetterIntake _intake;
     private readonly ConcurrentDictionary<LetterKey, bool> _busy = new();
+    private readonly ConcurrentDictionary<PartitionId, Epoch> _loaded = new();
 
     /// <param name="context">The book.</param>
     /// <param name="targetOf">Finds a reaction by its name, or throws.</param>
@@ -21,9 +22,18 @@ internal sealed class LocalDeadLetters : IDeadLetters
         _intake = new LetterIntake(context, _index);
     }
 
-    /// <summary>Counts the letters for <see cref="Annotate"/>. A reaction that uses them calls this as it starts on a partition.</summary>
-    public async ValueTask LoadAsync(CancellationToken cancellationToken) =>
+    /// <summary>Counts the letters for <see cref="Annotate"/>. A reaction that uses them calls this as it starts on a partition;
+    /// only the first call for an owner reads anything.</summary>
+    public async ValueTask LoadAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken)
+    {
+        if (_loaded.TryGetValue(partition, out var loaded) && loaded == epoch)
+            return;
         await _index.LoadAsync(cancellationToken).ConfigureAwait(false);
+        _loaded[partition] = epoch;
+    }
+
+    /// <summary>Counts the letters within a minute. A reaction that parks may have some from a release in which it did not.</summary>
+    public void CountSoon() => _index.ScheduleSweep();
 
     /// <inheritdoc cref="LetterIndex.Annotate"/>
     public ProjectionStatus Annotate(ProjectionStatus status) => _index.Annotate(status);

@@ -11,12 +11,12 @@ internal sealed class Deliverer(ProjectionId id, ReactionCaller caller, RetryPol
     public bool MayConcern(ProjectedEvent projected) => caller.MayConcern(projected);
 
     /// <summary>Loads the dead letters, if the reaction can have any.</summary>
-    public async ValueTask PrepareAsync(CancellationToken cancellationToken)
+    public async ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken)
     {
         if (policy.Then != GiveUp.DeadLetter)
             return;
         var book = await caller.BookAsync(cancellationToken).ConfigureAwait(false);
-        await book.DeadLetters.LoadAsync(cancellationToken).ConfigureAwait(false);
+        await book.DeadLetters.LoadAsync(feed.Partition, feed.Epoch, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns when progress may pass the event: it was handled, or its dead letter is durable.</summary>

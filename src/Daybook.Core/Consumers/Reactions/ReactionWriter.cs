@@ -60,7 +60,7 @@ internal sealed class ReactionWriter : SideEffectWriter, IRedelivering
     }
 
     protected override ValueTask ClaimAsync(IEventFeed feed, CancellationToken cancellationToken) =>
-        _deliverer.PrepareAsync(cancellationToken);
+        _deliverer.PrepareAsync(feed, cancellationToken);
 
     protected override async ValueTask EffectAsync(ProjectionBatch batch, Progress progress, CancellationToken cancellationToken)
     {
