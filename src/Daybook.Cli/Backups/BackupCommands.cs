@@ -33,6 +33,7 @@ internal static class BackupCommands
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var under = UnderPlace.Open(words.GetRequiredValue(to));
             var reactions = await SinkProgress.TryReadAsync(words, book, place.Find(words)!, token).ConfigureAwait(false);
+            await SinkProgress.WarnOfTimersAsync(words, book, token).ConfigureAwait(false);
             var made = await ProgressBar.RunAsync(words, "entries", () => ToCopyAsync(book, under, token), meter =>
             {
                 var ledgers = new MeteredLedgers(book.Ledgers, meter);

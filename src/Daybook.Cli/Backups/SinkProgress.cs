@@ -36,6 +36,16 @@ internal static class SinkProgress
         }
     }
 
+    /// <summary>Warns if a backup would lack timers that only the read models have.</summary>
+    public static async Task WarnOfTimersAsync(ParseResult words, AttachedBook book, CancellationToken cancellationToken)
+    {
+        if (await book.Stored.MayLackTimersAsync(cancellationToken).ConfigureAwait(false))
+            await words.InvocationConfiguration.Error.WriteLineAsync(
+                "Warning: an earlier release truncated this book. If the application has timers, the older ones are only in the read " +
+                "models and not in this backup. Keep a copy of the read models, and back up again after the upgraded application has " +
+                "opened the book.").ConfigureAwait(false);
+    }
+
     private static async Task WarnAsync(ParseResult words, AttachedBook book, string why, CancellationToken cancellationToken)
     {
         if (await book.Stored.PredatesProgressAsync(cancellationToken).ConfigureAwait(false))

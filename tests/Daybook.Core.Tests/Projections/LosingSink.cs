@@ -13,6 +13,9 @@ internal class LosingSink : IProjectionSink, ICheckpointSink
     /// <summary>Runs before each flush.</summary>
     public Action? Flushing { get; set; }
 
+    /// <summary>Runs before a document is read by its key.</summary>
+    public Action? Getting { get; set; }
+
     /// <summary>The checkpoints that were written since the last loss.</summary>
     protected Dictionary<(ProjectionId, PartitionId), JournalOffset> Stored { get; } = [];
 
@@ -63,8 +66,11 @@ internal class LosingSink : IProjectionSink, ICheckpointSink
             return ValueTask.CompletedTask;
         }
 
-        public ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
-            sink._memory.ReadModel(projection).GetAsync(key, cancellationToken);
+        public ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default)
+        {
+            sink.Getting?.Invoke();
+            return sink._memory.ReadModel(projection).GetAsync(key, cancellationToken);
+        }
 
         public IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
             string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>

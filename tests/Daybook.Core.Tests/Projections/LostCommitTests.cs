@@ -109,6 +109,26 @@ public sealed class LostCommitTests
         Assert.Equal(new Pot(7), (await book.ReadAsync<Pot>("a")).State);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Timer_is_not_taken_for_cancelled_when_the_sink_loses_it_between_two_queries(bool isPolled)
+    {
+        var sink = SinkOf(isPolled);
+        sink.Getting = () =>
+        {
+            sink.Getting = null;
+            sink.Lose();
+        };
+        await using var book = await Builder(sink).AddTimers().OpenAsync(time: _time);
+        await book.FillAsync("a", 5);
+        await book.Send(new FillPotLater("a", 2, TimeSpan.FromSeconds(1)));
+
+        await TickUntilAsync(async () => (await book.ReadAsync<Pot>("a")).State!.Amount != 5);
+        Assert.Equal(new Pot(7), (await book.ReadAsync<Pot>("a")).State);
+        Assert.Null(sink.Getting);
+    }
+
     [Fact]
     public async Task L21_truncation_does_not_trust_a_flush_that_came_after_a_loss()
     {

@@ -17,6 +17,15 @@ public sealed class BackupCommandTests
         await AssertRestoresAsync(fixture, fixture["backups"]);
     }
 
+    [Theory]
+    [InlineData("truncated", true)]
+    [InlineData("accounts", false)]
+    public async Task Backup_warns_that_a_truncated_book_may_lack_timers(string name, bool warns)
+    {
+        using var fixture = new Fixture("0.1.0", name);
+        Assert.Equal(warns, (await BackUpAsync(fixture, fixture["backups"])).Contains("has timers", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Second_backup_of_a_book_without_an_id_copies_nothing()
     {

@@ -7,6 +7,10 @@ namespace Daybook.Core.Features;
 internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerContext context)
 {
     private readonly string _queue = TimerTable.QueueOf(context.Feed.Partition);
+    private volatile bool _hasRolledBack;
+
+    /// <summary>The table has lost commits, so a round in progress must not act on what it has read.</summary>
+    public void RolledBack() => _hasRolledBack = true;
 
     /// <returns>When to come again.</returns>
     public async ValueTask<DateTimeOffset> SendAsync(CancellationToken cancellationToken)
@@ -14,13 +18,15 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
         // What was cancelled by now must not be sent, and what was recorded as ended must be gone. So the table is waited for last.
         var now = context.Time.GetUtcNow();
         sends.ForgetRecorded();
-        if (context.Feed is { Head: { Value: > 0 } head, Partition: var partition })
-            await context.Book.Projections.WaitForAsync(TimerTable.Name, new Position(partition, head.Plus(-1)), cancellationToken)
-                .ConfigureAwait(false);
+        _hasRolledBack = false;
+        var head = context.Feed.Head;
+        await WaitForTableAsync(head, cancellationToken).ConfigureAwait(false);
         for (var (from, again) = (_queue, DateTimeOffset.MaxValue); ; sends.ForgetRecorded())
         {
             var (due, last, next) = await ReadAsync(from, now, cancellationToken).ConfigureAwait(false);
-            again = Earlier(again, await SendAsync(due, now, cancellationToken).ConfigureAwait(false));
+            again = Earlier(again, await SendAsync(due, now, head, cancellationToken).ConfigureAwait(false));
+            if (_hasRolledBack)
+                return now;
             if (due.Count < TimerSends.Page)
             {
                 sends.EndRound();
@@ -29,6 +35,10 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
             from = last + '/';
         }
     }
+
+    /// <summary>Also checks that the sink still has what it applied earlier.</summary>
+    private ValueTask WaitForTableAsync(JournalOffset head, CancellationToken cancellationToken) => head.Value == 0 ? default
+        : context.Book.Projections.WaitForAsync(TimerTable.Name, new Position(context.Feed.Partition, head.Plus(-1)), cancellationToken);
 
     /// <returns>The next timers that are due, the key of the last one, and the time of the first that is not due yet.</returns>
     private async ValueTask<(List<TimerRow> Due, string Last, DateTimeOffset Next)> ReadAsync(string from, DateTimeOffset now,
@@ -49,12 +59,17 @@ internal sealed class DueTimers(TimerSends sends, TimerSender sender, TimerConte
     }
 
     /// <returns>When those that were not sent want another look.</returns>
-    private async ValueTask<DateTimeOffset> SendAsync(List<TimerRow> due, DateTimeOffset now, CancellationToken cancellationToken)
+    private async ValueTask<DateTimeOffset> SendAsync(
+        List<TimerRow> due, DateTimeOffset now, JournalOffset head, CancellationToken cancellationToken)
     {
         if (due.Count == 0)
             return DateTimeOffset.MaxValue;
         var named = await context.Table.GetManyAsync([.. due.Select(row => TimerTable.KeyOf(row.Timer))], cancellationToken)
             .ConfigureAwait(false);
+        // A sink that rolled back between the queries would show a pending timer as cancelled, or a cancelled one as pending.
+        await WaitForTableAsync(head, cancellationToken).ConfigureAwait(false);
+        if (_hasRolledBack)
+            return now;
         var (started, before, again) = sends.Take(
             due, row => named.GetValueOrDefault(TimerTable.KeyOf(row.Timer))?.Version == row.Version, now);
         sender.Send(started, cancellationToken);

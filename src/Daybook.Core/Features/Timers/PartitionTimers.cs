@@ -11,6 +11,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
 
     private readonly Lock _lock = new();
     private readonly TimerSends _sends;
+    private readonly DueTimers _due;
     private readonly TimerTrouble _trouble;
     private readonly TimeProvider _time;
     private readonly Scheduler _scheduler;
@@ -29,7 +30,8 @@ internal sealed class PartitionTimers : IAsyncDisposable
         (_sends, _trouble) = (new TimerSends(_time, _scheduler), new TimerTrouble(context));
         _timer = _time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         var sender = new TimerSender(_sends, context, Expect);
-        _sending = SendAsync(new DueTimers(_sends, sender, context), _stop.Token);
+        _due = new DueTimers(_sends, sender, context);
+        _sending = SendAsync(_stop.Token);
         _ending = EndAsync(sender, new TimerEnds(_sends, context), _stop.Token);
     }
 
@@ -53,6 +55,13 @@ internal sealed class PartitionTimers : IAsyncDisposable
         Look();
     }
 
+    /// <summary>The table has lost commits: has the queue read again once it has caught up.</summary>
+    public void RolledBack()
+    {
+        _due.RolledBack();
+        Expect(DateTimeOffset.MinValue);
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _scheduler.CancelAsync(_stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -63,7 +72,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
     }
 
     /// <summary>Never throws. What fails here is tried again; <see cref="TimerSender"/> deals with the errors of single commands.</summary>
-    private async Task SendAsync(DueTimers due, CancellationToken stop)
+    private async Task SendAsync(CancellationToken stop)
     {
         await _scheduler.YieldAsync().ConfigureAwait(false);
         for (var failures = 0; !stop.IsCancellationRequested;)
@@ -73,7 +82,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
                 await _changed.WaitForAsync(() => Left() <= TimeSpan.Zero, stop).ConfigureAwait(false);
                 lock (_lock)
                     _next = DateTimeOffset.MaxValue;
-                Expect(await due.SendAsync(stop).ConfigureAwait(false));
+                Expect(await _due.SendAsync(stop).ConfigureAwait(false));
                 (failures, _readError) = (0, null);
             }
             catch (Exception) when (stop.IsCancellationRequested)

@@ -35,7 +35,7 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
     public void RolledBack(ProjectionId projection, PartitionId partition)
     {
         if (projection.Name == TimerTable.Name && _partitions.TryGetValue(partition, out var timers))
-            timers.Expect(DateTimeOffset.MinValue);
+            timers.RolledBack();
     }
 
     internal override void Bind(IReactingBook book) => _book.TrySetResult(book);

@@ -187,6 +187,10 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
     public async ValueTask<bool> PredatesProgressAsync(CancellationToken cancellationToken) =>
         await Coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is null;
 
+    /// <summary>Whether an earlier release truncated it, so that only the sink has the timers that were pending then.</summary>
+    public async ValueTask<bool> MayLackTimersAsync(CancellationToken cancellationToken) =>
+        (await LedgerAudit.ReadManifestsAsync(Coordinator, cancellationToken).ConfigureAwait(false)).Values.Any(each => !each.HasAllTimers);
+
     /// <summary>The record of the plugins that all processes serve; null if there is none.</summary>
     public ValueTask<CoordinationRecord?> ReadPluginsAsync(CancellationToken cancellationToken) =>
         Coordinator.ReadAsync(BookKeys.Plugins, cancellationToken);

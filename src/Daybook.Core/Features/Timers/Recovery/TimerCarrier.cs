@@ -28,8 +28,15 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
         var history = new TimerHistory(owner.Id, owner.Journal.Reader);
         var (pending, handled) = (new Dictionary<Guid, long>(), await HandledAsync(owner.Id, cancellationToken).ConfigureAwait(false));
         var events = history.ReadAsync(isMarked ? plan.Start : plan.Recorded, plan.Recorded, cancellationToken);
-        await foreach (var recorded in events.ConfigureAwait(false))
-            Fold(pending, manifest.HasAllTimers ? recorded : throw NotAdopted(owner.Id), handled);
+        try
+        {
+            await foreach (var recorded in events.ConfigureAwait(false))
+                Fold(pending, manifest.HasAllTimers ? recorded : throw NotAdopted(owner.Id), handled);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Corrupted && !isMarked && manifest.Timers is null && pending.Count == 0)
+        {
+            return new CarriedTimers(null, plan.Recorded) { IsPartial = true }; // a book without timers can still cut damage off
+        }
 
         var next = manifest.Timers is { } before && before.Next > history.Next ? before.Next : history.Next;
         if (pending.Count == 0)
