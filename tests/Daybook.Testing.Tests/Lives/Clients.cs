@@ -1,0 +1,99 @@
+using System.Globalization;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>The users of the application. Each feature has one, who sends in order, and all of them send at the same time.</summary>
+internal sealed class Clients(Life life)
+{
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_reading = TimeSpan.FromMilliseconds(50);
+    private static readonly EventFilter s_accounts = new() { Category = "account" };
+
+    /// <summary>How many commands were chosen so far.</summary>
+    public int Tickets { get; private set; }
+
+    private Deployment Deployment => life.Deployment;
+
+    public static string Describe(Outcome outcome) => outcome switch
+    {
+        Outcome.Accepted { Result: { } result } => $"accepted {result}",
+        Outcome.Accepted => "accepted",
+        Outcome.Rejected rejected => rejected.Reason,
+        _ => outcome.ToString(),
+    };
+
+    /// <summary>A burst of work. The model has all of it when this returns, and the book when the task completes.</summary>
+    public Task WorkAsync(Random random)
+    {
+        var clients = Array.ConvertAll(life.Expected.Features, feature => Choose(feature, random.Next(4), random));
+        return Task.WhenAll(clients.Select(SendAsync));
+    }
+
+    /// <summary>Sends some commands again, however old they are.</summary>
+    public Task RetryAsync(Random random)
+    {
+        var sent = life.Expected.Sent;
+        return SendAsync([.. Enumerable.Range(0, Math.Min(sent.Count, 8)).Select(_ => sent[random.Next(sent.Count)])]);
+    }
+
+    /// <summary>Runs the named subscription for a moment, which is enough to reach the end of the book.</summary>
+    public async Task SubscribeAsync()
+    {
+        using var stop = new CancellationTokenSource(s_reading, Deployment.Scheduler.Time);
+        var outside = Deployment.Outside;
+        try
+        {
+            await foreach (var e in Deployment.Book.Streams.SubscribeAsync("statements", s_accounts, cancellationToken: stop.Token))
+            {
+                var movement = Accounts.NameOf(e.Recorded, (Moved)e.Deserialize());
+                outside.Effects = outside.Effects with { Received = outside.Effects.Received.Add(movement) };
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            await Deployment.Scheduler.YieldAsync();
+        }
+    }
+
+    private List<SentCommand> Choose(Feature feature, int count, Random random)
+    {
+        var commands = new List<SentCommand>();
+        while (commands.Count < count)
+        {
+            var (command, outcome) = feature.Next(random, life.Now, ++Tickets);
+            commands.Add(new SentCommand(command, CommandId.From("life", Tickets.ToString(CultureInfo.InvariantCulture)), outcome));
+        }
+        life.Expected.Sent = life.Expected.Sent.AddRange(commands);
+        return commands;
+    }
+
+    private async Task SendAsync(List<SentCommand> commands)
+    {
+        foreach (var sent in commands)
+        {
+            Outcome? outcome;
+            for (var pause = 10; (outcome = await TrySendAsync(sent)) is null or Outcome.InDoubt; pause = Math.Min(4 * pause, 1_000))
+                await Deployment.PauseAsync(TimeSpan.FromMilliseconds(pause));
+            life.Log.Note($"  {sent.Command}: {Describe(outcome)}");
+            if (Describe(outcome) != sent.Outcome)
+                throw new DifferenceException([new Difference("outcome", $"of {sent.Command}", sent.Outcome, Describe(outcome))]);
+        }
+    }
+
+    /// <returns>Null if no process has answered, or the answer is to try again.</returns>
+    private async Task<Outcome?> TrySendAsync(SentCommand sent)
+    {
+        await Deployment.Scheduler.YieldAsync();
+        try
+        {
+            return Deployment.Server?.Book is { } book
+                ? await book.SendAsync(sent.Command, sent.Id).AsTask().WaitAsync(s_patience, Deployment.Scheduler.Time)
+                : null;
+        }
+        catch (Exception e) when (e is TimeoutException or OperationCanceledException or InDoubtException
+            or DaybookException { IsTransient: true } or DaybookException { Code: ErrorCode.Closed })
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>The model: what the book must hold. A backup keeps a copy of it, and a restore brings that back.</summary>
+internal sealed record ExpectedBook
+{
+    public Feature[] Features { get; private init; } = Feature.All();
+
+    public Orders Orders => Features.OfType<Orders>().Single();
+
+    public int Release { get; set; }
+
+    /// <summary>The commands that the book has to remember.</summary>
+    public ImmutableList<SentCommand> Sent { get; set; } = [];
+
+    /// <summary>The earlier states of this book that it can be restored to, oldest first.</summary>
+    public ImmutableList<Moment> Moments { get; set; } = [];
+
+    /// <summary>Whether events were truncated or have expired.</summary>
+    public bool HasLostEvents { get; set; }
+
+    /// <summary>Whether read models had to be built after that, so that they may report themselves as incomplete.</summary>
+    public bool MayHaveGaps { get; private set; }
+
+    /// <summary>The projections that an operator has allowed to be incomplete in this book.</summary>
+    public ImmutableHashSet<string> AcceptedGaps { get; set; } = [];
+
+    /// <summary>Notes that read models have to read old events again.</summary>
+    public void ExpectRebuild() => MayHaveGaps |= HasLostEvents;
+
+    public ExpectedBook Copy() => this with { Features = CopyOf(Features) };
+
+    public void AddMoment(DateTimeOffset time, bool hasOutage) =>
+        Moments = Moments.Add(new Moment(time, CopyOf(Features), Sent, hasOutage));
+
+    /// <summary>The model of a restore to an earlier moment. The application keeps its release.</summary>
+    public ExpectedBook At(Moment moment) =>
+        this with { Features = CopyOf(moment.Features), Sent = moment.Sent, Moments = Moments.FindAll(each => each.Time <= moment.Time) };
+
+    /// <summary>Notes that the commands so far have left the window; see <see cref="CommandMemory"/>.</summary>
+    public void ForgetCommands()
+    {
+        Sent = [];
+        Moments = [.. Moments.Where(moment => !moment.HasOutage).Select(moment => moment with { Sent = [] })];
+    }
+
+    private static Feature[] CopyOf(Feature[] features) => Array.ConvertAll(features, feature => feature.Copy());
+}
+
+/// <summary>A command with the outcome that it must have, whenever it is sent.</summary>
+internal sealed record SentCommand(object Command, CommandId Id, string Outcome);
+
+/// <summary>The model between two steps.</summary>
+internal sealed record Moment(DateTimeOffset Time, Feature[] Features, ImmutableList<SentCommand> Sent, bool HasOutage);

@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using Daybook.Messaging;
+using Daybook.Projections;
+
+namespace Daybook.Testing.Tests.Lives;
+
+[EventType("life.moved")]
+public sealed record Moved(int Ticket, int Amount);
+
+public sealed record Account(int Balance)
+{
+    public static Account Create(Moved e) => new(e.Amount);
+
+    public Account Apply(Moved e) => new(Balance + e.Amount);
+}
+
+public sealed record Deposit(string Account, int Amount, int Ticket);
+
+public sealed record Transfer(string From, string To, int Amount, int Ticket);
+
+public static class AccountHandlers
+{
+    public static Decision<int> Handle(Deposit c, Account? account) =>
+        Decision.Emit(new Moved(c.Ticket, c.Amount)).Return((account?.Balance ?? 0) + c.Amount);
+
+    public static Decision Handle(Transfer c, Account? from, Account? to) => (from?.Balance ?? 0) < c.Amount
+        ? Decision.Reject("insufficient-funds")
+        : Decision.On(c.From).Emit(new Moved(c.Ticket, -c.Amount)).On(c.To).Emit(new Moved(c.Ticket, c.Amount));
+}
+
+public sealed record Balance(int Amount);
+
+public abstract class Balances : IDocumentProjection<Balance>
+{
+    public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Moved ? [projected.Recorded.Stream.Value] : [];
+
+    public Balance? Apply(string key, Balance? document, ProjectedEvent projected) =>
+        new((document?.Amount ?? 0) + ((Moved)projected.Body).Amount);
+}
+
+[Projection("balances", Version = 1)]
+public sealed class FirstBalances : Balances;
+
+[Projection("balances", Version = 2)]
+public sealed class SecondBalances : Balances;
+
+/// <summary>Transactions, results, an outlet, a subscription, and a read model that release 3 rebuilds.</summary>
+internal sealed class Accounts : Feature
+{
+    private static readonly string[] s_names = ["ann", "bob", "cy", "dan"];
+
+    private ImmutableDictionary<string, int> _balances = s_names.ToImmutableDictionary(name => name, _ => 0);
+    private ImmutableList<string> _movements = [];
+
+    /// <summary>Identifies a movement for the consumers of the outlet and the subscription.</summary>
+    public static string NameOf(RecordedEvent recorded, Moved moved) => $"{recorded.Stream}#{moved.Ticket}";
+
+    public override void AddHandlers(DaybookBuilder book, int release) => book.AddHandlers(typeof(AccountHandlers));
+
+    public override void AddConsumers(DaybookBuilder book, int release, Outside outside)
+    {
+        _ = release < 3 ? book.AddProjection<FirstBalances, Balance>() : book.AddProjection<SecondBalances, Balance>();
+        book.AddOutlet("movements", outside.Topic, e => e.Body is Moved moved ? new Message(NameOf(e.Recorded, moved), default) : null);
+    }
+
+    public override (object Command, string Outcome) Next(Random random, Situation now, int ticket)
+    {
+        var (from, to, amount) = (s_names[random.Next(s_names.Length)], s_names[random.Next(s_names.Length)], random.Next(1, 50));
+        if (from == to || _balances[from] == 0)
+        {
+            Move(from, amount, ticket);
+            return (new Deposit(from, amount, ticket), $"accepted {_balances[from]}");
+        }
+        var transfer = new Transfer(from, to, amount, ticket);
+        if (_balances[from] < amount)
+            return (transfer, "insufficient-funds");
+        Move(from, -amount, ticket);
+        Move(to, amount, ticket);
+        return (transfer, "accepted");
+    }
+
+    public override async Task CompareAsync(Inspection inspection)
+    {
+        foreach (var name in s_names)
+        {
+            inspection.Expect("account", name, _balances[name], (await inspection.StateAsync<Account>(name))?.Balance ?? 0);
+            inspection.ExpectDocument<Balance>("balances", $"account/{name}", _balances[name], document => document?.Amount ?? 0);
+        }
+        var outside = inspection.Outside;
+        inspection.Expect("outlet", "duplicates", "", string.Join(' ', outside.Topic.Duplicates));
+        if (!outside.HasOutage)
+            inspection.Expect("outlet", "missing", "", Missing(outside.Effects.Published));
+        inspection.Expect("subscription", "missing", "", Missing(outside.Effects.Received));
+    }
+
+    private string Missing(ImmutableHashSet<string> delivered) => string.Join(' ', _movements.Where(name => !delivered.Contains(name)));
+
+    private void Move(string account, int amount, int ticket)
+    {
+        _balances = _balances.SetItem(account, _balances[account] + amount);
+        _movements = _movements.Add($"account/{account}#{ticket}");
+    }
+}

@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>A saga with a timeout and a compensation, and a reaction with dead letters that a later release adds.</summary>
+internal sealed class Orders : Feature
+{
+    private const string Mailed = "mailed", DeadLetter = "dead letter", NoReceipt = "none";
+
+    private static readonly int[] s_deadlines = [1, 14, 200];
+
+    private ImmutableList<(Place Order, string? Receipt)> _orders = [];
+
+    public override void AddHandlers(DaybookBuilder book, int release) => book.AddHandlers(typeof(OrderHandlers));
+
+    public override void AddConsumers(DaybookBuilder book, int release, Outside outside)
+    {
+        book.AddReaction<Billing>();
+        if (release >= 2)
+            book.AddReaction<Receipts>();
+    }
+
+    public override (object Command, string Outcome) Next(Random random, Situation now, int ticket)
+    {
+        var deadline = now.Today + s_deadlines[random.Next(s_deadlines.Length)];
+        var order = new Place($"o{ticket}", CardWorks: random.Next(2) == 0, AddressWorks: random.Next(5) > 0, deadline);
+        _orders = _orders.Add((order, now.Release < 2 ? NoReceipt : order.AddressWorks ? Mailed : DeadLetter));
+        return (order, "accepted");
+    }
+
+    /// <summary>Notes that all dead letters were replayed.</summary>
+    public void Replayed() => _orders = _orders.ConvertAll(each => each.Receipt == DeadLetter ? (each.Order, Mailed) : each);
+
+    /// <summary>After a re-partitioning, a reaction may get some events from before its start. Their receipts are not compared.</summary>
+    public void Repartitioned() => _orders = _orders.ConvertAll(each => each.Receipt == NoReceipt ? (each.Order, null) : each);
+
+    public override async Task CompareAsync(Inspection inspection)
+    {
+        var letters = (await inspection.Book.DeadLetters.ListAsync()).Select(letter => letter.Stream.Value).ToHashSet();
+        var effects = inspection.Outside.Effects;
+        foreach (var (order, receipt) in _orders)
+        {
+            await CompareAsync(inspection, order);
+            var found = letters.Remove($"order/{order.Order}") ? DeadLetter : effects.Mailed.Contains(order.Order) ? Mailed : NoReceipt;
+            inspection.Expect("receipt", order.Order, receipt ?? found, found);
+        }
+        inspection.Expect("receipt", "dead letters without an order", "", string.Join(' ', letters));
+    }
+
+    private static async Task CompareAsync(Inspection inspection, Place place)
+    {
+        var (order, payment) = place.CardWorks ? ("placed paid", "reserved")
+            : inspection.Now.Today < place.Deadline ? ("placed declined", "reserved")
+            : ("placed declined cancelled", "reserved released");
+        inspection.ExpectSteps("order", place.Order, order, (await inspection.StateAsync<Order>(place.Order))?.Steps);
+        inspection.ExpectSteps("payment", place.Order, payment, (await inspection.StateAsync<Payment>(place.Order))?.Steps);
+        var charges = inspection.Outside.Effects.Charges.GetValueOrDefault(place.Order, []).Select(_ => "charged");
+        inspection.ExpectSteps("card", place.Order, "charged", string.Join(' ', charges));
+    }
+}

@@ -1,0 +1,114 @@
+using Daybook.Projections;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>One comparison of a book with its model.</summary>
+internal sealed class Inspection(Life life)
+{
+    /// <summary>Timers, reactions and the repair of a sink get half a minute. The book is compared again after each pause.</summary>
+    private static readonly TimeSpan[] s_pauses = [.. new[] { 0.2, 1, 2, 4, 8, 16 }.Select(TimeSpan.FromSeconds)];
+    private static readonly string[] s_needOutside = ["reaction:billing", "reaction:movements"];
+
+    private readonly List<Difference> _differences = [];
+    private readonly List<(string Projection, Func<Task> Compare)> _documents = [];
+
+    public Book Book { get; } = life.Deployment.Book;
+
+    public Outside Outside => life.Deployment.Outside;
+
+    public Situation Now => life.Now;
+
+    /// <summary>Waits until the book has done what the model expects.</summary>
+    /// <exception cref="DifferenceException">It does not.</exception>
+    public static async Task RunAsync(Life life)
+    {
+        var inspection = await CompareAsync(life);
+        for (var i = 0; i < s_pauses.Length && inspection._differences.Count > 0; i++)
+        {
+            await life.Deployment.PauseAsync(s_pauses[i]);
+            inspection = await CompareAsync(life);
+        }
+        if (inspection._differences.Count == 0)
+            await inspection.CompareDocumentsAsync();
+        if (inspection._differences.Count > 0)
+            throw new DifferenceException(inspection._differences);
+    }
+
+    public async Task<TState?> StateAsync<TState>(string key)
+        where TState : class => (await Book.ReadAsync<TState>(key)).State;
+
+    public void Expect<T>(string subject, string name, T expected, T found)
+    {
+        if (!EqualityComparer<T>.Default.Equals(expected, found))
+            _differences.Add(new Difference(subject, name, expected, found));
+    }
+
+    /// <summary>Compares the steps of a saga. During an outage the last ones may be missing.</summary>
+    public void ExpectSteps(string subject, string name, string expected, string? found)
+    {
+        if (!Outside.HasOutage || !expected.StartsWith(found ?? "", StringComparison.Ordinal))
+            Expect(subject, name, expected, found);
+    }
+
+    /// <summary>Compares a document once everything else is right. It gets no second chance after <c>WaitForAsync</c>.</summary>
+    public void ExpectDocument<TDocument>(string projection, string key, object? expected, Func<TDocument?, object?> value)
+        where TDocument : class => _documents.Add((projection, async () =>
+            Expect("read model", $"{projection} of {key}", expected, value(await Book.ReadModel<TDocument>().GetAsync(key)))));
+
+    private static async Task<Inspection> CompareAsync(Life life)
+    {
+        var inspection = new Inspection(life);
+        try
+        {
+            await life.Clients.SubscribeAsync();
+            foreach (var feature in life.Expected.Features)
+                await feature.CompareAsync(inspection);
+        }
+        catch (DaybookException e)
+        {
+            inspection.Expect("read", "of the book", "an answer", $"{e.Code}: {e.Message}");
+        }
+        foreach (var status in inspection.Book.Projections.Status.Where(status => !inspection.IsFine(status)))
+        {
+            inspection.Expect("status", $"of {status.Projection.Name} on {status.Partition}", "caught up",
+                $"{status.State} at {status.Checkpoint} of {status.Head}: {status.Error}");
+        }
+        return inspection;
+    }
+
+    private bool IsFine(ProjectionStatus status) => status is { State: ProjectionState.Running, Lag: 0, Error: null }
+        || (Outside.HasOutage && status.State == ProjectionState.Retrying && s_needOutside.Contains(status.Projection.Name))
+        || IsExcused(status);
+
+    /// <summary>A read model of the application may lack events that the book has lost, if it says so.</summary>
+    private bool IsExcused(ProjectionStatus status) =>
+        life.Expected.MayHaveGaps && status.IsIncomplete && _documents.Exists(each => each.Projection == status.Projection.Name);
+
+    private async Task CompareDocumentsAsync()
+    {
+        foreach (var documents in _documents.GroupBy(each => each.Projection, each => each.Compare))
+        {
+            if (!await IsCompleteAsync(documents.Key) || life.Expected.AcceptedGaps.Contains(documents.Key))
+                continue;
+            foreach (var compare in documents)
+                await compare();
+        }
+    }
+
+    /// <summary>Waits for a read model as an application would.</summary>
+    private async Task<bool> IsCompleteAsync(string projection)
+    {
+        try
+        {
+            foreach (var partition in Book.Partitions.Where(partition => partition.Head?.Value > 0))
+                await Book.Projections.WaitForAsync(projection, new Position(partition.Partition, partition.Head!.Value.Plus(-1)));
+            return !AdmitsGaps();
+        }
+        catch (DaybookException) when (AdmitsGaps())
+        {
+            return false;
+        }
+
+        bool AdmitsGaps() => Book.Projections.Status.Any(status => status.Projection.Name == projection && IsExcused(status));
+    }
+}

@@ -1,0 +1,100 @@
+using Daybook.Testing.Simulation;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>One run of the simulation: an application lives through some steps, and is compared with its model after each.</summary>
+internal sealed class Life
+{
+    private static readonly TimeSpan s_longestStep = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan s_quiet = TimeSpan.FromMilliseconds(2);
+
+    /// <param name="seed">Decides the sizes of the book and the order of its work.</param>
+    /// <param name="application">The releases.</param>
+    /// <param name="trace">Receives a line for everything that happens; may be null.</param>
+    public Life(int seed, Application application, Action<string>? trace)
+    {
+        var scheduler = new SimulatedScheduler(Spread(seed));
+        var random = scheduler.NewRandom();
+        application.Keys.Clear();
+        Log = new LifeLog(() => Deployment!.Calendar.GetUtcNow(), trace);
+        Deployment = new Deployment(scheduler, application, random, Log);
+        Expected = new ExpectedBook { Release = random.Next(1, Application.LastRelease) };
+        Clients = new Clients(this);
+    }
+
+    public Deployment Deployment { get; }
+
+    public Clients Clients { get; }
+
+    public LifeLog Log { get; }
+
+    public ExpectedBook Expected { get; set; }
+
+    /// <inheritdoc cref="Situation.Forgotten"/>
+    public int Forgotten { get; set; }
+
+    public Situation Now => new(Deployment.Calendar.Today, Expected.Release, Forgotten);
+
+    /// <summary>The step in progress; null before the first one and after the last.</summary>
+    public Step? Current { get; private set; }
+
+    /// <summary>How many steps have begun.</summary>
+    public int Begun { get; private set; }
+
+    /// <summary>The operations that took effect, as opposed to being refused or finding nothing to do.</summary>
+    public HashSet<Operation> Effective { get; } = [];
+
+    /// <summary>Neighboring seeds would begin with similar numbers.</summary>
+    public static int Spread(int seed) => (int)((uint)seed * 2654435761u);
+
+    /// <exception cref="DifferenceException">The book differs from the model. Any other exception is a failure too.</exception>
+    public void Run(IEnumerable<Step> steps) => Deployment.Scheduler.Run(async () =>
+    {
+        var (@operator, site) = (new Operator(this), Deployment.Site);
+        Log.Note($"release {Expected.Release} on {site.Partitions} partitions");
+        await CheckedAsync(() => Deployment.StartAsync(Expected.Release));
+        foreach (var step in steps)
+        {
+            (Current, Begun) = (step, Begun + 1);
+            Log.Note($"{step}");
+            await CheckedAsync(async () =>
+            {
+                if (await @operator.RunAsync(step))
+                    Effective.Add(step.Operation);
+            });
+        }
+        (Current, Deployment.Outside.HasOutage) = (null, false);
+        await CheckedAsync(() => Task.CompletedTask);
+    });
+
+    /// <summary>Does something during a burst of work, which the clients finish afterwards.</summary>
+    public async Task DuringWorkAsync(Random random, Func<Task> action)
+    {
+        var work = Clients.WorkAsync(random);
+        await Deployment.PauseAsync(TimeSpan.FromMicroseconds(random.Next(1, 300)));
+        await action();
+        await work;
+    }
+
+    /// <summary>Gives the next process an empty store of read models.</summary>
+    public void ReplaceSink()
+    {
+        Deployment.Sink = new LossySink();
+        Expected.ExpectRebuild();
+    }
+
+    private async Task CheckedAsync(Func<Task> step)
+    {
+        await RunAsync().WaitAsync(s_longestStep, Deployment.Scheduler.Time);
+        await Deployment.PauseAsync(s_quiet);
+        if (!Expected.Sent.IsEmpty)
+            Expected.AddMoment(Deployment.Calendar.GetUtcNow(), Deployment.Outside.HasOutage);
+        await Deployment.PauseAsync(s_quiet);
+
+        async Task RunAsync()
+        {
+            await step();
+            await Inspection.RunAsync(this);
+        }
+    }
+}

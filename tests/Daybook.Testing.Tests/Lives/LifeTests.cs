@@ -1,0 +1,67 @@
+using System.Globalization;
+using Xunit.Abstractions;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>An application with every feature lives through random operations, and its book is compared with a model after each.</summary>
+public sealed class LifeTests(ITestOutputHelper output)
+{
+    private const int MostFailures = 40, MostReports = 8;
+
+    private static readonly int? s_seed = NumberIn("DAYBOOK_LIFE_SEED");
+    private static readonly Operation[] s_leftOut =
+    [
+        .. (Environment.GetEnvironmentVariable("DAYBOOK_LIFE_WITHOUT") ?? "")
+            .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+            .Select(name => Enum.Parse<Operation>(name, ignoreCase: true)),
+    ];
+
+    [Fact]
+    public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(10, soak: 2_000), Step.OfShortLife);
+
+    [Fact, Soak]
+    public void Life_of_ten_years_matches_the_model() => Explore(seeds: 1, Step.OfTenYears);
+
+    /// <summary>A refusal is always right, so the other tests would also pass if the book refused everything.</summary>
+    [Fact, Soak]
+    public void Every_operation_that_is_safe_takes_effect_in_some_life()
+    {
+        var campaign = new Campaign();
+        Operation[] safe = [.. Enum.GetValues<Operation>().Except([Operation.TruncateWithoutHandlers])];
+        for (var seed = 0; seed < 500 && !campaign.Effective.IsSupersetOf(safe); seed++)
+            campaign.Run(seed, Step.OfShortLife(seed));
+
+        Assert.Equal(safe, campaign.Effective.Order());
+    }
+
+    [Fact, Soak]
+    public void Seed_repeats_its_life()
+    {
+        var (first, second) = (new Campaign(), new Campaign());
+        for (var seed = 0; seed < 20; seed++)
+        {
+            first.Run(seed, Step.OfShortLife(seed));
+            second.Run(seed, Step.OfShortLife(seed), trace: _ => { });
+            Assert.Equal(first.LastTrace, second.LastTrace);
+        }
+    }
+
+    private static int? NumberIn(string variable) =>
+        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
+
+    /// <summary>Continues after a failure, and reports the shortest life of each kind of failure.</summary>
+    private void Explore(int seeds, Func<int, Step[]> stepsOf)
+    {
+        var campaign = new Campaign();
+        var failures = (s_seed is { } only ? [only] : Enumerable.Range(0, seeds))
+            .Select(seed => campaign.Run(seed, StepsOf(seed), s_seed is null ? null : output.WriteLine))
+            .OfType<LifeFailure>().Take(MostFailures).ToList();
+        var reports = failures.GroupBy(failure => failure.Kind).Take(MostReports)
+            .Select(kind => campaign.Report(kind.MinBy(failure => failure.Steps.Length)!));
+        var summary = string.Join(", ", failures.Select(failure => $"{failure.Seed} ({failure.Kind})"));
+
+        Assert.True(failures.Count == 0, string.Join("\n\n", reports.Prepend($"These seeds fail: {summary}")));
+
+        Step[] StepsOf(int seed) => Array.FindAll(stepsOf(seed), step => !s_leftOut.Contains(step.Operation));
+    }
+}

@@ -1,0 +1,104 @@
+using Daybook.Tiering;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>The operations that delete events, or move them to the under-store.</summary>
+internal sealed class Cleanup(Life life)
+{
+    /// <summary>Deleting waits for reactions, which an outage can hold up for days.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
+    private static readonly EventFilter s_sensors = new() { Category = "sensor" };
+
+    private Deployment Deployment => life.Deployment;
+
+    /// <summary>Truncates every partition that does not refuse, from a process of the given release.</summary>
+    public async Task<bool> TruncateAsync(Random random, int release)
+    {
+        var heads = Deployment.Book.Partitions.Select(status => (status.Partition, status.Head!.Value)).ToList();
+        await life.Clients.SubscribeAsync(); // truncation does not wait for subscriptions
+        var (memory, sink) = (Deployment.Memory, Deployment.Sink);
+        var forgets = CommandMemory.LimitsTruncation && !Deployment.Outside.HasOutage;
+        var needsProcess = forgets || release != life.Expected.Release;
+        if (forgets)
+            ForgetCommands();
+        if (needsProcess)
+            await RestartAsync(release, forgets ? CommandMemory.Short : memory, release == Application.NoRelease ? new LossySink() : sink);
+        var isCut = false;
+        foreach (var (partition, head) in heads)
+            isCut |= await TruncateAsync(partition, head.Plus(-random.NextInt64(head.Value / 4)));
+        life.Expected.HasLostEvents |= isCut;
+        if (needsProcess)
+            await RestartAsync(life.Expected.Release, memory, sink);
+        return isCut;
+    }
+
+    public async Task<bool> ExpireAsync()
+    {
+        var before = await ReadingsAsync();
+        await TryAsync(token => Deployment.Book.Expiry!.WorkAsync(rests: false, token).AsTask());
+        var (after, oldest) = (await ReadingsAsync(), Deployment.Calendar.GetUtcNow() - Sensors.Kept);
+        var (young, kept) = (before.Count(time => time > oldest), after.Count(time => time > oldest));
+        if (young != kept)
+            throw new DifferenceException([new Difference("readings", "that are too young to expire", young, kept)]);
+        life.Expected.HasLostEvents |= after.Count < before.Count;
+        return after.Count < before.Count;
+    }
+
+    public async Task<bool> OffloadAsync()
+    {
+        var before = await Deployment.Site.Ledgers.ListAsync().CountAsync();
+        await ((TieredLedgerStore)Deployment.Book.Storage.Value!.Ledgers).OffloadAsync();
+        return await Deployment.Site.Ledgers.ListAsync().CountAsync() < before;
+    }
+
+    private async Task<bool> TruncateAsync(PartitionId partition, JournalOffset before)
+    {
+        var start = await StartOfAsync(partition);
+        var isDone = await TryAsync(token => Deployment.Book.TruncateAsync(partition, before, token).AsTask());
+        var cut = await StartOfAsync(partition);
+        life.Log.Note($"  partition {partition} starts at {cut}");
+        if (cut != start && (!isDone || cut > before))
+            throw new DifferenceException([new Difference("truncation", $"of {partition} before {before}", isDone ? before : start, cut)]);
+        return cut != start;
+    }
+
+    /// <returns>False if the book refused, or was still waiting when the operator gave up.</returns>
+    private async Task<bool> TryAsync(Func<CancellationToken, Task> operation)
+    {
+        using var patience = new CancellationTokenSource(s_patience, Deployment.Scheduler.Time);
+        try
+        {
+            await operation(patience.Token);
+            return true;
+        }
+        catch (Exception e) when (e is DaybookException or OperationCanceledException)
+        {
+            life.Log.Note($"  refused: {e.Message}");
+            return false;
+        }
+        finally
+        {
+            await Deployment.Scheduler.YieldAsync();
+        }
+    }
+
+    /// <summary>All earlier events are handled. The saga ignores them if they come again, since their commands would be repeated.</summary>
+    private void ForgetCommands()
+    {
+        life.Expected.ForgetCommands();
+        Deployment.Outside.Effects = Deployment.Outside.Effects with { BilledUntil = Deployment.Calendar.GetUtcNow() };
+    }
+
+    private async Task RestartAsync(int release, Action<DaybookOptions> memory, LossySink sink)
+    {
+        await Deployment.StopAsync();
+        (Deployment.Memory, Deployment.Sink) = (memory, sink);
+        await Deployment.StartAsync(release);
+    }
+
+    private async Task<JournalOffset> StartOfAsync(PartitionId partition) =>
+        (await Deployment.Book.Storage.Value!.ReadJournalAsync(partition, CancellationToken.None))!.Start;
+
+    private ValueTask<List<DateTimeOffset>> ReadingsAsync() =>
+        Deployment.Book.Streams.ReadAllAsync(filter: s_sensors).Select(e => e.Recorded.Metadata.Time).ToListAsync();
+}

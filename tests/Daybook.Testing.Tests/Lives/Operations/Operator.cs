@@ -1,0 +1,87 @@
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>Carries out the steps of a life, on the book and on the model.</summary>
+internal sealed class Operator(Life life)
+{
+    private readonly Processes _processes = new(life);
+    private readonly Copies _copies = new(life);
+    private readonly Cleanup _cleanup = new(life);
+
+    private Deployment Deployment => life.Deployment;
+
+    /// <returns>False if the book refused the operation, or there was nothing to do.</returns>
+    public Task<bool> RunAsync(Step step)
+    {
+        var random = new Random(Life.Spread(step.Seed));
+        return step.Operation switch
+        {
+            Operation.Work => Always(life.Clients.WorkAsync(random)),
+            Operation.Wait => Always(WaitAsync(step.Days)),
+            Operation.Retry => Always(life.Clients.RetryAsync(random)),
+            Operation.Outage => Always(SwitchOutageAsync(random)),
+            Operation.ReplayDeadLetters => ReplayDeadLettersAsync(),
+            Operation.Forget => Always(Deployment.Book.PersonalData.ForgetAsync(Customers.StreamOf(life.Forgotten++)).AsTask()),
+            Operation.Restart => Always(_processes.RestartAsync(random)),
+            Operation.Crash => Always(_processes.CrashAsync(random)),
+            Operation.CrashLoop => Always(_processes.CrashRepeatedlyAsync(random)),
+            Operation.Takeover => Always(_processes.TakeOverAsync(random)),
+            Operation.Deploy => _processes.DeployAsync(random),
+            Operation.LoseSink => Always(_processes.RewindSinkAsync(random, share: 0)),
+            Operation.RollBackSink => Always(_processes.RewindSinkAsync(random, share: Math.Sqrt(random.NextDouble()))),
+            Operation.AcceptGaps => AcceptGapsAsync(),
+            Operation.Backup => Always(_copies.BackUpAsync()),
+            Operation.Restore => Always(_copies.RestoreAsync(random, asClone: false)),
+            Operation.RestoreAtTime => _copies.RestoreAtTimeAsync(random),
+            Operation.Clone => Always(_copies.RestoreAsync(random, asClone: true)),
+            Operation.Promote => Always(_copies.PromoteAsync(random)),
+            Operation.Repartition => _copies.RepartitionAsync(random),
+            Operation.Truncate => _cleanup.TruncateAsync(random, life.Expected.Release),
+            Operation.TruncateWithoutHandlers => _cleanup.TruncateAsync(random, Application.NoRelease),
+            Operation.Expire => _cleanup.ExpireAsync(),
+            Operation.Offload => _cleanup.OffloadAsync(),
+            _ => throw new ArgumentOutOfRangeException(nameof(step)),
+        };
+    }
+
+    private static async Task<bool> Always(Task operation)
+    {
+        await operation;
+        return true;
+    }
+
+    private Task WaitAsync(int days)
+    {
+        Deployment.Calendar.Skip(days);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>An outage of the payment service and the broker lasts until the next such step. Meanwhile their work piles up.</summary>
+    private Task SwitchOutageAsync(Random random)
+    {
+        Deployment.Outside.HasOutage = !Deployment.Outside.HasOutage;
+        return life.Clients.WorkAsync(random);
+    }
+
+    /// <summary>Lets incomplete read models continue, which also lets the book delete events again.</summary>
+    private async Task<bool> AcceptGapsAsync()
+    {
+        var incomplete = Deployment.Book.Projections.Status.Where(status => status.IsIncomplete).ToList();
+        foreach (var status in incomplete)
+        {
+            await Deployment.Book.Projections.AcceptIncompleteAsync(status.Projection.Name, status.Partition);
+            life.Expected.AcceptedGaps = life.Expected.AcceptedGaps.Add(status.Projection.Name);
+        }
+        return incomplete.Count > 0;
+    }
+
+    private async Task<bool> ReplayDeadLettersAsync()
+    {
+        var letters = await Deployment.Book.DeadLetters.ListAsync();
+        Deployment.Outside.DeliversAllMail = true;
+        foreach (var letter in letters)
+            await Deployment.Book.DeadLetters.ReplayAsync(letter.Reaction, letter.Stream, letter.Version);
+        Deployment.Outside.DeliversAllMail = false;
+        life.Expected.Orders.Replayed();
+        return letters.Count > 0;
+    }
+}

@@ -1,0 +1,71 @@
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>
+/// A fault that the engine once had, brought back to show that the simulation finds it. The engine has no code for it: the simulated world
+/// takes away what the fix relies on.
+/// </summary>
+/// <param name="Operation">The operation that it needs.</param>
+/// <param name="Subject">The <see cref="Difference.Subject"/> in which it shows.</param>
+/// <param name="Strike">Runs before each process starts.</param>
+internal sealed record SeededFault(Operation Operation, string Subject, Action<Life> Strike)
+{
+    public static IReadOnlyDictionary<string, SeededFault> All { get; } = new Dictionary<string, SeededFault>
+    {
+        ["an old retry pays twice"] = new(Operation.Retry, "outcome", life => life.Deployment.Memory = CommandMemory.Short),
+        ["a retrying reaction pays again"] = new(Operation.Outage, "payment", RenameReactionCommands),
+        ["a takeover loses pending reactions"] = Erasing(Operation.Takeover, "order", BookKeys.Reactions, "billing"),
+        ["an outlet skips events after a stop"] = Erasing(Operation.LoseSink, "outlet", BookKeys.Reactions, "movements"),
+        ["a new reaction starts when its sink is up"] = Erasing(Operation.Deploy, "receipt", BookKeys.Reactions, "receipts"),
+        ["a rollback leaves a read model stale"] = Hiding("balances", "read model"),
+        ["a rollback loses a timer"] = Hiding(TimerTable.Name, "alarm"),
+        ["a restore after a truncation has no timers"] = During(Operation.Restore, "alarm", DropCarriedTimers),
+        ["a restore abandons a saga"] = Erasing(Operation.Restore, "order", BookKeys.Reactions, "billing"),
+        ["a re-partitioning abandons a saga"] = Erasing(Operation.Repartition, "order", BookKeys.Reactions, "billing"),
+        ["an incomplete read model looks healthy"] = new(Operation.Expire, "read model", life => Erase(life, BookKeys.Incomplete, "")),
+        ["a new member makes snapshots unreadable"] = Erasing(Operation.Deploy, "read", BookKeys.Shapes, ""),
+        ["truncation without handlers destroys states"] = Erasing(Operation.TruncateWithoutHandlers, "read", BookKeys.Shapes, ""),
+    };
+
+    private static SeededFault During(Operation operation, string subject, Action<Life> strike) => new(operation, subject, life =>
+    {
+        if (life.Current?.Operation == operation)
+            strike(life);
+    });
+
+    private static SeededFault Erasing(Operation operation, string subject, string prefix, string name) =>
+        During(operation, subject, life => Erase(life, prefix, name));
+
+    private static SeededFault Hiding(string projection, string subject) =>
+        new(Operation.RollBackSink, subject, life => life.Deployment.Sink.HidesLossOf = projection);
+
+    /// <summary>An id that the book has forgotten after 20 commands works like a new one.</summary>
+    private static void RenameReactionCommands(Life life) =>
+        life.Deployment.Outside.ReservingStep = () => $"reserve{life.Clients.Tickets / 20}";
+
+    /// <summary>Deletes the coordination records below a prefix whose names begin with a text.</summary>
+    private static void Erase(Life life, string prefix, string name)
+    {
+        var records = life.Deployment.Site.Records;
+        foreach (var key in Done(records.ListAsync(prefix)).Where(key => key.StartsWith($"{prefix}/{name}", StringComparison.Ordinal)))
+            records.DeleteAsync(key, Done(records.ReadAsync(key))!.Version).AsTask().GetAwaiter().GetResult();
+    }
+
+    private static void DropCarriedTimers(Life life)
+    {
+        var site = life.Deployment.Site;
+        foreach (var record in Done(site.Records.ListAsync(BookKeys.Journals)).Select(key => Done(site.Records.ReadAsync(key))!))
+        {
+            if (JournalManifest.Parse(record.Key, record.Value.Span) is not { Timers: { Ledger: { } ledger } timers } manifest)
+                continue;
+            var without = manifest with { Timers = timers with { Ledger = null } };
+            Done(site.Records.UpdateAsync(record.Key, without.ToBytes(), record.Version));
+            site.Ledgers.DeleteAsync(ledger).AsTask().GetAwaiter().GetResult();
+        }
+    }
+
+    /// <summary>Stores in memory complete each call before it returns.</summary>
+    private static T Done<T>(ValueTask<T> call) => call.AsTask().GetAwaiter().GetResult();
+}

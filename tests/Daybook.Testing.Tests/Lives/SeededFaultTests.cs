@@ -1,0 +1,40 @@
+using Xunit.Abstractions;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>The simulation is trusted because it finds the faults that it was built for.</summary>
+public sealed class SeededFaultTests(ITestOutputHelper output)
+{
+    public static TheoryData<string> Faults => [.. SeededFault.All.Keys];
+
+    [Theory, Soak]
+    [MemberData(nameof(Faults))]
+    public void Seeded_fault_is_found_by_the_lives_of_the_soak_tier(string name)
+    {
+        var fault = SeededFault.All[name];
+        var (faulty, sound) = (new Campaign(fault), new Campaign());
+
+        var found = Enumerable.Range(0, 2_000)
+            .Where(seed => Step.OfShortLife(seed).Any(step => step.Operation == fault.Operation))
+            .Select(seed => faulty.Run(seed, Step.OfShortLife(seed)))
+            .FirstOrDefault(failure => failure?.Subject == fault.Subject && sound.Run(failure.Seed, failure.Steps) is null);
+
+        Assert.NotNull(found);
+        output.WriteLine($"{faulty.Shrink(found)}");
+    }
+
+    [Fact]
+    public void Failure_is_shrunk_and_names_its_seed_its_steps_and_the_difference()
+    {
+        var campaign = new Campaign(SeededFault.All["a restore abandons a saga"]);
+        Operation[] operations = [Operation.Wait, Operation.Outage, Operation.Offload, Operation.Work, Operation.Restore];
+
+        var failure = campaign.Run(seed: 7, [.. operations.Select((operation, i) => new Step(operation, i))]);
+
+        Assert.NotNull(failure);
+        var shrunk = campaign.Shrink(failure);
+        Assert.DoesNotContain(shrunk.Steps, step => step.Operation is Operation.Wait or Operation.Offload);
+        Assert.Matches(@"^Seed 7 fails in order .*\nSteps: Outage\(1\), .*Restore\(4\)\n", $"{shrunk}");
+        Assert.Matches(@"\norder o\d+: the model has 'placed [a-z ]+', the book has 'placed'", $"{shrunk}");
+    }
+}

@@ -1,0 +1,69 @@
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>What can happen to a book. <see cref="Operator"/> carries each one out.</summary>
+internal enum Operation
+{
+    Work,
+    Wait,
+    Retry,
+    Outage,
+    ReplayDeadLetters,
+    Forget,
+    Restart,
+    Crash,
+    CrashLoop,
+    Takeover,
+    Deploy,
+    LoseSink,
+    RollBackSink,
+    AcceptGaps,
+    Backup,
+    Restore,
+    RestoreAtTime,
+    Clone,
+    Promote,
+    Repartition,
+    Truncate,
+    TruncateWithoutHandlers,
+    Expire,
+    Offload,
+}
+
+/// <summary>One step of a life. It has its own seed, so it makes the same choices when other steps are left out.</summary>
+internal readonly record struct Step(Operation Operation, int Seed)
+{
+    private static readonly int[] s_waits = [1, 7, 40, 100, 400];
+
+    /// <summary>How many days it lets pass.</summary>
+    public int Days => Operation == Operation.Wait ? s_waits[Seed % s_waits.Length] : 0;
+
+    /// <summary>The steps of a short life. It uses only some operations, so that a campaign meets their rare combinations.</summary>
+    public static Step[] OfShortLife(int seed)
+    {
+        var random = new Random(Life.Spread(seed));
+        return [.. Endless(random, Array.FindAll(Enum.GetValues<Operation>(), _ => random.Next(5) < 2)).Take(20)];
+    }
+
+    /// <summary>The steps of a life of ten years, with all operations.</summary>
+    public static Step[] OfTenYears(int seed)
+    {
+        var (random, days) = (new Random(Life.Spread(seed)), 0);
+        return [.. Endless(random, Enum.GetValues<Operation>()).TakeWhile(step => (days += step.Days) - step.Days < 3_653)];
+    }
+
+    public override string ToString() => Days > 0 ? $"Wait {Days} days" : $"{Operation}({Seed})";
+
+    private static IEnumerable<Step> Endless(Random random, Operation[] operations)
+    {
+        while (true)
+        {
+            var operation = random.Next(20) switch
+            {
+                < 2 => Operation.Wait,
+                < 8 => Operation.Work,
+                _ => operations.Length > 0 ? operations[random.Next(operations.Length)] : Operation.Work,
+            };
+            yield return new Step(operation, random.Next(10_000));
+        }
+    }
+}

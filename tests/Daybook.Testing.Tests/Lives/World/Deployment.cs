@@ -1,0 +1,104 @@
+using Daybook.Core.Partition;
+using Daybook.Memory;
+using Daybook.Testing.Simulation;
+using Daybook.Tiering;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>Where the application runs: its stores and its process. Small limits make snapshots and new ledgers frequent.</summary>
+internal sealed class Deployment
+{
+    private static readonly TimeSpan s_sessionExpiry = TimeSpan.FromSeconds(4.1);
+
+    private readonly Application _application;
+    private readonly ILoggerFactory _log;
+    private readonly Func<PartitionLimits, PartitionLimits> _limits;
+    private int _launched;
+
+    public Deployment(SimulatedScheduler scheduler, Application application, Random random, ILoggerFactory log)
+    {
+        (Scheduler, Calendar, _application, _log) = (scheduler, new Calendar(scheduler.Time), application, log);
+        Site = NewSite(random, random.Next(Site.FewestPartitions, Site.MostPartitions + 1));
+        var (snapshots, points, ledger, cached) = (random.Next(2, 12), random.Next(8, 30), random.Next(1_000, 6_000), random.Next(3, 100));
+        _limits = limits => limits with
+        {
+            SnapshotEvery = snapshots, RecoveryPointEvery = points, LedgerBytes = ledger, CachedStates = cached,
+        };
+    }
+
+    public SimulatedScheduler Scheduler { get; }
+
+    public Calendar Calendar { get; }
+
+    public Outside Outside { get; } = new();
+
+    /// <summary>Holds backups and offloaded ledgers.</summary>
+    public MemoryUnderStore Under { get; } = new();
+
+    public Site Site { get; set; }
+
+    /// <summary>The store of read models for the next process.</summary>
+    public LossySink Sink { get; set; } = new();
+
+    /// <summary>The process that clients send to.</summary>
+    public Server? Server { get; set; }
+
+    public Book Book => Server!.Book!;
+
+    /// <summary>One of the methods of <see cref="CommandMemory"/>, for the next process.</summary>
+    public Action<DaybookOptions> Memory { get; set; } = CommandMemory.Long;
+
+    /// <summary>Runs just before a process starts.</summary>
+    public Action? Launching { get; set; }
+
+    public Site NewSite(Random random, int partitions) => new(Scheduler, partitions, ordersAcrossLedgers: random.Next(2) == 0);
+
+    public Task PauseAsync(TimeSpan pause) => Scheduler.DelayAsync(pause, Scheduler.Time);
+
+    /// <summary>Starts a process, and neither waits for it nor sends clients to it.</summary>
+    public Server Launch(int release)
+    {
+        Launching?.Invoke();
+        var sink = Sink;
+        var book = _application.Register(release, machine: _launched++ % 2, Outside)
+            .UseProjectionSink(_ => sink.OpenAsync())
+            .ConfigureProjections(options => options with
+            {
+                MaxRetryDelay = TimeSpan.FromSeconds(1), ReplayedLetterRetention = TimeSpan.FromDays(36_500),
+            })
+            .WithTiers(tiers => tiers.Memory("1 MiB").Offload(Under, after: TimeSpan.Zero).Every(Server.Never));
+        book.Setup.Adjust(seams =>
+        {
+            Memory(book.Options); // after the options were validated, which would reject a small window
+            return seams with { Limits = _limits, ObservedAs = null };
+        });
+        return new Server(Scheduler, Calendar, Site, book, Outside, _log);
+    }
+
+    public async Task StartAsync(int release)
+    {
+        Server = Launch(release);
+        await Book.ReadyAsync();
+        await Scheduler.YieldAsync();
+    }
+
+    public async Task StopAsync()
+    {
+        await Server!.StopAsync();
+        await Scheduler.YieldAsync();
+    }
+
+    public Task CrashAsync()
+    {
+        Server!.Crash();
+        return ExpireLeasesAsync();
+    }
+
+    /// <summary>Waits until the coordinator gives up on a process that has crashed or is frozen.</summary>
+    public async Task ExpireLeasesAsync()
+    {
+        await PauseAsync(s_sessionExpiry);
+        Site.Leases.Expire();
+    }
+}

@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+using Daybook.Projections;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>One projection in a <see cref="LossySink"/>. Its documents are immutable, so they are stored as they are.</summary>
+internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProjection<TDocument> projection)
+    : IProjectionWriter, IReadModel<TDocument>
+    where TDocument : class
+{
+    public ProjectionId Projection { get; } = ProjectionId.Of(projection.GetType());
+
+    private ImmutableSortedDictionary<string, object> Documents =>
+        sink.Now.Documents.GetValueOrDefault(Projection) ?? ImmutableSortedDictionary.Create<string, object>(StringComparer.Ordinal);
+
+    public ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
+        new(sink.Claim(Projection, partition, epoch, first: default));
+
+    public ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default)
+    {
+        var (claimed, next) = sink.Now.Checkpoints.GetValueOrDefault((Projection, batch.Partition));
+        if (!new CheckpointRules(Projection).CheckBatch(batch, claimed, next))
+            return ValueTask.CompletedTask;
+        var documents = Documents;
+        foreach (var projected in batch.Events.Where(projected => projected.Recorded.Position.Offset >= next))
+        {
+            foreach (var key in projection.KeysOf(projected).Distinct())
+            {
+                var document = projection.Apply(key, (TDocument?)documents.GetValueOrDefault(key), projected);
+                documents = document is null ? documents.Remove(key) : documents.SetItem(key, document);
+            }
+        }
+        var changed = sink.Now with { Documents = sink.Now.Documents.SetItem(Projection, documents) };
+        sink.Commit(changed.At(Projection, batch.Partition, batch.Epoch, batch.Next));
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
+        ValueTask.CompletedTask;
+
+    public ValueTask FlushAsync(CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
+
+    public ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
+        new((TDocument?)Documents.GetValueOrDefault(key));
+
+    public IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
+        string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
+        (descending ? Documents.Reverse() : Documents)
+            .Where(each => from is null || string.CompareOrdinal(each.Key, from) * (descending ? -1 : 1) >= 0)
+            .Take(limit).Select(each => KeyValuePair.Create(each.Key, (TDocument)each.Value)).ToAsyncEnumerable();
+}

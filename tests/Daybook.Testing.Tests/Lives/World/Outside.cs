@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>What the application has done outside its book.</summary>
+internal sealed record Effects
+{
+    /// <summary>The idempotency keys that the payment service has seen for each order. Each one charges the card.</summary>
+    public ImmutableDictionary<string, ImmutableHashSet<Guid>> Charges { get; init; } = [];
+
+    public ImmutableHashSet<string> Mailed { get; init; } = [];
+
+    /// <summary>The movements that any topic has accepted.</summary>
+    public ImmutableHashSet<string> Published { get; init; } = [];
+
+    /// <summary>The movements that the subscriber has handled.</summary>
+    public ImmutableHashSet<string> Received { get; init; } = [];
+
+    /// <summary>The saga ignores earlier events; see <see cref="CommandMemory"/>.</summary>
+    public DateTimeOffset BilledUntil { get; init; }
+}
+
+/// <summary>The services that the application calls: payments, mail and a message broker. It is also the reactions' container.</summary>
+internal sealed class Outside : IServiceProvider
+{
+    public Outside() => Topic = new Topic(this);
+
+    /// <summary>A restore sets it back to the time of the backup, so that work that was pending then has to be done again.</summary>
+    public Effects Effects { get; set; } = new();
+
+    /// <summary>Where the outlet publishes. A book with a new id needs a new topic.</summary>
+    public Topic Topic { get; set; }
+
+    /// <summary>Whether the payment service and the broker are down.</summary>
+    public bool HasOutage { get; set; }
+
+    /// <summary>Whether mail reaches every address, as it does while an operator replays dead letters.</summary>
+    public bool DeliversAllMail { get; set; }
+
+    /// <summary>The saga derives the id of its first command from this. Only a seeded fault changes it.</summary>
+    public Func<string> ReservingStep { get; set; } = () => "reserve";
+
+    public object? GetService(Type serviceType) => serviceType == typeof(Outside) ? this : null;
+
+    public void Charge(string order, IdempotencyId key)
+    {
+        if (HasOutage)
+            throw new IOException("The payment service is down.");
+        Effects = Effects with { Charges = Effects.Charges.SetItem(order, Effects.Charges.GetValueOrDefault(order, []).Add(key.Value)) };
+    }
+
+    public void Mail(Placed order)
+    {
+        if (!order.AddressWorks && !DeliversAllMail)
+            throw new IOException("The mail server does not take this address.");
+        Effects = Effects with { Mailed = Effects.Mailed.Add(order.Order) };
+    }
+}

@@ -1,0 +1,24 @@
+using Daybook.Memory;
+using Daybook.Scheduling;
+using Daybook.Testing.Clusters;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>The stores of one book. A restore, promotion or re-partitioning moves the life to another site.</summary>
+internal sealed class Site(Scheduler scheduler, int partitions, bool ordersAcrossLedgers)
+{
+    public const int FewestPartitions = 2, MostPartitions = 4;
+
+    public int Partitions => partitions;
+
+    public MemoryLedgerStore Ledgers { get; } = new(ordersAcrossLedgers) { Scheduler = scheduler };
+
+    public MemoryCoordinator Records { get; } = new() { Scheduler = scheduler };
+
+    public SimulatedLeases Leases { get; } = new(ClusterBug.None);
+
+    /// <summary>The site as the target of a copy.</summary>
+    public DaybookBuilder AsTarget() => new DaybookBuilder().UseScheduler(scheduler)
+        .UseLedgers(_ => new(Ledgers)).UseCoordinator(_ => new(Records))
+        .Configure(CommandMemory.Long).Configure(options => options.CommandWindow = Math.Max(options.CommandWindow, 1_000));
+}

@@ -1,0 +1,45 @@
+using Daybook.Messaging;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>A broker's topic in memory. As with NATS, a publisher fails once another one has appended to its partition.</summary>
+internal sealed class Topic(Outside outside) : IBroker
+{
+    private readonly Dictionary<PartitionId, List<OutgoingMessage>> _logs = [];
+
+    /// <summary>The keys that it has more than once.</summary>
+    public IEnumerable<string> Duplicates =>
+        _logs.Values.SelectMany(log => log).CountBy(message => message.Content.Key).Where(key => key.Value > 1).Select(key => key.Key);
+
+    public ValueTask<IPublisher> ClaimAsync(Producer producer, CancellationToken cancellationToken = default)
+    {
+        if (outside.HasOutage)
+            throw Unavailable();
+        _logs.TryAdd(producer.Partition, []);
+        return new(new Publisher(_logs[producer.Partition], outside));
+    }
+
+    private static DaybookException Unavailable() => new(ErrorCode.Unavailable, "The broker is down, or has another publisher.");
+
+    private sealed class Publisher(List<OutgoingMessage> log, Outside outside) : IPublisher
+    {
+        private int _expected = log.Count;
+
+        public LastMessage? Last { get; } = log is [.., var last]
+            ? LastMessage.Read("the topic", name => last.Headers.FirstOrDefault(header => header.Key == name).Value)
+            : null;
+
+        public ValueTask PublishAsync(IReadOnlyList<OutgoingMessage> messages, CancellationToken cancellationToken = default)
+        {
+            if (outside.HasOutage || log.Count != _expected)
+                throw Unavailable();
+            log.AddRange(messages);
+            _expected = log.Count;
+            var published = outside.Effects.Published.Union(messages.Select(message => message.Content.Key));
+            outside.Effects = outside.Effects with { Published = published };
+            return ValueTask.CompletedTask;
+        }
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+}
