@@ -51,6 +51,15 @@ internal sealed class SqliteDatabase : IAsyncDisposable
         return new SqliteTransactionScope(_writer);
     }
 
+    /// <summary>Commits the open transaction.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the file was deleted or replaced meanwhile.</exception>
+    internal void Commit()
+    {
+        _writer!["COMMIT"].Run();
+        if (!IsOpen)
+            throw new DaybookException(ErrorCode.Unavailable, $"The read model database '{Path}' was deleted or replaced during a write.");
+    }
+
     /// <summary>Takes the open transaction back. A connection that cannot even do that is closed; the next work opens another.</summary>
     internal void Rollback()
     {

@@ -47,7 +47,7 @@ internal sealed class SqliteWriteQueue(SqliteDatabase database, int maxGroup, Sc
         {
             var session = database.Begin().Session;
             var result = await execute(session).ConfigureAwait(false);
-            session["COMMIT"].Run();
+            database.Commit();
             return result;
         }
         catch (Exception error)
@@ -99,7 +99,7 @@ internal sealed class SqliteWriteQueue(SqliteDatabase database, int maxGroup, Sc
             foreach (var work in group)
                 work.Execute(scope);
             scope.WriteChanged();
-            scope.Session["COMMIT"].Run();
+            database.Commit();
             return null;
         }
         catch (Exception error)

@@ -50,6 +50,18 @@ public sealed class ReplacedFileTests : IDisposable
         Assert.Equal(FailureKind.Retry, ProjectionFailures.Of(lost));
     }
 
+    [SkippableFact]
+    public async Task Commit_to_a_file_that_was_deleted_meanwhile_is_not_acknowledged()
+    {
+        Skip.If(OperatingSystem.IsWindows());
+        await using var books = new SqliteBooks();
+
+        var lost = await Assert.ThrowsAsync<DaybookException>(
+            async () => await books.Sink.Database.Writes.RunAsync(_ => File.Delete(books.Path), default));
+
+        Assert.Equal(ErrorCode.Unavailable, lost.Code);
+    }
+
     private static async Task<Position> FillAsync(Book book, int by)
     {
         var accepted = Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Fill("a", by), new CommandId(Guid.NewGuid())));
