@@ -216,6 +216,8 @@ internal sealed class SqliteDatabase : IAsyncDisposable
     private void CreateFolder()
     {
         var folder = System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(Path));
+        if (_generation > 0 && !Directory.Exists(folder)) // it may have been moved or unmounted, and come back
+            throw new DaybookException(ErrorCode.Unavailable, $"The folder of the read model database '{Path}' is gone.");
         try
         {
             if (folder is not null)

@@ -81,6 +81,8 @@ public sealed class SqliteProjections : IProjectionSink, IRelationalSink, ICheck
         IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(keys);
+        if (!Database.IsOpen && !File.Exists(Database.Path))
+            return new JournalOffset[keys.Count];
         if (!Database.IsOpen)
             await OpenAsync(cancellationToken).ConfigureAwait(false);
         SqliteSession? session = null;

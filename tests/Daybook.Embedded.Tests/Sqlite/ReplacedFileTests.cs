@@ -1,3 +1,4 @@
+using Daybook.Embedded.Sqlite;
 using Daybook.Embedded.Tests.Truncation;
 using Daybook.Projections;
 using Microsoft.Data.Sqlite;
@@ -60,6 +61,22 @@ public sealed class ReplacedFileTests : IDisposable
             async () => await books.Sink.Database.Writes.RunAsync(_ => File.Delete(books.Path), default));
 
         Assert.Equal(ErrorCode.Unavailable, lost.Code);
+    }
+
+    [SkippableFact]
+    public async Task Folder_that_was_moved_away_is_not_created_again()
+    {
+        Skip.If(OperatingSystem.IsWindows());
+        await using var sink = new SqliteProjections(new() { Path = System.IO.Path.Combine(_folder["data"], "read.db") });
+        var progress = sink.Checkpoints("reaction:mail");
+        await progress.StartAsync(default, new Epoch(1), new JournalOffset(7));
+
+        Directory.Move(_folder["data"], _folder["away"]);
+        var gone = await Assert.ThrowsAsync<DaybookException>(async () => await sink.OpenAsync());
+
+        Assert.Equal((ErrorCode.Unavailable, false), (gone.Code, Directory.Exists(_folder["data"])));
+        Directory.Move(_folder["away"], _folder["data"]);
+        Assert.Equal(new JournalOffset(7), await progress.StartAsync(default, new Epoch(1), default));
     }
 
     private static async Task<Position> FillAsync(Book book, int by)
