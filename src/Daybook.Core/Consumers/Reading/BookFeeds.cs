@@ -77,7 +77,8 @@ internal sealed class BookFeeds(
                     $"{maxRecords} records from offset {from} cannot be read; offsets begin at 0, and a read asks for one record at " +
                     "least.");
             return closing.EndsAsync(
-                async (start, token) => EventAudience.Default.Narrow(await feed.ReadAsync(start, maxRecords, token).ConfigureAwait(false)),
+                async (start, token) => EventAudience.Default.Narrow(
+                    CutCommits.RequireNone(await feed.ReadAsync(start, maxRecords, token).ConfigureAwait(false), Partition)),
                 from, cancellationToken);
         }
     }

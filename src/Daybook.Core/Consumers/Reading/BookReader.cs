@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
@@ -50,12 +51,16 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
         cancellationToken.ThrowIfCancellationRequested();
         var selection = SelectionOf(filter);
         var (position, opened) = await BeginAsync(from, selection, cancellationToken).ConfigureAwait(false);
+        var fromCut = opened.Where(feed => feed.Start.Value > 0 && position.Places[feed.Partition.Value].Next == feed.Start)
+            .Select(feed => feed.Partition).ToHashSet();
         var merged = new MergedFeeds(Math.Clamp(RecordsAhead / opened.Length, 16, 512), retries, feeds.Closing, scheduler);
         await using var disposing = merged.ConfigureAwait(false);
         foreach (var feed in opened)
             merged.Add(feed, position.Places[feed.Partition.Value].Next, isEndless ? new JournalOffset(long.MaxValue) : feed.End);
         while (await merged.NextAsync(cancellationToken).ConfigureAwait(false) is { } next)
         {
+            if (!fromCut.Contains(next.Partition))
+                CutCommits.RequireNone(next.Batch, next.Partition);
             var events = selection.CountedIn(next.Batch);
             await models.Now.Codec.Transform.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
             var after = new ReadPlace(next.Batch.Next);

@@ -3,8 +3,9 @@ using Daybook.Projections;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Reads the committed events of a partition on from the place that it keeps, and passes over those that have expired.
-/// <see cref="TagCopies"/> decides in which streams a tagged event appears. One user at a time.</summary>
+/// <summary>Reads the committed events of a partition on from the place that it keeps, and passes over those that have expired,
+/// and over <see cref="CutCommits"/>. <see cref="TagCopies"/> decides in which streams a tagged event appears.
+/// One user at a time.</summary>
 internal sealed class FeedCursor(PartitionId partition, JournalReader journal, JournalOffset from) : IAsyncDisposable
 {
     // What one batch may hold in memory; at least one entry is returned however large it is.
@@ -13,9 +14,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     private readonly JournalCursor _entries = new(journal, from);
     private readonly RecordReader _records = new(journal);
     private bool _lacksEvents;
-
-    /// <summary>Whether it passes over a transaction that was prepared before the start of the journal, instead of failing.</summary>
-    public bool SkipsTruncated { get; init; }
+    private bool _hasCutCommit;
 
     /// <summary>The offset of the next record.</summary>
     public JournalOffset Next => _entries.Next;
@@ -29,7 +28,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     public async ValueTask<FeedBatch?> ReadAsync(JournalOffset end, int maxRecords, CancellationToken cancellationToken)
     {
         var first = Next;
-        _lacksEvents = false;
+        (_lacksEvents, _hasCutCommit) = (false, false);
         var events = new List<RecordedEvent>();
         maxRecords = Math.Max(maxRecords, 1); // reading nothing would look like the end of the journal
         for (var bytes = 0L; Next.Value - first.Value < maxRecords && events.Count < maxRecords && bytes < MaxBatchBytes;)
@@ -40,7 +39,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
             bytes += entry.Data.Length;
         }
         var batch = Next > first ? TagCopies.Batch(first, Next, events) : null;
-        return batch is not null && _lacksEvents ? batch with { LacksEvents = true } : batch;
+        return batch is not null && _lacksEvents ? batch with { LacksEvents = true, HasCutCommit = _hasCutCommit } : batch;
     }
 
     /// <inheritdoc cref="JournalCursor.WaitAsync"/>
@@ -62,9 +61,9 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
                     foreach (var slice in await _records.SlicesAsync(entry, at, offset, cancellationToken).ConfigureAwait(false))
                         Add(slice, events);
                 }
-                catch (DaybookException e) when (e.Code == ErrorCode.Truncated && SkipsTruncated)
+                catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
                 {
-                    _lacksEvents = true;
+                    (_lacksEvents, _hasCutCommit) = (true, true);
                 }
             }
             offset = offset.Plus(1);

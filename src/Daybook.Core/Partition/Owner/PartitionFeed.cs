@@ -60,7 +60,11 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
         return _changed.WaitForAsync(() => Head > at || _stopped is not null, cancellationToken);
     }
 
-    public async ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken = default)
+    public async ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken = default) =>
+        CutCommits.RequireNone(await ReadPastCutCommitsAsync(from, maxRecords, cancellationToken).ConfigureAwait(false), partition);
+
+    /// <summary>Like <see cref="IEventFeed.ReadAsync"/>, but it leaves <see cref="CutCommits"/> to the caller.</summary>
+    public async ValueTask<FeedBatch> ReadPastCutCommitsAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken)
     {
         await WaitForRecordAsync(from, cancellationToken).ConfigureAwait(false);
         if (_stopped is { } stopped)
@@ -79,15 +83,11 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
         }
     }
 
-    /// <summary>Reads from an offset before the head, and passes over everything that was truncated.</summary>
-    public async ValueTask<FeedBatch> ReadKeptAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken)
-    {
-        if (journal.Manifest.Start is var start && from < start)
-            return new FeedBatch(from, start, []) { LacksEvents = true };
-        var cursor = new FeedCursor(partition, journal.Reader, from) { SkipsTruncated = true };
-        await using (cursor.ConfigureAwait(false))
-            return await ReadAsync(cursor, maxRecords, cancellationToken).ConfigureAwait(false);
-    }
+    /// <summary>The same, but it also passes over the records before the start of the journal.</summary>
+    public ValueTask<FeedBatch> ReadKeptAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
+        journal.Manifest.Start is var start && from < start
+            ? new(new FeedBatch(from, start, []) { LacksEvents = true })
+            : ReadPastCutCommitsAsync(from, maxRecords, cancellationToken);
 
     /// <summary>What is durable can be read, though the store's reader may hear of it a little later.</summary>
     private async ValueTask<FeedBatch> ReadAsync(FeedCursor cursor, int maxRecords, CancellationToken cancellationToken)

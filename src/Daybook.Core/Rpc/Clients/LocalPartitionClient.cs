@@ -90,7 +90,7 @@ internal sealed class LocalPartitionClient(
 
     public ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords,
         CancellationToken cancellationToken) =>
-        router.Closing.EndsAsync((start, token) => router.OwnerOf(partition).Feed.ReadAsync(start, maxRecords, token), from,
+        router.Closing.EndsAsync((start, token) => router.OwnerOf(partition).Feed.ReadPastCutCommitsAsync(start, maxRecords, token), from,
             cancellationToken);
 
     /// <summary>Reads a feed like <see cref="ReadFeedAsync"/>, but waits for its next record only until a token is cancelled. That token
@@ -109,7 +109,7 @@ internal sealed class LocalPartitionClient(
                 {
                     return new FeedBatch(start, start, []);
                 }
-                return await feed.ReadAsync(start, maxRecords, closing).ConfigureAwait(false);
+                return await feed.ReadPastCutCommitsAsync(start, maxRecords, closing).ConfigureAwait(false);
             },
             from, CancellationToken.None);
 

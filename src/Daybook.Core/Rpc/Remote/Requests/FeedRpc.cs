@@ -69,7 +69,8 @@ internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int mos
         for (var i = 0; i < events.Count; i++)
         {
             if (bytes >= EnoughBytes && events[i].Position.Offset > events[i - 1].Position.Offset)
-                return TagCopies.Batch(batch.First, events[i].Position.Offset, [.. events.Take(i)]);
+                return TagCopies.Batch(batch.First, events[i].Position.Offset, [.. events.Take(i)])
+                    with { HasCutCommit = batch.HasCutCommit };
             bytes += events[i].Data.Length;
         }
         return batch;

@@ -5,13 +5,14 @@ using Daybook.Projections;
 namespace Daybook.Core.Rpc;
 
 /// <summary>The copies of tagged events in a feed's response, each with its index among all events. They come last and only if there are
-/// any: earlier releases neither write nor read them.</summary>
+/// any: earlier releases neither write nor read them. A further byte marks a batch with <see cref="CutCommits"/>.</summary>
 internal static class SentCopies
 {
     public static void Write(RecordEncoder encoder, FeedBatch batch)
     {
-        if (batch.WithCopies is not { } all)
+        if (batch is { WithCopies: null, HasCutCommit: false })
             return;
+        var all = batch.WithCopies ?? batch.Events;
         encoder.WriteVarint(all.Count - batch.Events.Count);
         foreach (var (index, copy) in all.Index().Where(each => each.Item.IsCopy))
         {
@@ -19,6 +20,8 @@ internal static class SentCopies
             encoder.WriteText(copy.Stream.Value);
             SentEvent.Write(encoder, copy);
         }
+        if (batch.HasCutCommit)
+            encoder.WriteByte(1);
     }
 
     /// <summary>Adds the copies that follow the events of a batch.</summary>
@@ -35,6 +38,6 @@ internal static class SentCopies
             all.Add(SentEvent.Read(ref decoder, partition, stream));
         }
         all.AddRange(batch.Events.Skip(taken));
-        return TagCopies.Batch(batch.First, batch.Next, all);
+        return TagCopies.Batch(batch.First, batch.Next, all) with { HasCutCommit = !decoder.AtEnd && decoder.ReadByte() == 1 };
     }
 }
