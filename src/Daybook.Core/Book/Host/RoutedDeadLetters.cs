@@ -26,7 +26,7 @@ internal sealed class RoutedDeadLetters(IBookHost host) : IDeadLetters
         AskOwnerAsync(reaction, stream, version, letter => new DropLetterQuery(letter), cancellationToken);
 
     /// <summary>Statuses and health checks call a reaction <c>reaction:NAME</c>, so that is accepted too.</summary>
-    public static string WithoutPrefix(string reaction) => reaction.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal)
+    internal static string WithoutPrefix(string reaction) => reaction.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal)
         ? reaction[ProjectionId.ReactionPrefix.Length..]
         : reaction;
 

@@ -73,6 +73,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
 
     public async ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         RequestCheck.Partition(partition, partitions);
         await SetOf(projection).Models.Opened().Host.AcceptIncompleteAsync(projection, partition, cancellationToken).ConfigureAwait(false);
     }
