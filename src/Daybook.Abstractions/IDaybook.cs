@@ -72,7 +72,7 @@ public partial interface IDaybook
     /// Deletes the records of a partition before an offset, for good: their events can no longer be read
     /// (<see cref="ErrorCode.Truncated"/>), states and later events stay. Writes a snapshot of every aggregate of the partition that
     /// has none in what is kept, and waits until every projection has applied what was recorded when the call began.
-    /// The program must have the state of every category that the book has recorded; other streams simply lose their first events.
+    /// The program must have the state of every recorded category with streams; other streams simply lose their first events.
     /// </summary>
     /// <remarks>
     /// What only the deleted events could give is gone with them: a projection that is new, has a new version or is kept in memory

@@ -25,6 +25,17 @@ public sealed class DeletedEventTests
     }
 
     [Fact]
+    public async Task Category_without_streams_needs_no_state()
+    {
+        await (await Application().OpenAsync()).DisposeAsync();
+        await using var book = await _book.OpenAsync();
+
+        await ReleasedBook.TruncateAsync(book);
+
+        Assert.NotEqual(default, await book.TruncateAsync(default, default));
+    }
+
+    [Fact]
     public async Task Events_of_a_retired_category_are_truncated()
     {
         await FillAsync();

@@ -108,7 +108,7 @@ internal sealed class BookEngine
 
     private JournalTruncation NewTruncation() => new(Router, Services, Projections.SettleAsync)
     {
-        RequireStates = token => CategoryCheck.RequireAllAsync(Storage.Value!, Plan.Models.Now, token),
+        RequireStates = token => CategoryCheck.RequireAllAsync(Storage.Value!, Plan.Models.Now, Client.Partitions, token),
     };
 
     private BookNode NewNode(RemotePartitions? remote)
