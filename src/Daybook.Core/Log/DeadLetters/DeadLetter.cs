@@ -28,6 +28,6 @@ public sealed record DeadLetter
     /// <summary>When the last attempt failed.</summary>
     public required DateTimeOffset FailedAt { get; init; }
 
-    /// <summary>The error of the last attempt, without the event's personal data; at most 1,000 characters.</summary>
+    /// <summary>The error of the last attempt, redacted as in a status; at most 1,000 characters.</summary>
     public required string Error { get; init; }
 }

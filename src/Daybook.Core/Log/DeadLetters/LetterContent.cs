@@ -4,7 +4,7 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// The copy of an event in a dead letter: its body as stored, so that personal data stays sealed, and its metadata. The parts are
+/// The copy of an event in a dead letter: its body as stored, so that what is encrypted stays so, and its metadata. The parts are
 /// base64url, which no JSON writer escapes, so a part still fits into a record after a backup has rewritten it.
 /// </summary>
 internal static class LetterContent

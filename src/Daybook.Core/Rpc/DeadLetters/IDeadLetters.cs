@@ -37,7 +37,7 @@ public interface IDeadLetters
 }
 
 /// <summary>How the replay of a dead letter has ended.</summary>
-/// <param name="Error">The error of the reaction, without the event's personal data; null if it succeeded.</param>
+/// <param name="Error">The error of the reaction, redacted as in a status; null if it succeeded.</param>
 public sealed record ReplayResult(string? Error)
 {
     /// <summary>Whether the reaction has handled the event, so that the letter is gone.</summary>
