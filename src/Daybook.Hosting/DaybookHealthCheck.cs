@@ -25,8 +25,7 @@ internal sealed class DaybookHealthCheck(IBookHost host) : BookHealthCheck(host)
             return HealthCheckResult.Unhealthy(
                 $"{sick.Count(s => s.Key != "owner")} of {partitions.Count} partitions are not owned here or make no " +
                 $"progress. {Reason(partitions)}", data: sick);
-        // Calls are held back until the first attempt to open the read models has ended, whatever its result.
-        return book.IsOpening && book.ReadModelsError is { } opening
+        return ProgressWatch.WhyCallsWait(book) is { } opening
             ? HealthCheckResult.Unhealthy(opening)
             : HealthCheckResult.Healthy("This node serves commands.");
     }

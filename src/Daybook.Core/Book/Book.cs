@@ -66,9 +66,6 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>How far its start is.</summary>
     internal BookStart Beginning { get; private set; } = null!;
 
-    /// <summary>Whether it is neither ready nor standing by yet. A host makes calls wait meanwhile.</summary>
-    internal bool IsOpening => !Beginning.IsOver;
-
     /// <inheritdoc/>
     public ValueTask ReadyAsync(CancellationToken cancellationToken = default) => new(Beginning.ReadyAsync(cancellationToken));
 

@@ -59,6 +59,10 @@ internal sealed class ProgressWatch(TimeProvider time)
     /// <summary>What the checks of keys and unique values have found. The book still works, but an operator should look.</summary>
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe();
 
+    /// <summary>A host holds calls back until the first attempt to open the read models has ended, whatever its result.</summary>
+    /// <returns>Null if it has.</returns>
+    public static string? WhyCallsWait(Book book) => book.Beginning.IsOver ? null : book.ReadModelsError;
+
     private static void AddUnanswered(Dictionary<string, object> found, RemotePartitions remote)
     {
         for (var number = 0; number < remote.Map.Count; number++)
