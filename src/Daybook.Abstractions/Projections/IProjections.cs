@@ -37,7 +37,7 @@ public interface IProjections
     /// succeeds.</summary>
     /// <param name="projection">The name of the projection.</param>
     /// <param name="position">Where it is parked or retrying, so that nobody skips an event that they have not looked at.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is neither parked at an event there nor retrying one.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is not parked or retrying there.</exception>
     void Skip(string projection, Position position);
 
     /// <summary>Records in the book that this version of a projection can do without the deleted events of a partition. It ends
