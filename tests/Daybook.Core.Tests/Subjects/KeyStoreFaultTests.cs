@@ -1,8 +1,10 @@
 using Daybook.Core.Features;
 using Daybook.Core.Tests.Engine;
+using Daybook.Projections;
 using Daybook.Servers;
 using Daybook.Subjects;
 using Daybook.Testing.Time;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Daybook.Core.Tests.Subjects;
 
@@ -45,6 +47,18 @@ public sealed class KeyStoreFaultTests
         store.SetResult();
 
         Assert.Equal(new StreamVersion(3), Assert.IsType<Outcome.Accepted>(await rename).Version);
+    }
+
+    [Fact]
+    public async Task Partition_without_an_owner_delays_keys_and_does_not_stop_the_projections_of_others()
+    {
+        await using var book = await new Shop { Keys = _keys }.OpenAsync();
+        var ownerless = book.Checked with { CoordinatorAsync = _ => throw new DaybookException(ErrorCode.NotOwner, "Partition 1.") };
+        await using var check = new KeyStoreCheck(ownerless, new SubjectKeyRing(_keys), false, NullLogger.Instance, default);
+
+        var error = await Assert.ThrowsAsync<DaybookException>(async () => await check.BeforeLoadingAsync(default));
+
+        Assert.Equal(FailureKind.Retry, ProjectionFailures.Of(error));
     }
 
     [Fact]

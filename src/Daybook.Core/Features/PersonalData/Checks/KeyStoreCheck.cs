@@ -108,6 +108,11 @@ internal sealed partial class KeyStoreCheck(
         {
             throw new DaybookException(ErrorCode.Unavailable, "The book is still comparing its key store with its events; try again.");
         }
+        catch (DaybookException e) when (e.Code == ErrorCode.NotOwner)
+        {
+            // The check reads every partition. A projection would take this code for the loss of its own, and stop.
+            throw new DaybookException(ErrorCode.Unavailable, $"The book cannot compare its key store with its events yet: {e.Message}", e);
+        }
     }
 
     private Task<bool> IsCurrentAsync()
