@@ -50,8 +50,8 @@ internal static class SinkProgress
     {
         if (await book.Stored.PredatesProgressAsync(cancellationToken).ConfigureAwait(false))
             await words.InvocationConfiguration.Error.WriteLineAsync(
-                $"Warning: an earlier release wrote this book and kept the progress of reactions and outlets with the read models, but " +
-                $"{why} If the application has any, they start as new ones in a restored or re-partitioned book. To carry their " +
+                "Warning: an earlier release wrote this book and kept the progress of reactions and outlets with the read models, but " +
+                $"{why} If the application has any, they may start as new ones in a restored or re-partitioned book. To carry their " +
                 "progress, open the book once with the upgraded application first, or give 'repartition' the option --postgres.")
                 .ConfigureAwait(false);
     }

@@ -15,7 +15,8 @@ public sealed class ReactionProgressTests
     public async Task Parked_reaction_continues_in_a_restored_book(string release, string name)
     {
         using var fixture = new Fixture(release, name);
-        Assert.DoesNotContain("Warning", await BackUpAndRestoreAsync(fixture), StringComparison.Ordinal);
+        var isUnopened = name == "repartitioned"; // it has no read models yet, and its progress is among its former positions
+        Assert.Equal(isUnopened, (await BackUpAndRestoreAsync(fixture)).Contains("Warning", StringComparison.Ordinal));
         await SampleAssert.ReactionContinuesAsync((AccountsSample)fixture.Sample);
     }
 
