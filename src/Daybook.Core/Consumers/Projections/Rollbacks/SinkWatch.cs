@@ -27,10 +27,16 @@ internal sealed class SinkWatch(IRollbackAwareSink? sink, Scheduler scheduler, T
     public void Start(Func<IEnumerable<(CheckpointGuard Guard, ProjectionState State)>> runners) =>
         _running ??= RunAsync(runners, _stop.Token);
 
+    /// <summary>A query that ignores its token is left behind; it changes nothing.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested)
             return;
+        await EndAsync().WaitAsync(AttachedBuild.Patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task EndAsync()
+    {
         await scheduler.CancelAsync(_stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await (_running ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
