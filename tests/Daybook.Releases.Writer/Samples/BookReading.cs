@@ -46,16 +46,16 @@ internal static class BookReading
             var end = book.Partitions.Sum(partition => partition.Head?.Value ?? 0);
             (calm, last) = (end == last && book.Projections.Status.All(status => IsSettled(book, status)) ? calm + 1 : 0, end);
             return Task.FromResult(calm == 3);
-        });
+        }, () => string.Concat(book.Projections.Status.Where(status => !IsSettled(book, status)).Select(status => $"\n{status}")));
     }
 
     /// <exception cref="TimeoutException">The condition did not come true within a time that only a hang takes.</exception>
-    public static async Task UntilAsync(string what, Func<Task<bool>> condition)
+    public static async Task UntilAsync(string what, Func<Task<bool>> condition, Func<string>? details = null)
     {
         for (var began = Stopwatch.GetTimestamp(); !await condition(); await Task.Delay(10))
         {
-            if (Stopwatch.GetElapsedTime(began) > TimeSpan.FromMinutes(2))
-                throw new TimeoutException($"Timed out while waiting until {what}.");
+            if (Stopwatch.GetElapsedTime(began) > TimeSpan.FromMinutes(1))
+                throw new TimeoutException($"Timed out while waiting until {what}.{details?.Invoke()}");
         }
     }
 
