@@ -12,6 +12,8 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
 {
     ["append"] = new AppendScenario(),
     ["command-uniform"] = new CommandScenario("command-uniform", hot: false),
+    ["command-ordered"] = new CommandScenario("command-ordered", hot: false, timeOrdered: true),
+    ["command-ids"] = new CommandIdsScenario(),
     ["command-hot"] = new CommandScenario("command-hot", hot: true),
     ["transfer"] = new TransferScenario(),
     ["replay"] = new ReplayScenario("replay", withRecoveryPoints: false),

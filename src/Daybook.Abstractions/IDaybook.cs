@@ -41,7 +41,7 @@ public partial interface IDaybook
     /// <param name="aggregate">The stream of the aggregate that the command names first, such as <c>StreamId.For("account", "alice")</c>.
     /// Null looks for the id in all partitions, which takes longer.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    /// <returns>The outcome; null when no command of that id took place within the command window.</returns>
+    /// <returns>The outcome; null when no command of that id took place within the command retention.</returns>
     /// <exception cref="DaybookException">A partition that was asked has no owner at the moment (<see cref="ErrorCode.NotOwner"/>,
     /// transient); or, without an aggregate, several commands have that id (<see cref="ErrorCode.CommandIdReused"/>).</exception>
     ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate = null, CancellationToken cancellationToken = default) =>

@@ -6,9 +6,10 @@ internal static class Filling
     /// <param name="book">The book.</param>
     /// <param name="events">The total number of events, one per append.</param>
     /// <param name="streams">The number of streams that they are spread over evenly.</param>
-    public static async Task RunAsync(Book book, long events, int streams)
+    /// <param name="eventBytes">The size of each event.</param>
+    public static async Task RunAsync(Book book, long events, int streams, int eventBytes = 64)
     {
-        ReadOnlyMemory<EventData> payload = new[] { new EventData("bench.bytes.v1", new byte[64]) };
+        ReadOnlyMemory<EventData> payload = new[] { new EventData("bench.bytes.v1", new byte[eventBytes]) };
         long next = 0;
         await Task.WhenAll(Enumerable.Range(0, 1000).Select(_ => Task.Run(async () =>
         {

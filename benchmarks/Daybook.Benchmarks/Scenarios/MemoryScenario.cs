@@ -3,7 +3,7 @@ using Daybook.Benchmarks.Measuring;
 namespace Daybook.Benchmarks.Scenarios;
 
 /// <summary>
-/// What an idle stream costs: known to its partition, its state not cached. The command window and the state cache are set to their least,
+/// What an idle stream costs: known to its partition, its state not cached. The command ids and the state cache are set to their least,
 /// since they do not grow with the number of streams.
 /// </summary>
 internal sealed class MemoryScenario : IScenario
@@ -13,7 +13,8 @@ internal sealed class MemoryScenario : IScenario
     public async Task RunAsync(BenchmarkArguments arguments, string folder)
     {
         await using var book = await BenchmarkBook.OpenAsync(Path.Combine(folder, "book"), arguments, options =>
-            (options.CommandWindow, options.CachedStates, options.RecoveryPointEvery) = (1000, 16, int.MaxValue));
+            (options.CommandWindow, options.CommandRetention, options.CachedStates, options.RecoveryPointEvery) =
+                (1000, TimeSpan.Zero, 16, int.MaxValue));
         await Filling.RunAsync(book, 10_000, 10_000);
         var before = GC.GetTotalMemory(forceFullCollection: true);
         await Filling.RunAsync(book, Streams, Streams);

@@ -11,7 +11,7 @@ public sealed record EntryRecorded(
 
 /// <summary>
 /// A journal entry. It never changes. Because it is an aggregate, it can never be posted twice, even when the
-/// command that posted it has left the command window.
+/// command that posted it is past the command retention.
 /// </summary>
 [Aggregate("entry")]
 public sealed record Entry(

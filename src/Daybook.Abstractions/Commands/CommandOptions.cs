@@ -29,6 +29,10 @@ public sealed record CommandOptions
     /// <summary>The activity in which the command was sent, in the form of W3C Trace Context; null for none.</summary>
     internal string? TraceParent { get; init; }
 
+    /// <summary>For a command that a reaction or timer sends, the Unix time in seconds of its event, or at which the timer was due. 0 for
+    /// any other command.</summary>
+    internal long CausedAt { get; init; }
+
     /// <summary>These options with one more header, or with another value of it.</summary>
     public CommandOptions With(string header, string value) => this with
     {

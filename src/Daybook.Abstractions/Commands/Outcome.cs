@@ -4,7 +4,7 @@ namespace Daybook;
 
 /// <summary>
 /// What became of a command. A value, never an exception: the four cases are <see cref="Accepted"/>, <see cref="Rejected"/>,
-/// <see cref="Conflict"/> and <see cref="InDoubt"/>. The first three are durable: a retry with the same id within the command window
+/// <see cref="Conflict"/> and <see cref="InDoubt"/>. The first three are durable: a retry with the same id within the command retention
 /// returns the same one. As JSON it has its case as <c>outcome</c>.
 /// </summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "outcome")]

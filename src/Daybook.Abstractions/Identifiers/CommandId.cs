@@ -6,10 +6,10 @@ namespace Daybook;
 
 /// <summary>
 /// The identity of one intention of a client. Sent twice it has one effect and one outcome (invariant J5), as long as it is within the
-/// command window (<c>DaybookOptions.CommandWindow</c>). It belongs to the aggregate that its command names first: with a command of
+/// retention (<c>DaybookOptions.CommandRetention</c>). It belongs to the aggregate that its command names first: with a command of
 /// another aggregate it may be another intention, so make a new id for each.
 /// </summary>
-/// <param name="Value">Any unique value; time-ordered ones (version 7) are kindest to caches. The empty one is refused.</param>
+/// <param name="Value">Any unique value; time-ordered ones (version 7) are cheapest to remember. The empty one is refused.</param>
 public readonly record struct CommandId(Guid Value)
 {
     /// <summary>True for the default value, which names no command.</summary>
@@ -17,7 +17,7 @@ public readonly record struct CommandId(Guid Value)
 
     /// <summary>
     /// The id of the command that an incoming message stands for: the same message gives the same command, however often and to whichever
-    /// node it is delivered, so it has one effect as long as it comes within the command window.
+    /// node it is delivered, so it has one effect as long as it comes within the command retention.
     /// A UUID of version 8 from a SHA-256 over both texts.
     /// </summary>
     /// <param name="source">The source of the message id, such as a queue or a partner; ids of two sources never collide.</param>
@@ -29,6 +29,23 @@ public readonly record struct CommandId(Guid Value)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "A command id is made from a source and a message id; neither may be empty.");
         return new CommandId(NameBasedId.Of("daybook.message", source, messageId));
+    }
+
+    /// <summary>
+    /// The same as a time-ordered id (version 7), which a book remembers without memory for a filter. It differs from the id that the
+    /// overload without a time makes.
+    /// </summary>
+    /// <param name="source">The source of the message id, such as a queue or a partner.</param>
+    /// <param name="messageId">The sender's id of the message; compared as it stands.</param>
+    /// <param name="sentAt">A time that is part of the message. It must be the same at each delivery, to the millisecond.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a text is empty, or the time is before 1970.</exception>
+    public static CommandId From(string source, string messageId, DateTimeOffset sentAt)
+    {
+        if (sentAt < DateTimeOffset.UnixEpoch)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"A time-ordered id cannot hold the time {sentAt:O}; it is before 1970.");
+        var id = From(source, messageId).Value.ToByteArray(bigEndian: true);
+        BinaryPrimitives.WriteInt64BigEndian(id, sentAt.ToUnixTimeMilliseconds() << 16 | 0x7000 | (id[6] & 0x0FL) << 8 | id[7]);
+        return new CommandId(new Guid(id, bigEndian: true));
     }
 
     /// <inheritdoc/>

@@ -26,9 +26,9 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
     public IDaybook Book => book;
 
     /// <summary>
-    /// Sends a command whose id follows from <see cref="Id"/> and the step, so that a second delivery of the event has no second effect, as
-    /// long as it comes within the command window of the command's partition (invariant J5). The event's correlation and tenant go on with
-    /// it; its command is the cause. If it is rejected as <c>not-found</c> and the attempt fails next, the retry sends it as a new command.
+    /// Sends a command whose id follows from <see cref="Id"/> and the step, so that a second delivery of the event has no second effect at
+    /// any age (invariant J5). The event's correlation and tenant go on with it; its command is the cause.
+    /// If it is rejected as <c>not-found</c> and the attempt fails next, the retry sends it as a new command.
     /// </summary>
     /// <param name="command">A command that a registered handler takes.</param>
     /// <param name="step">Distinguishes several commands of one reaction; a step is sent once in a delivery.</param>

@@ -171,6 +171,9 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>Its plugins, if it has any.</summary>
     internal IBookExtension? Extension { get; set; }
 
+    /// <inheritdoc cref="PartitionRouter.OwnerOf"/>
+    internal PartitionOwner OwnerOf(PartitionId partition) => _engine.Router.OwnerOf(partition);
+
     /// <inheritdoc cref="PartitionRouter.StepDown"/>
     internal void StepDown(DaybookException why) => _engine.Router.StepDown(why);
 

@@ -11,10 +11,22 @@ public sealed partial class DaybookOptions
     public int Partitions { get; set; } = 8;
 
     /// <summary>
-    /// How many of its last commands each partition remembers, so that a retry finds its first outcome; 1,000 to 10,000,000. Default
-    /// 250,000. Each takes about 60 bytes of memory. A retry that comes later is taken for a new command.
+    /// For how long a retry finds the first outcome of its command, at any rate of commands; zero to 3,660 days. Default 24 hours. A later
+    /// retry may count as a new command. The commands of reactions and timers are remembered for ever.
+    /// </summary>
+    public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
+
+    /// <summary>
+    /// How many of its last commands each partition keeps in memory, and remembers even past <see cref="CommandRetention"/>; 1,000 to
+    /// 10,000,000. Default 250,000. Each takes about 60 bytes.
     /// </summary>
     public int CommandWindow { get; set; } = 250_000;
+
+    /// <summary>
+    /// How many bytes a process uses for the filters of the command ids that have left the window; at least 0. Default 192 MiB, enough for
+    /// 100 million ids. Beyond that, a new command with a random id costs reads of the ledger store. Time-ordered ids need no filter.
+    /// </summary>
+    public long CommandFilterBytes { get; set; } = 192L * 1024 * 1024;
 
     /// <summary>How many folded states each partition keeps in memory; at least 16. Default 100,000.</summary>
     public int CachedStates { get; set; } = 100_000;
@@ -89,6 +101,8 @@ public sealed partial class DaybookOptions
     {
         Within(nameof(Partitions), Partitions, 1, 4096);
         Within(nameof(CommandWindow), CommandWindow, 1_000, 10_000_000);
+        Within(nameof(CommandRetention), (long)CommandRetention.TotalMilliseconds, 0, 3660L * 24 * 60 * 60 * 1000, " ms");
+        Within(nameof(CommandFilterBytes), CommandFilterBytes, 0, long.MaxValue, " bytes");
         Within(nameof(CachedStates), CachedStates, 16, int.MaxValue);
         Within(nameof(SnapshotEvery), SnapshotEvery, 0, int.MaxValue);
         Within(nameof(RecoveryPointEvery), RecoveryPointEvery, 1_000, int.MaxValue);

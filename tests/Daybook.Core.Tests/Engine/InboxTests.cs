@@ -61,7 +61,7 @@ public sealed class InboxTests
     }
 
     [Fact]
-    public async Task A_message_that_comes_after_the_command_window_is_a_new_command()
+    public async Task A_message_that_comes_after_the_command_window_and_the_retention_is_a_new_command()
     {
         const int Window = 1000;
         await using var book = await OpenAsync(Window);
@@ -75,12 +75,13 @@ public sealed class InboxTests
         // Whether the retry itself counts or not, this is beyond.
         for (var i = 0; i < 2 * Window; i++)
             await book.Insist(new Change("b", 1));
+        await book.OwnerOf(default).Index.CatchUpAsync(default);
         await HandleAsync(book, "m-1");
         Assert.Equal(10, await book.AmountOf("a"));
     }
 
     private ValueTask<Book> OpenAsync(int window = 250_000) =>
-        Books.OpenAsync(_ledgers, _coordinator, o => (o.Partitions, o.CommandWindow) = (1, window));
+        Books.OpenAsync(_ledgers, _coordinator, o => (o.Partitions, o.CommandWindow, o.CommandRetention) = (1, window, TimeSpan.Zero));
 
     private static Task<Outcome> HandleAsync(Book book, string messageId) =>
         book.Insist(new Change("a", 5), CommandId.From("orders", messageId));

@@ -74,7 +74,7 @@ public sealed class HealthTests
             Ownership = ownership, Readiness = readiness, Closing = new BookClosing(),
             Models = new CurrentModel(TranscriptBook.Model, new InjectedObjects(null)),
             Map = book.Map,
-            Limits = book.Limits, CommandWindow = 100, Time = TimeProvider.System, Scheduler = Scheduler.ThreadPool,
+            Limits = book.Limits, CommandWindow = 100, Filters = new(0), Time = TimeProvider.System, Scheduler = Scheduler.ThreadPool,
             Transport = new NetworkTransport(null!, send: null, carry: null),
             Logging = NullLoggerFactory.Instance,
         };

@@ -30,7 +30,7 @@ public sealed class GoldenBytesTests
             while (cursor.MoveNext())
                 found.Add(cursor.Kind);
         }
-        Assert.Equal(Enum.GetValues<RecordKind>().Where(kind => kind != RecordKind.Staged), found.Order());
+        Assert.Equal(Enum.GetValues<RecordKind>().Where(kind => kind is not RecordKind.Staged and < RecordKind.RunItems), found.Order());
     }
 
     [Theory]

@@ -80,7 +80,7 @@ public sealed class RecordFuzzTests
         var frame = Assert.Throws<DaybookException>(() => EntryFrame.Open(entry, new LedgerId(1), new EntryId(0)));
         Assert.Equal(ErrorCode.NewerFormat, frame.Code);
         Assert.Contains("format 8; this version reads up to 7", frame.Message, StringComparison.Ordinal);
-        var record = Assert.Throws<DaybookException>(() => JournalManifest.Parse("journals/3", "{\"format\":6}"u8));
+        var record = Assert.Throws<DaybookException>(() => JournalManifest.Parse("journals/3", "{\"format\":7}"u8));
         Assert.Equal(ErrorCode.NewerFormat, record.Code);
     }
 

@@ -1,4 +1,5 @@
 using Daybook.Coordination;
+using Daybook.Core.Log;
 using Daybook.Embedded.Coordination;
 using Daybook.Embedded.Store;
 using Daybook.Ledgers;
@@ -86,14 +87,11 @@ internal sealed class Cellar : IAsyncDisposable
         }
     }
 
-    /// <summary>Every command within the window of its partition still has its outcome (invariant J5).</summary>
+    /// <summary>Every command still has its outcome (invariant J5).</summary>
     public async Task ExpectOutcomesAsync()
     {
-        foreach (var partition in _accepted.GroupBy(accepted => accepted.Position.Partition))
-        {
-            foreach (var accepted in partition.OrderBy(a => a.Position.Offset).TakeLast(Window))
-                Assert.Equal(accepted, await Book.OutcomeOfAsync(accepted.CommandId));
-        }
+        foreach (var accepted in _accepted)
+            Assert.Equal(accepted, await Book.OutcomeOfAsync(accepted.CommandId));
     }
 
     public async Task<ErrorCode?> ReadFromTheFirstAsync(string jar)
@@ -145,7 +143,8 @@ internal sealed class Cellar : IAsyncDisposable
     }
 }
 
-/// <summary>A store that stops deleting on request, like a crash before a deletion.</summary>
+/// <summary>A store that stops deleting on request, like a crash before a deletion. Runs, which are replaced before a cut, still
+/// go.</summary>
 internal sealed class InterruptedLedgers(EmbeddedLedgerStore inner) : ILedgerStore, IAsyncDisposable
 {
     public bool StopDeleting { get; set; }
@@ -165,9 +164,16 @@ internal sealed class InterruptedLedgers(EmbeddedLedgerStore inner) : ILedgerSto
     public ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
         inner.RecoverAsync(ledger, cancellationToken);
 
-    public ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default) => StopDeleting
-        ? throw new DaybookException(ErrorCode.StoreFailed, "The power went.")
-        : inner.DeleteAsync(ledger, cancellationToken);
+    public async ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken = default)
+    {
+        if (StopDeleting && await FoundLedger.FindAsync(inner, ledger, cancellationToken) is not { Origin.Purpose: LedgerPurpose.Commands })
+            throw new DaybookException(ErrorCode.StoreFailed, "The power went.");
+        await inner.DeleteAsync(ledger, cancellationToken);
+    }
+
+    /// <summary>How many ledgers hold records of the journals.</summary>
+    public async Task<int> CountLinksAsync() =>
+        (await FoundLedger.AllAsync(inner, default)).Count(ledger => ledger is { IsEmpty: false, Origin.Purpose: LedgerPurpose.Journal });
 
     public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken = default) => inner.ListAsync(cancellationToken);
 

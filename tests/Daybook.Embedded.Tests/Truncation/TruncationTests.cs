@@ -16,10 +16,10 @@ public sealed class TruncationTests : IAsyncLifetime
     public async Task J5_states_outcomes_and_read_models_outlive_their_first_events_also_after_a_restart()
     {
         await _cellar.FillAsync(pours: true);
-        var before = await _cellar.Ledgers.ListAsync().CountAsync();
+        var before = await _cellar.Ledgers.CountLinksAsync();
         var starts = await _cellar.TruncateAllAsync();
         Assert.All(starts, start => Assert.True(start.Value > 0, "Nothing was truncated."));
-        Assert.True(await _cellar.Ledgers.ListAsync().CountAsync() < before);
+        Assert.True(await _cellar.Ledgers.CountLinksAsync() < before);
         await ExpectTruncatedAsync();
         await _cellar.OpenAsync();
         await ExpectTruncatedAsync();
@@ -82,10 +82,10 @@ public sealed class TruncationTests : IAsyncLifetime
                 async () => await _cellar.Book.TruncateAsync(partition.Partition, partition.Head!.Value));
             Assert.Equal(ErrorCode.StoreFailed, stopped.Code);
         }
-        var garbage = await _cellar.Ledgers.ListAsync().CountAsync();
+        var garbage = await _cellar.Ledgers.CountLinksAsync();
         await ExpectTruncatedAsync();
         await _cellar.OpenAsync();
-        Assert.True(await _cellar.Ledgers.ListAsync().CountAsync() < garbage, "The garbage is still there.");
+        Assert.True(await _cellar.Ledgers.CountLinksAsync() < garbage, "The garbage is still there.");
         await ExpectTruncatedAsync();
     }
 

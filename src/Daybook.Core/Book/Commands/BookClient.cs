@@ -162,10 +162,18 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     {
         if (outcomes.Distinct().Count() == 1)
             return true;
-        var transactions = await Task.WhenAll(outcomes.Select(async outcome => outcome is Outcome.Accepted accepted
-            ? await partitions.TransactionAtAsync(accepted.Position, cancellationToken).ConfigureAwait(false) : null))
-            .ConfigureAwait(false);
-        return transactions[0] is { } first && transactions.All(other => other?.Id == first.Id);
+        try
+        {
+            var transactions = await Task.WhenAll(outcomes.Select(async outcome => outcome is Outcome.Accepted accepted
+                ? await partitions.TransactionAtAsync(accepted.Position, cancellationToken).ConfigureAwait(false) : null))
+                .ConfigureAwait(false);
+            return transactions[0] is { } first && transactions.All(other => other?.Id == first.Id);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            // The outcomes have outlived their records, so only their versions can be compared.
+            return outcomes.Select(outcome => (outcome as Outcome.Accepted)?.Version).Distinct().Count() == 1;
+        }
     }
 
     /// <summary>Nothing is kept for this: the coordinator's journal names the participants,

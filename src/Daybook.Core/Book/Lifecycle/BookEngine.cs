@@ -92,6 +92,7 @@ internal sealed class BookEngine
         Map = new PartitionMap(Plan.Options.Partitions),
         Limits = Plan.Limits,
         CommandWindow = Plan.Options.CommandWindow,
+        Filters = new FilterBudget(Plan.Options.CommandFilterBytes),
         Time = Plan.Time,
         Scheduler = Plan.Scheduler,
         Transport = Plan.Seams.Transport(new NetworkTransport(_codec, Send, Plan.Seams.Carry)),

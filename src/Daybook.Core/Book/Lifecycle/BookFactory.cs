@@ -18,7 +18,7 @@ internal static partial class BookFactory
         var book = new Book(engine);
         BookFeatures.Attach(book, engine);
         if (plan.Seams.ObservedAs is { } name)
-            engine.Parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status));
+            engine.Parts.Own(new BookGauges(name, () => book.Partitions, () => book.Projections.Status, engine.Router));
         made(book);
         book.Start(engine.NewStart(BookFeatures.StartChecks(book, engine)));
         BookFeatures.Started(book);

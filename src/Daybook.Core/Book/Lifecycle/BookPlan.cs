@@ -49,6 +49,7 @@ internal sealed record BookPlan
         SnapshotEvery = Options.SnapshotEvery,
         CachedStates = Options.CachedStates,
         RecoveryPointEvery = Options.RecoveryPointEvery,
+        CommandRetention = Options.CommandRetention,
         MaxStreams = Options.MaxStreamsPerTransaction,
         LedgerBytes = Options.LedgerBytes,
         HandlerTimeout = Options.HandlerTimeout,

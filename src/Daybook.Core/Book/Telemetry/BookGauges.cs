@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Daybook.Core.Common;
+using Daybook.Core.Partition;
 using Daybook.Projections;
 
 namespace Daybook;
@@ -15,6 +16,7 @@ internal sealed class BookGauges : IDisposable
 
     private readonly Func<IReadOnlyList<PartitionStatus>> _partitions;
     private readonly Func<IReadOnlyList<ProjectionStatus>> _projections;
+    private readonly PartitionRouter _router;
     private readonly KeyValuePair<string, object?>[] _name;
 
     static BookGauges()
@@ -25,6 +27,11 @@ internal sealed class BookGauges : IDisposable
             Partitions(each => each.StalledFor.TotalSeconds));
         Observe("daybook.transaction.in_doubt", "s", "For how long the oldest prepared transaction has waited for its decision.",
             Partitions(each => each.InDoubtFor.TotalSeconds));
+        Observe("daybook.command.oldest_id", "s", "The age of the oldest command id that a partition remembers.", book =>
+            from owner in book._router.Owners
+            let age = owner.OldestCommand.Age()
+            where age is not null
+            select new Measurement<double>(age.Value.TotalSeconds, [new("daybook.partition", owner.Id.Value), .. book._name]));
         Observe("daybook.projection.lag", null, "How many records a projection or reaction is behind.", Projections(each => each.Lag));
         Observe("daybook.projection.halted", null, "1 for each projection or reaction that is parked or stopped, else 0.",
             Projections(each => each.State is ProjectionState.Parked or ProjectionState.Stopped ? 1 : 0));
@@ -35,8 +42,12 @@ internal sealed class BookGauges : IDisposable
     /// <param name="name">Distinguishes the book from others of the process; empty for the only one.</param>
     /// <param name="partitions">How its partitions are.</param>
     /// <param name="projections">How its projections are.</param>
-    public BookGauges(string name, Func<IReadOnlyList<PartitionStatus>> partitions, Func<IReadOnlyList<ProjectionStatus>> projections)
+    /// <param name="router">Has the owners of its partitions.</param>
+    public BookGauges(
+        string name, Func<IReadOnlyList<PartitionStatus>> partitions, Func<IReadOnlyList<ProjectionStatus>> projections,
+        PartitionRouter router)
     {
+        _router = router;
         (_partitions, _projections, _name) = (partitions, projections, name.Length > 0 ? [new("daybook.book", name)] : []);
         s_books[this] = true;
     }

@@ -1,3 +1,4 @@
+using Daybook.Core.Partition;
 using Daybook.Projections;
 using Daybook.Reactions;
 
@@ -25,6 +26,7 @@ internal sealed class FailedTimers : IReaction
             return;
         }
         var command = ((TimersEnded)context.Event).Failed!;
+        using var cause = CommandCause.Enter(((TimersEnded)context.Event).Timers[0].At); // an attempt may be older than this event
         // Its headers only count the chain, and an operator's retry begins a new one.
         await SendAsync(context.IsResumed ? command with { Headers = null } : command, context.Book, cancellationToken)
             .ConfigureAwait(false);

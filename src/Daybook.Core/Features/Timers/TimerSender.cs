@@ -1,3 +1,4 @@
+using Daybook.Core.Partition;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -58,6 +59,7 @@ internal sealed class TimerSender(TimerSends sends, TimerContext context, Action
     {
         try
         {
+            using var cause = CommandCause.Enter(send.Timer.At);
             var outcome = await FailedTimers.SendAsync(send.Command!, context.Book, stop).ConfigureAwait(false);
             if (outcome is not (null or Outcome.Accepted) && context.Logger.IsEnabled(LogLevel.Information))
                 context.Logger.TimerRejected(send.Type, send.CommandId, FailedTimers.ReasonOf(outcome));

@@ -59,7 +59,22 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
     {
         var (_, problems) = await new LedgerAudit(ledgers, coordinator).ExamineAsync(cancellationToken).ConfigureAwait(false);
         report(problems.Count == 0 ? "Ledgers and manifests belong together." : LedgerAudit.Describe(problems));
-        return problems.Count == 0;
+        return problems.Count == 0 && await HasOutcomesAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>A lost run does not keep the book from opening. Its owner builds it again, unless its records were truncated.</summary>
+    private async ValueTask<bool> HasOutcomesAsync(CancellationToken cancellationToken)
+    {
+        var before = _losses;
+        foreach (var (key, manifest) in await LedgerAudit.ReadManifestsAsync(coordinator, cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var run in manifest.Commands?.Runs.Where(run => run.HasOutcomes) ?? [])
+            {
+                if (await FoundLedger.FindAsync(ledgers, run.Layout.Ledger, cancellationToken).ConfigureAwait(false) is null)
+                    LeaveOut($" in '{key}': the command ids of offsets {run.From} to {run.End}, for ledger {run.Layout.Ledger} is lost.");
+            }
+        }
+        return _losses == before;
     }
 
     /// <summary>The longest chain of ledgers whose offsets follow each other.</summary>
@@ -92,7 +107,26 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
             LeaveOut($" in '{key}': the pending timers in {timers}. The book adopts them from its read models, if those have them.");
         report($"'{key}': {Describe(chain, next ?? start)}.");
         var epoch = own.Select(ledger => ledger.Origin?.Epoch ?? default).Append(now?.Epoch ?? default).Max();
-        return new JournalManifest { Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = intact?.Timers };
+        var commands = await CommandsAsync(own, start, cancellationToken).ConfigureAwait(false);
+        return new JournalManifest
+        {
+            Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = intact?.Timers, Commands = commands,
+        };
+    }
+
+    /// <summary>An index with the runs that stand for truncated records. The next owner indexes the records that are left.</summary>
+    private async ValueTask<CommandIndex?> CommandsAsync(List<FoundLedger> own, JournalOffset start, CancellationToken cancellationToken)
+    {
+        var found = new List<CommandIndex>();
+        foreach (var ledger in own.Where(ledger => ledger is { IsEmpty: false, Origin.Purpose: LedgerPurpose.Commands }))
+        {
+            if (await CommandRunStore.ReadSummaryAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false) is { } summary)
+                found.Add(summary);
+        }
+        var kept = found.Where(summary => summary.Runs[0].HasOutcomes).ToList();
+        return kept.Concat(found).FirstOrDefault() is not { Key: var key } ? null
+            : new CommandIndex(key, start, new JournalOffset(long.MaxValue), [])
+                .Replace([], [.. kept.Where(summary => summary.Key == key).Select(summary => summary.Runs[0])]).Before(start);
     }
 
     private static string Describe(List<JournalLedger> chain, JournalOffset next)

@@ -86,7 +86,8 @@ internal sealed class BookPromotion(StoredBook from, StoredBook to)
             await mirror.CatchUpAsync(isLast: true, cancellationToken).ConfigureAwait(false);
             var journals = await LedgerAudit.ReadManifestsAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
             if (journals.Values.SelectMany(journal => journal.Ledgers).All(ledger => mirror.Has(ledger.Stored))
-                && journals.Values.Select(journal => journal.Timers?.Ledger).OfType<LedgerId>().All(mirror.Has))
+                && journals.Values.Select(journal => journal.Timers?.Ledger).OfType<LedgerId>().All(mirror.Has)
+                && journals.Values.SelectMany(journal => journal.Runs).All(mirror.Has))
                 return journals;
         }
         throw new DaybookException(ErrorCode.Corrupted,

@@ -15,7 +15,7 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
 {
     private const int Attempts = 10;
 
-    /// <summary>Retries if a ledger is truncated or a recovery point is replaced meanwhile.</summary>
+    /// <summary>Retries if a ledger is truncated or a recovery point or run is replaced meanwhile.</summary>
     public async ValueTask<BookImage> RunAsync(CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
@@ -23,7 +23,10 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
             try
             {
                 foreach (var end in await ends.MeasureAsync(cancellationToken).ConfigureAwait(false)) // before the cut: it takes long
+                {
                     await ForClosedAsync(end.Manifest, copy, cancellationToken).ConfigureAwait(false);
+                    await ForRunsAsync(end.Manifest, copy, cancellationToken).ConfigureAwait(false);
+                }
                 return await CutAsync(cancellationToken).ConfigureAwait(false);
             }
             catch (DaybookException e) when (e.Code is ErrorCode.NoSuchLedger or ErrorCode.Truncated && attempt < Attempts)
@@ -65,6 +68,11 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
         var records = new Dictionary<string, JsonElement>();
         foreach (var (ledger, _) in before.Select(end => end.Manifest.RecoveryPoint).OfType<RecoveryPoint>())
             await AddAsync(ledger, await ends.OfAsync(ledger, null, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
+        for (var i = 0; i < before.Length; i++)
+        {
+            var manifest = await ForRunsAsync(before[i].Manifest, AddAsync, cancellationToken).ConfigureAwait(false);
+            before[i] = before[i] with { Manifest = manifest };
+        }
         await CarryAsync(CopyKind.BeforeCut).ConfigureAwait(false);
         var (moment, cut) = await BookCut.TakeAsync(ends, before, cancellationToken).ConfigureAwait(false);
         await CarryAsync(CopyKind.AfterCut).ConfigureAwait(false);
@@ -103,6 +111,28 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
                 && await book.Progress.ReadAsync(reaction, partition, cancellationToken).ConfigureAwait(false) is { } state)
                 records[key] = JsonElement.Parse(state.Before(DateTimeOffset.MinValue).ToBytes());
         }
+    }
+
+    /// <summary>Visits the runs of the command index. A busy partition merges its newest runs faster than a retry could catch them, so the
+    /// index ends before a run that is gone, and the first owner of a restored book indexes the rest again.</summary>
+    /// <returns>The manifest with the runs that were visited.</returns>
+    private async ValueTask<JournalManifest> ForRunsAsync<T>(
+        JournalManifest journal, Func<LedgerId, LedgerEnd, ValueTask<T>> visit, CancellationToken cancellationToken)
+    {
+        foreach (var run in journal.Commands?.Runs ?? [])
+        {
+            try
+            {
+                await visit(run.Layout.Ledger, await ends.OfAsync(run.Layout.Ledger, null, cancellationToken).ConfigureAwait(false))
+                    .ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger && run.End > journal.Start
+                && !journal.Commands!.Runs.Any(other => other.HasOutcomes && other.End > run.From))
+            {
+                return journal with { Commands = journal.Commands.Before(run.From) };
+            }
+        }
+        return journal;
     }
 
     /// <summary>Visits every ledger of a journal except the last, which may still be written.</summary>

@@ -15,7 +15,7 @@ internal sealed record BookCut(
 
     /// <summary>Cuts a book that may be running, so that everything that is durable at the call is included.</summary>
     /// <param name="ends">Measures the journals.</param>
-    /// <param name="before">An earlier measurement. The cut uses its recovery points, since all that they show was durable by then.</param>
+    /// <param name="before">An earlier measurement. The cut uses its recovery points and runs, which show only what was durable.</param>
     /// <param name="cancellationToken">Stops it.</param>
     /// <returns>The cut, and the moment at which the book had that state.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: events were deleted meanwhile; retry.</exception>
@@ -27,11 +27,12 @@ internal sealed record BookCut(
         foreach (var (i, reader) in readers.Index().Where(each => each.Item.Manifest.Ledgers.Count > 0))
         {
             var (manifest, last) = await JournalCut.EndAsync(reader, offsets[i], cancellationToken).ConfigureAwait(false);
-            var point = before[i].Manifest.RecoveryPoint;
-            if (manifest.Start > (point?.Offset ?? default))
+            var (point, commands) = (before[i].Manifest.RecoveryPoint, before[i].Manifest.Commands?.Before(offsets[i]));
+            var lacksOutcomes = manifest.Start > before[i].Manifest.Start && manifest.Commands is not null;
+            if (manifest.Start > (point?.Offset ?? default) || lacksOutcomes)
                 throw new DaybookException(ErrorCode.Truncated,
                     $"The journal of partition {i} was truncated again and again while it was backed up. Try again later.");
-            journals[new PartitionId(i)] = manifest with { RecoveryPoint = point, Truncated = null };
+            journals[new PartitionId(i)] = manifest with { RecoveryPoint = point, Commands = commands, Truncated = null };
             cuts[manifest.Ledgers[^1].Stored] = last;
         }
         return (moment, new BookCut(Array.ConvertAll(offsets, offset => offset.Value), journals, cuts));

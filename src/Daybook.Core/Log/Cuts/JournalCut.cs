@@ -18,7 +18,7 @@ internal static class JournalCut
     public static async ValueTask<(JournalManifest Manifest, LedgerEnd Last)> EndAsync(JournalReader journal, JournalOffset end,
         CancellationToken cancellationToken)
     {
-        var (manifest, last) = (journal.Manifest, new LedgerEnd(0, default));
+        var (manifest, last) = (journal.Manifest with { Commands = journal.Manifest.Commands?.Before(end) }, new LedgerEnd(0, default));
         var kept = manifest.Ledgers.TakeWhile(link => link.First < end).ToList();
         if (kept.Count == 0)
             return (manifest with { Ledgers = [manifest.Ledgers[0]] }, last);

@@ -113,6 +113,13 @@ internal sealed class Journal(
         }
     }
 
+    /// <summary>Writes the runs of the command index.</summary>
+    public CommandRunStore NewRunStore() => new(ledgers, identity.Origin(LedgerPurpose.Commands, Epoch), scheduler);
+
+    /// <summary>Changes the command index in the manifest.</summary>
+    public ValueTask ChangeCommandsAsync(Func<CommandIndex?, CommandIndex> change, CancellationToken cancellationToken) =>
+        ChangeAsync((r, _) => new(r with { Commands = change(r.Commands) }), cancellationToken);
+
     /// <summary>Deletes a ledger beside the chain.</summary>
     public ValueTask DeleteSideLedgerAsync(LedgerId ledger, CancellationToken cancellationToken) =>
         ledgers.DeleteAsync(ledger, cancellationToken);
@@ -180,6 +187,7 @@ internal sealed class Journal(
 
     private async ValueTask<bool> IsNamedAsync(LedgerId ledger, LedgerOrigin origin, CancellationToken cancellationToken) =>
         Manifest.RecoveryPoint?.Ledger == ledger || Manifest.Timers?.Ledger == ledger || Manifest.Truncated?.Contains(ledger) == true
+        || Manifest.Runs.Contains(ledger)
         || (await Reader.FindLinkAsync(origin.Rewrites ?? ledger, cancellationToken).ConfigureAwait(false))?.Stored == ledger;
 
     private async ValueTask ChangeAsync(

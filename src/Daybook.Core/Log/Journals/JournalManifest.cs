@@ -16,8 +16,10 @@ internal sealed record JournalManifest
 
     private const int PagedFormat = 4;
 
-    /// <summary>The newest that can be read: with a ledger of pending timers.</summary>
-    private const int NewestFormat = 5;
+    private const int TimersFormat = 5;
+
+    /// <summary>The newest that can be read: runs of command ids.</summary>
+    private const int NewestFormat = 6;
 
     /// <summary>The earliest format that has all that the manifest uses.</summary>
     public int Format { get; init; } = 1;
@@ -58,6 +60,10 @@ internal sealed record JournalManifest
     /// <summary>Whether the pending timers can be recovered from the book alone.</summary>
     internal bool HasAllTimers => Start.Value == 0 || Timers is { IsPartial: false };
 
+    /// <summary>The commands that have left the window; null until it was full for the first time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CommandIndex? Commands { get; init; }
+
     /// <summary>Ledgers that were truncated and whose deletion may not be done; null when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LedgerId>? Truncated { get; init; }
@@ -72,9 +78,12 @@ internal sealed record JournalManifest
 
     /// <summary>Every ledger that must exist, or may, in any role.</summary>
     internal IEnumerable<LedgerId> Named =>
-        [.. Ledgers.Select(ledger => ledger.Stored), .. Truncated ?? [],
+        [.. Ledgers.Select(ledger => ledger.Stored), .. Truncated ?? [], .. Runs,
             .. RecoveryPoint is { } point ? [point.Ledger] : (ReadOnlySpan<LedgerId>)[],
             .. Timers?.Ledger is { } timers ? [timers] : (ReadOnlySpan<LedgerId>)[]];
+
+    /// <summary>The ledgers of the command index.</summary>
+    internal IEnumerable<LedgerId> Runs => Commands?.Ledgers ?? [];
 
     /// <summary>A ledger of the chain; null for one that was truncated or never was in it.</summary>
     public JournalLedger? Find(LedgerId ledger) => Ledgers.IndexOf(ledger) is var at and >= 0 ? Ledgers[at] : null;
@@ -84,7 +93,8 @@ internal sealed record JournalManifest
         && Ledgers.All(ledger => earlier.Find(ledger.Id) is not { } before || before.Stored == ledger.Stored);
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(
-        Timers?.Ledger is not null ? this with { Format = NewestFormat }
+        Commands is { Runs.Count: > 0 } ? this with { Format = NewestFormat }
+        : Timers?.Ledger is not null ? this with { Format = TimersFormat }
         : Earlier is not null ? this with { Format = PagedFormat }
         : IsSealed ? this with { Format = SealedFormat }
         : Ledgers.Any(ledger => ledger.Rewritten is not null) ? this with { Format = RewrittenFormat }
@@ -108,6 +118,8 @@ internal sealed record JournalManifest
             throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' names no ledgers.");
         if (!ChainPart.AreValid(manifest.Earlier ?? []))
             throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' has a damaged reference to older ledgers.");
+        if (manifest.Commands is { IsValid: false })
+            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' has a damaged list of command runs.");
         return manifest;
     }
 }
@@ -138,6 +150,7 @@ internal sealed record RecoveryPoint(LedgerId Ledger, JournalOffset Offset);
     Converters = [typeof(EpochConverter), typeof(LedgerIdConverter), typeof(JournalOffsetConverter)])]
 [JsonSerializable(typeof(JournalManifest))]
 [JsonSerializable(typeof(ChainPage))]
+[JsonSerializable(typeof(CommandIndex))]
 [JsonSerializable(typeof(LedgerOrigin))]
 internal sealed partial class JournalManifestJson : JsonSerializerContext;
 

@@ -18,6 +18,9 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
 
     private JournalManifest _manifest = manifest;
 
+    /// <summary>Where its ledgers are, and those beside the chain.</summary>
+    public ILedgerStore Store => store;
+
     /// <summary>What is being appended here; empty where the journal is only read.</summary>
     public FreshEntries Fresh { get; } = new();
 

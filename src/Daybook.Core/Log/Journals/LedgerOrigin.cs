@@ -20,6 +20,9 @@ internal enum LedgerPurpose
 
     /// <summary>The events of pending timers that truncation carried, beside the chain.</summary>
     Timers,
+
+    /// <summary>A run of the command index. It counts only once the manifest names it.</summary>
+    Commands,
 }
 
 /// <summary>

@@ -28,7 +28,8 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
     public static CommandHeader Read(ref RecordDecoder decoder)
     {
         var command = RecordedCommand.Read(ref decoder);
-        return Of(command.Metadata(), command.Fingerprint);
+        var header = Of(command.Metadata(), command.Fingerprint);
+        return command.CausedAt is var cause and not 0 ? header with { Options = header.Options with { CausedAt = cause } } : header;
     }
 
     public void Write(RecordEncoder encoder)
@@ -40,7 +41,7 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
             | (Options.Tenant is null ? HeaderFields.None : HeaderFields.Tenant)
             | (Options.TraceParent is null ? HeaderFields.None : HeaderFields.Trace)
             | (Fingerprint == 0 ? HeaderFields.None : HeaderFields.Fingerprint)
-            | (Options.Headers is null ? HeaderFields.None : HeaderFields.Custom)
+            | (CustomHeaders.AreIn(Options) ? HeaderFields.Custom : HeaderFields.None)
             | (Result is null ? HeaderFields.None : HeaderFields.Attributes);
         encoder.WriteByte((byte)fields);
         if (Fingerprint != 0)
@@ -51,8 +52,8 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
         WriteOptional(encoder, Options.CorrelationId);
         WriteOptional(encoder, Options.Tenant);
         WriteOptional(encoder, Options.TraceParent);
-        if (Options.Headers is not null)
-            CustomHeaders.Write(encoder, Options.Headers);
+        if (CustomHeaders.AreIn(Options))
+            CustomHeaders.Write(encoder, Options);
         if (Result is EventData result)
             CommandAttributes.Write(encoder, result);
     }

@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
 using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
@@ -5,11 +8,24 @@ namespace Daybook.Core.Log;
 /// <summary>Headers that the application gave a command, by name. Format 3.</summary>
 internal static class CustomHeaders
 {
-    public static void Write(RecordEncoder encoder, IReadOnlyDictionary<string, string> headers)
+    /// <summary>Counts the commands that reactions send in a row. In records of earlier releases it is their only mark.</summary>
+    public const string Chain = "daybook.chain";
+
+    /// <summary>Holds <see cref="CommandOptions.CausedAt"/>. Earlier releases pass it on like any header; this one hides it.</summary>
+    private const string Cause = "daybook.cause";
+
+    public static bool AreIn(CommandOptions options) => options.Headers is not null || options.CausedAt != 0;
+
+    public static void Write(RecordEncoder encoder, CommandOptions options)
     {
         encoder.Require(format: 3);
         var place = encoder.BeginLength();
-        foreach (var (name, value) in headers)
+        if (options.CausedAt != 0)
+        {
+            encoder.WriteText(Cause);
+            encoder.WriteText(options.CausedAt.ToString(CultureInfo.InvariantCulture));
+        }
+        foreach (var (name, value) in options.Headers ?? ImmutableDictionary<string, string>.Empty)
         {
             encoder.WriteText(name);
             encoder.WriteText(value);
@@ -17,11 +33,27 @@ internal static class CustomHeaders
         encoder.EndLength(place);
     }
 
-    public static Dictionary<string, string> Read(ReadOnlySpan<byte> block)
+    /// <returns>Null if the command had none of its own.</returns>
+    public static Dictionary<string, string>? Read(ReadOnlySpan<byte> block)
     {
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var decoder = new RecordDecoder(block); !decoder.AtEnd;)
             headers[decoder.ReadText()] = decoder.ReadText();
-        return headers;
+        return headers.Remove(Cause) && headers.Count == 0 ? null : headers;
+    }
+
+    /// <summary>The <see cref="CommandOptions.CausedAt"/> among stored headers.</summary>
+    public static long CausedAt(ReadOnlySpan<byte> block)
+    {
+        for (var decoder = new RecordDecoder(block); !decoder.AtEnd;)
+        {
+            var name = decoder.ReadBytes();
+            var value = decoder.ReadBytes();
+            if (Ascii.Equals(name, Cause) && long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var time))
+                return time;
+            if (Ascii.Equals(name, Chain))
+                return CommandIndex.AnyAge;
+        }
+        return 0;
     }
 }

@@ -45,4 +45,13 @@ internal enum RecordKind : byte
 
     /// <summary>In a recovery point: nothing follows; a recovery point without it is not used.</summary>
     RecoveryEnd = 20,
+
+    /// <summary>In a run: items, sorted by hash.</summary>
+    RunItems = 32,
+
+    /// <summary>In a run: a part of its filter.</summary>
+    RunFilter = 33,
+
+    /// <summary>In a run: its description, after which nothing follows.</summary>
+    RunSummary = 34,
 }

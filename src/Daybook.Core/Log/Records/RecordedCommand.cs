@@ -30,6 +30,9 @@ internal readonly ref struct RecordedCommand
     /// <summary>Distinguishes the command from another under its id; 0 when the record has none.</summary>
     public ulong Fingerprint => Has(HeaderFields.Fingerprint) ? BinaryPrimitives.ReadUInt64LittleEndian(_bytes[FingerprintAt..]) : 0;
 
+    /// <inheritdoc cref="CommandOptions.CausedAt"/>
+    public long CausedAt => Has(HeaderFields.Custom) ? CustomHeaders.CausedAt(BlockAfter(HeaderFields.Texts)) : 0;
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static RecordedCommand Read(scoped ref RecordDecoder decoder)
     {
@@ -62,14 +65,14 @@ internal readonly ref struct RecordedCommand
     }
 
     /// <summary>What the handler returned beside its events; null for nothing.</summary>
-    public EventData? Result()
+    public EventData? Result() => Has(HeaderFields.Attributes) ? CommandAttributes.Result(BlockAfter(~HeaderFields.Attributes)) : null;
+
+    private ReadOnlySpan<byte> BlockAfter(HeaderFields earlier)
     {
-        if (!Has(HeaderFields.Attributes))
-            return null;
         var decoder = new RecordDecoder(_bytes);
         decoder.Skip(Has(HeaderFields.Fingerprint) ? FingerprintAt + sizeof(ulong) : FingerprintAt);
-        SkipFields(ref decoder, (HeaderFields)_bytes[FieldsAt] & ~HeaderFields.Attributes); // the attributes come last
-        return CommandAttributes.Result(decoder.ReadBlock());
+        SkipFields(ref decoder, (HeaderFields)_bytes[FieldsAt] & earlier);
+        return decoder.ReadBlock();
     }
 
     private static void SkipFields(ref RecordDecoder decoder, HeaderFields fields)

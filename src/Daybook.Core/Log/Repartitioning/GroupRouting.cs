@@ -75,7 +75,8 @@ internal sealed class GroupRouting(TargetJournal[] journals)
     {
         var snapshot = record.Read().Snapshot;
         var head = Fill(snapshot.Stream, snapshot.Version);
-        (head.Snapshot, head.SnapshotVersion) = (journals[_map.Of(snapshot.Stream).Value].Copy(record, format), snapshot.Version);
+        var at = journals[_map.Of(snapshot.Stream).Value].Copy(record.Kind, record.Body, format);
+        (head.Snapshot, head.SnapshotVersion) = (at, snapshot.Version);
     }
 
     /// <summary>Pads a truncated stream up to a version, with events that count as expired.</summary>

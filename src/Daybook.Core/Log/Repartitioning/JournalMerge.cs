@@ -36,6 +36,22 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
         }
     }
 
+    /// <summary>Places the remembered commands whose records were truncated. They come before all records.</summary>
+    public async ValueTask PlaceKeptAsync(CancellationToken cancellationToken)
+    {
+        foreach (var source in from)
+        {
+            await source.ReadKeptAsync(
+                async kept =>
+                {
+                    _placement.Place(source, kept.Span);
+                    foreach (var journal in to)
+                        await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
+                },
+                cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Places all records before some offsets.</summary>
     /// <param name="ends">The offset after the last record of each journal.</param>
     /// <param name="placed">Receives the total number of placed records from time to time.</param>

@@ -54,6 +54,15 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         }
     }
 
+    /// <summary>Places a command of which only the <see cref="KeptOutcome"/> is left, as a record without events.</summary>
+    public void Place(SourceJournal from, ReadOnlySpan<byte> kept)
+    {
+        if (KeptOutcome.Read(kept) is { IsAccepted: true } record)
+            Accept(from, record, KeptOutcome.FormatOf(kept), isRemembered: true);
+        else
+            Remember(from, KeptOutcome.KindOf(kept), KeptOutcome.BodyOf(kept), KeptOutcome.FormatOf(kept));
+    }
+
     /// <summary>Gives streams whose first events were truncated the versions that they had.
     /// Call it when all that was kept by then has been placed.</summary>
     public void Complete(SourceJournal from, PartitionState truncated)
@@ -87,9 +96,9 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         if (from.MayLackTimers && TimerHistory.EventsIn(record, default) is not null)
             throw NotAdopted(from.Partition);
         if (record.IsAccepted)
-            Accept(from, record, format);
-        else if (record.HasOutcome && from.IsRemembered)
-            Remember(from, cursor, format);
+            Accept(from, record, format, from.Remembers(record.Command));
+        else if (record.HasOutcome && from.Remembers(record.Command))
+            Remember(from, cursor.Kind, cursor.Body, format);
         else if (record.IsSnapshot)
             _routing.Keep(cursor, format);
         switch (record.Step)
@@ -113,7 +122,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     }
 
     /// <summary>Places an accepted command, and its events in one old partition.</summary>
-    private void Accept(SourceJournal from, in JournalRecord events, byte format)
+    private void Accept(SourceJournal from, in JournalRecord events, byte format, bool isRemembered)
     {
         var transaction = events.Step == TransactionStep.None ? new TransactionId(from.Partition, epoch, ++_number) : events.Transaction;
         var participants = events.Participants.Count == 0 ? [] : events.Participants.ToArray();
@@ -124,7 +133,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         }
         _routing.Route(events.Groups);
         var isFirstKnown = _routing.Partitions.Count == 1 && CommandFingerprint.IsOf(CommandFingerprint.Append, events.Command.Fingerprint);
-        IReadOnlyList<PartitionId> holders = from.IsRemembered && !isFirstKnown ? _heirs[from.Partition.Value] : _routing.Partitions;
+        IReadOnlyList<PartitionId> holders = isRemembered && !isFirstKnown ? _heirs[from.Partition.Value] : _routing.Partitions;
         IReadOnlyList<PartitionId> others = participants.Length == 0
             ? _routing.Partitions
             : [.. participants.SelectMany(participant => _heirs[participant.Value]).Union(_routing.Partitions)];
@@ -139,7 +148,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
             _routing.Write(events.Groups, partition);
             journal.Complete();
             _routing.Advance(partition, at);
-            journal.State.Commands.Add(events.Command.Id, at);
+            journal.Remember(events.Command, at, isIndexed: isRemembered);
             if (!isWhole)
                 journal.Forget(transaction);
         }
@@ -162,7 +171,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
             journal.WriteGroup(head, group.Count, group.Events, group.HasExpired);
             journal.Complete();
             head.Advance(head.Version + group.Count, at);
-            journal.State.Commands.Add(events.Command.Id, at);
+            journal.Remember(events.Command, at, isIndexed: from.Remembers(events.Command));
         }
     }
 
@@ -188,11 +197,12 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     }
 
     /// <summary>Copies a conflict to the partition of its stream. A rejection names no stream, so every heir gets it.</summary>
-    private void Remember(SourceJournal from, RecordCursor record, byte format)
+    private void Remember(SourceJournal from, RecordKind kind, ReadOnlySpan<byte> body, byte format)
     {
-        var outcome = record.Read().Outcome(default);
+        var record = new JournalRecord(kind, body);
+        var outcome = record.Outcome(default);
         foreach (var partition in outcome is Outcome.Conflict conflict ? [_map.Of(conflict.Stream)] : _heirs[from.Partition.Value])
-            journals[partition.Value].State.Commands.Add(outcome.CommandId, journals[partition.Value].Copy(record, format));
+            journals[partition.Value].Remember(record.Command, journals[partition.Value].Copy(kind, body, format), isIndexed: true);
     }
 
     private static DaybookException NotAdopted(PartitionId partition) => Refused(partition,

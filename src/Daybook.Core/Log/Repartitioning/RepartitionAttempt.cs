@@ -31,7 +31,7 @@ internal sealed class RepartitionAttempt(
         var naming = await from.ReadNamingAsync(cancellationToken).ConfigureAwait(false);
         var targets = Enumerable.Range(0, options.Partitions)
             .Select(i => new JournalIdentity(_id, options.Partitions, new PartitionId(i)) { PreviewNames = naming.HasPreviewNames })
-            .Select(identity => new TargetJournal(to.Ledgers, identity, epoch, options))
+            .Select(identity => new TargetJournal(to.Ledgers, identity, epoch, options, scheduler))
             .ToArray();
         var merge = new JournalMerge(_sources, targets, epoch);
         await using var closing = merge.ConfigureAwait(false);
@@ -69,6 +69,7 @@ internal sealed class RepartitionAttempt(
     private async ValueTask CopyWhileRunningAsync(JournalMerge merge, TargetJournal[] targets, CancellationToken cancellationToken)
     {
         await EachAsync(targets, target => target.BeginLedgerAsync(cancellationToken)).ConfigureAwait(false);
+        await merge.PlaceKeptAsync(cancellationToken).ConfigureAwait(false);
         await merge.PlaceTimersAsync(cancellationToken).ConfigureAwait(false);
         await FollowAsync(merge, cancellationToken).ConfigureAwait(false);
         await merge.CompleteAsync(cancellationToken).ConfigureAwait(false);

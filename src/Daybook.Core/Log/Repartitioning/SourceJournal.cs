@@ -29,9 +29,6 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     /// <summary>When its first command was decided, as far as that can be seen.</summary>
     public DateTimeOffset Time { get; private set; }
 
-    /// <summary>Whether the owner remembers the commands of the entry, so that a retry gets the first outcome.</summary>
-    public bool IsRemembered => Entry.Frame.Next > _remembered;
-
     /// <summary>Whether its first records were deleted.</summary>
     public bool IsTruncated => _reader?.Manifest.Start.Value > 0;
 
@@ -40,6 +37,33 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
 
     /// <summary>The epoch of its owner.</summary>
     public Epoch Epoch => _reader?.Manifest.Epoch ?? default;
+
+    /// <summary>Whether the owner remembers a command of the entry, so that a retry gets the first outcome.</summary>
+    public bool Remembers(RecordedCommand command) => Entry.Frame.Next > _remembered || command.CausedAt != 0;
+
+    /// <summary>The <see cref="KeptOutcome"/> of each remembered command that was truncated. Call it before the first entry.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: a run was replaced meanwhile.</exception>
+    public async ValueTask ReadKeptAsync(Func<ReadOnlyMemory<byte>, ValueTask> place, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (var run in _reader?.Manifest.Commands?.Before(Next).Runs.Where(run => run.HasOutcomes) ?? [])
+            {
+                await foreach (var each in new RunReader(ledgers, run.Layout).ReadAllAsync(cancellationToken).ConfigureAwait(false))
+                {
+                    for (var block = each; block.TryRead(out var item);)
+                    {
+                        if (run.Includes(item.Offset))
+                            await place(item.Value).ConfigureAwait(false);
+                    }
+                }
+            }
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
+        {
+            throw new DaybookException(ErrorCode.Truncated, $"A run of the command index of '{_key}' is gone: {e.Message}", e);
+        }
+    }
 
     /// <summary>Reads the manifest again, since the chain may have grown.</summary>
     public async ValueTask RefreshAsync(CancellationToken cancellationToken)
@@ -54,12 +78,14 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
         _reader.Manifest = manifest;
     }
 
-    /// <summary>Finds out which commands the owner remembers: about the last ones, as many as its window takes.</summary>
+    /// <summary>Finds out which commands the owner remembers: about the last ones, as many as its window takes, and those
+    /// from its oldest run on that has not expired.</summary>
     public async ValueTask RememberAsync(int window, CancellationToken cancellationToken)
     {
         if (_reader is null)
             return;
-        var count = 0;
+        var (count, index) = (0, _reader.Manifest.Commands);
+        window += index is null ? CommandIndex.MaxLag : 0; // its first run may be missing yet
         for (var i = _reader.Manifest.Ledgers.Count - 1; i >= 0 && count < window; i--)
         {
             _remembered = _reader.Manifest.Ledgers[i].First;
@@ -67,6 +93,8 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
             await foreach (var entry in _reader.ReadAsync(_remembered, end, cancellationToken).ConfigureAwait(false))
                 count += CommandsIn(entry);
         }
+        if (index is not null && (index.Runs.FirstOrDefault(run => !run.IsExpired)?.From ?? index.End) is var first && first < _remembered)
+            _remembered = first;
     }
 
     /// <summary>What the newest recovery point shows of a journal whose first records were truncated:

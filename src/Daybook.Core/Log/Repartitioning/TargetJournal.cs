@@ -1,5 +1,6 @@
 using Daybook.Core.Common;
 using Daybook.Ledgers;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
@@ -11,7 +12,9 @@ namespace Daybook.Core.Log;
 /// <param name="identity">Which journal of which book.</param>
 /// <param name="epoch">The epoch of its entries.</param>
 /// <param name="options">The options of the new book.</param>
-internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identity, Epoch epoch, DaybookOptions options)
+/// <param name="scheduler">Makes the key of its command index, and runs what waits.</param>
+internal sealed class TargetJournal(
+    ILedgerStore ledgers, JournalIdentity identity, Epoch epoch, DaybookOptions options, Scheduler scheduler)
     : IAsyncDisposable
 {
     private const int EntryBytes = 128 * 1024;
@@ -20,6 +23,7 @@ internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identi
     private readonly List<JournalLedger> _ledgers = [];
     private readonly Queue<Page> _full = [];
     private readonly Queue<Task> _writing = [];
+    private readonly TargetRuns _index = new(ledgers, identity.Origin(LedgerPurpose.Commands, epoch), scheduler);
     private RecoveryPoint? _recoveryPoint;
     private ILedgerWriter? _writer;
     private Page _open = null!;
@@ -31,8 +35,10 @@ internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identi
     public PartitionState State { get; } = PartitionState.ToFill(options.CommandWindow);
 
     /// <summary>Names its ledgers.</summary>
-    public JournalManifest Manifest =>
-        new() { Epoch = epoch, Ledgers = [.. _ledgers], States = HasGaps ? Next : default, RecoveryPoint = _recoveryPoint };
+    public JournalManifest Manifest => new()
+    {
+        Epoch = epoch, Ledgers = [.. _ledgers], States = HasGaps ? Next : default, RecoveryPoint = _recoveryPoint, Commands = _index.Index,
+    };
 
     /// <summary>The offset of the next record.</summary>
     public JournalOffset Next => _open.Entry.Next;
@@ -67,12 +73,23 @@ internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identi
     public void Complete() => _open.Entry.Complete();
 
     /// <summary>Copies a record that points to no other.</summary>
-    public Location Copy(RecordCursor record, byte format)
+    public Location Copy(RecordKind kind, ReadOnlySpan<byte> body, byte format)
     {
-        var (at, encoder) = Begin(record.Kind, format);
-        encoder.WriteRaw(record.Body);
+        var (at, encoder) = Begin(kind, format);
+        encoder.WriteRaw(body);
         Complete();
         return at;
+    }
+
+    /// <summary>Notes the command of the record that was completed last.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="at">The record.</param>
+    /// <param name="isIndexed">Whether it is remembered after it has left the window.</param>
+    public void Remember(RecordedCommand command, Location at, bool isIndexed)
+    {
+        State.Commands.Add(command.Id, at);
+        if (isIndexed)
+            _index.Add(command, Next.Plus(-1));
     }
 
     /// <summary>Writes a group of events into the record that was begun, as the next of its stream.</summary>
@@ -116,6 +133,8 @@ internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identi
             if (_writing.Count > 8)
                 await _writing.Dequeue().WaitAsync(cancellationToken).ConfigureAwait(false);
         }
+        if (_index.IsFull)
+            await IndexAsync(cancellationToken).ConfigureAwait(false);
         if (_bytes < options.LedgerBytes)
             return;
         await FlushAsync(cancellationToken).ConfigureAwait(false);
@@ -126,6 +145,7 @@ internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identi
     public async ValueTask TakeRecoveryPointAsync(CancellationToken cancellationToken)
     {
         await FlushAsync(cancellationToken).ConfigureAwait(false);
+        await IndexAsync(cancellationToken).ConfigureAwait(false);
         var writer = await ledgers.CreateAsync(identity.Origin(LedgerPurpose.RecoveryPoint, epoch).ToBytes(),
             cancellationToken).ConfigureAwait(false);
         await using var closing = writer.ConfigureAwait(false);
@@ -138,12 +158,14 @@ internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identi
     public async ValueTask EndAsync(CancellationToken cancellationToken)
     {
         await FlushAsync(cancellationToken).ConfigureAwait(false);
+        await IndexAsync(cancellationToken).ConfigureAwait(false);
         await CloseAsync(_writer!, cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _index.Dispose();
         foreach (var page in _full.Append(_open))
             page?.Entry.Dispose();
         if (_writer is not null)
@@ -155,6 +177,10 @@ internal sealed class TargetJournal(ILedgerStore ledgers, JournalIdentity identi
         await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
         await writer.DisposeAsync().ConfigureAwait(false);
     }
+
+    /// <summary>A journal whose window has all its commands needs no run.</summary>
+    private ValueTask IndexAsync(CancellationToken cancellationToken) =>
+        State.Commands.Added >= State.Commands.Capacity ? _index.WriteAsync(Next, cancellationToken) : default;
 
     private async ValueTask FlushAsync(CancellationToken cancellationToken)
     {

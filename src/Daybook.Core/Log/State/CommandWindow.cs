@@ -4,25 +4,36 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// The last commands of a partition and where their records stand, in the order of the records: what makes a retry find its first outcome
-/// (invariant J5). Bounded by count, so the same journal always gives the same window, after a restart too. Looked into for every command,
-/// so it is a ring beside an index of one word a command. The ring is made of chunks, which are there as soon as they are needed:
-/// it grows without being copied.
+/// The last commands of a partition and where their records are, in the order of the records: the newest level of what makes a retry find
+/// its first outcome (invariant J5). A replay keeps a fixed number of them. An owner keeps more until the <see cref="CommandIndex"/> has
+/// them. Every command is looked up here, so it is a ring of chunks next to a hash table with one word per command.
 /// </summary>
 internal sealed class CommandWindow(int capacity)
 {
     private const int ChunkPlaces = 128;
-    private const int InitialPlaces = 16;
-    private readonly List<KeyValuePair<Guid, Location>[]> _ring = [];
-    private PlaceIndex _index = new(InitialPlaces);
-    private int _indexed = InitialPlaces;
-    private int _oldest;
+
+    /// <summary>The place of a command is the low bits of its number.</summary>
+    private const int PlaceMask = (1 << 30) - 1;
+
+    private KeyValuePair<Guid, Location>[]?[] _ring = new KeyValuePair<Guid, Location>[]?[1];
+    private KeyValuePair<Guid, Location>[]? _spare;
+    private PlaceIndex _index = new(16);
+    private long _released = long.MaxValue;
     private bool _isFilling;
 
-    public int Count { get; private set; }
+    /// <summary>How many commands it keeps at least.</summary>
+    public int Capacity => capacity;
+
+    public int Count => (int)(Added - Oldest);
+
+    /// <summary>The number of the oldest command that is still here.</summary>
+    public long Oldest { get; private set; }
 
     /// <summary>How many commands were ever added: the number that the next one will have.</summary>
     public long Added { get; private set; }
+
+    /// <summary>How many commands were not released yet; negative unless it holds them.</summary>
+    public long Held => Added - _released;
 
     public Location? Find(CommandId id)
     {
@@ -35,21 +46,34 @@ internal sealed class CommandWindow(int capacity)
         return null;
     }
 
+    /// <summary>The record of the command with a number, which must still be here.</summary>
+    public Location LocationOf(long number) => At(number).Value;
+
     /// <summary>A command will be looked up soon (<see cref="PlaceIndex.Prefetch"/>).</summary>
     public void Prefetch(CommandId id) => _index.Prefetch(PlaceIndex.Hash(id.Value));
 
     /// <summary>Adds a command that <see cref="Find"/> does not find.</summary>
     public void Add(CommandId id, Location location)
     {
-        Added++;
-        if (Count == capacity)
+        if (Count >= capacity && Oldest < _released)
             DropOldest();
-        var place = Wrapped(_oldest + Count++);
-        if (place / ChunkPlaces == _ring.Count)
-            _ring.Add(new KeyValuePair<Guid, Location>[ChunkPlaces]);
-        At(place) = new(id.Value, location);
+        if (Added % ChunkPlaces == 0)
+            AddChunk();
+        At(Added) = new(id.Value, location);
         if (!_isFilling)
-            Index(id, place);
+            Index(Added);
+        Added++;
+    }
+
+    /// <summary>The commands from a number on leave only after <see cref="Release"/>.</summary>
+    public void Hold(long from) => _released = from;
+
+    /// <summary>Lets the commands before a number leave, as far as they exceed the capacity.</summary>
+    public void Release(long before)
+    {
+        _released = Math.Max(_released, before);
+        while (Count > capacity && Oldest < _released)
+            DropOldest();
     }
 
     /// <summary>Commands will be added in bulk, each once, and looked up only after <see cref="EndFilling"/>:
@@ -57,55 +81,57 @@ internal sealed class CommandWindow(int capacity)
     public void BeginFilling() => _isFilling = true;
 
     /// <summary>Makes what was added in bulk findable.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void EndFilling()
     {
-        _isFilling = false;
-        Reindex();
+        (_isFilling, _index) = (false, new PlaceIndex(Math.Max(16, Count)));
+        for (var number = Oldest; number < Added; number++)
+            _index.Add(PlaceIndex.Hash(At(number).Key), (int)(number & PlaceMask));
     }
 
     /// <summary>Oldest first.</summary>
-    public IEnumerable<KeyValuePair<Guid, Location>> InOrder() => InOrder(Added - Count, Added);
+    public IEnumerable<KeyValuePair<Guid, Location>> InOrder() => InOrder(Oldest, Added);
 
     /// <summary>The commands of some numbers, as far as they are still here, oldest first.</summary>
     public IEnumerable<KeyValuePair<Guid, Location>> InOrder(long from, long before)
     {
-        var oldest = Added - Count;
-        for (var number = Math.Max(from, oldest); number < before; number++)
-            yield return At(Wrapped(_oldest + (int)(number - oldest)));
+        for (var number = Math.Max(from, Oldest); number < before; number++)
+            yield return At(number);
     }
 
-    private ref KeyValuePair<Guid, Location> At(int place) => ref _ring[(int)((uint)place / ChunkPlaces)][(uint)place % ChunkPlaces];
+    private static int ChunkOf(long number, int chunks) => (int)((ulong)number / ChunkPlaces) & (chunks - 1);
 
-    private void Index(CommandId id, int place)
+    private ref KeyValuePair<Guid, Location> At(long number) => ref _ring[ChunkOf(number, _ring.Length)]![(ulong)number % ChunkPlaces];
+
+    private void AddChunk()
     {
-        if (place >= _indexed)
-            (_index, _indexed) = (_index.Doubled(), _indexed * 2);
-        _index.Add(PlaceIndex.Hash(id.Value), place);
+        if (_ring[ChunkOf(Added, _ring.Length)] is not null)
+        {
+            var larger = new KeyValuePair<Guid, Location>[]?[_ring.Length * 2];
+            for (var number = Oldest - Oldest % ChunkPlaces; number < Added; number += ChunkPlaces)
+                larger[ChunkOf(number, larger.Length)] = _ring[ChunkOf(number, _ring.Length)];
+            _ring = larger;
+        }
+        (_ring[ChunkOf(Added, _ring.Length)], _spare) = (_spare ?? new KeyValuePair<Guid, Location>[ChunkPlaces], null);
+    }
+
+    private void Index(long number)
+    {
+        if (Count >= _index.Capacity)
+            _index = _index.Doubled();
+        _index.Add(PlaceIndex.Hash(At(number).Key), (int)(number & PlaceMask));
     }
 
     private void DropOldest()
     {
-        var dropped = _oldest;
-        _oldest = Wrapped(dropped + 1);
-        Count--;
-        if (_isFilling)
-            return;
-        _index.Remove(PlaceIndex.Hash(At(dropped).Key), dropped);
-        _index.Prefetch(PlaceIndex.Hash(At(_oldest).Key)); // the next to be dropped
-    }
-
-    /// <summary>The place that a sum of two places stands for. Dividing would slow down a replay.</summary>
-    private int Wrapped(int place) => place < capacity ? place : place - capacity;
-
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void Reindex()
-    {
-        _indexed = Math.Max(InitialPlaces, Count);
-        _index = new PlaceIndex(_indexed);
-        for (var i = 0; i < Count; i++)
+        var dropped = Oldest++;
+        if (!_isFilling)
         {
-            var place = Wrapped(_oldest + i);
-            _index.Add(PlaceIndex.Hash(At(place).Key), place);
+            _index.Remove(PlaceIndex.Hash(At(dropped).Key), (int)(dropped & PlaceMask));
+            if (Oldest < Added)
+                _index.Prefetch(PlaceIndex.Hash(At(Oldest).Key)); // the next to be dropped
         }
+        if (Oldest % ChunkPlaces == 0)
+            (_spare, _ring[ChunkOf(dropped, _ring.Length)]) = (_ring[ChunkOf(dropped, _ring.Length)], null);
     }
 }

@@ -10,6 +10,9 @@ internal sealed class PartitionState(int commandWindow)
 
     public CommandWindow Commands { get; } = new(commandWindow);
 
+    /// <summary>The commands that have left the window, as the owner knows them. They are not part of a replay.</summary>
+    public CommandRuns Runs { get; set; } = CommandRuns.None;
+
     /// <summary>Transactions this partition voted yes for and does not yet know the end of.</summary>
     public Dictionary<TransactionId, PreparedTransaction> Prepared { get; } = [];
 

@@ -6,7 +6,7 @@ using System.Runtime.Intrinsics.X86;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// Finds places of an array by the hash of what stands there: open addressing with linear probing, at most half full. A slot holds hash and
+/// Finds places of an array by the hash of what stands there: open addressing with linear probing, at most 5/8 full. A slot holds hash and
 /// place, so neither a miss nor a removal looks at the array.
 /// </summary>
 internal sealed class PlaceIndex
@@ -21,6 +21,9 @@ internal sealed class PlaceIndex
         _slots = new ulong[size];
         _shift = 32 - BitOperations.Log2(size);
     }
+
+    /// <summary>How many places it takes. That is more than were asked for, so a window can exceed its capacity a little.</summary>
+    public int Capacity => _slots.Length / 8 * 5;
 
     /// <summary>Where a search stands.</summary>
     /// <param name="Hash">What is searched for.</param>

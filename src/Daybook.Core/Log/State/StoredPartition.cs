@@ -59,8 +59,12 @@ internal sealed class StoredPartition
         Reader.BackwardsAsync(stream.Value, ViewOf(stream) ?? StreamView.Empty, long.MaxValue, cancellationToken);
 
     /// <summary>Null for a command that the partition does not remember.</summary>
-    public async ValueTask<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken) =>
-        _state.Commands.Find(command) is { } at
-            ? (await new RecordReader(_journal).ReadCommandAsync(Id, at, cancellationToken).ConfigureAwait(false)).Outcome
-            : null;
+    public async ValueTask<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken)
+    {
+        if (_state.Commands.Find(command) is { } at
+            && await _journal.FindLinkAsync(at.Ledger, cancellationToken).ConfigureAwait(false) is not null)
+            return (await new RecordReader(_journal).ReadCommandAsync(Id, at, cancellationToken).ConfigureAwait(false)).Outcome;
+        var runs = CommandRuns.WithoutFilters(_journal);
+        return (await runs.FindAsync(_journal, Id, command, CommandIndex.AnyAge, cancellationToken).ConfigureAwait(false))?.Outcome;
+    }
 }

@@ -140,6 +140,7 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
                 found.Add((BookKeys.PartitionOf(key), point.Ledger, null));
             if (manifest.Timers?.Ledger is { } timers)
                 found.Add((BookKeys.PartitionOf(key), timers, null));
+            found.AddRange(manifest.Runs.Select(run => (BookKeys.PartitionOf(key), run, (JournalLedger?)null)));
         }
         return found;
     }

@@ -35,15 +35,6 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         return true;
     }
 
-    /// <summary>Answers a command whose id is in the window from its record, once that is durable (invariant J5).</summary>
-    public bool AnswerDuplicate(WriteRequest request)
-    {
-        if (context.State.Commands.Find(request.Id) is not { } at)
-            return false;
-        context.Outbox.ReplyFromRecord(request, at);
-        return true;
-    }
-
     /// <summary>Calls the handler, unless an aggregate that must exist is absent, and folds what it decided into new states. If that needs
     /// more streams, they are added to <see cref="WriteRequest.All"/>.</summary>
     /// <exception cref="DaybookException">The handler failed, or its decision cannot be recorded.</exception>

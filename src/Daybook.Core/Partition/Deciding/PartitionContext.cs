@@ -20,6 +20,7 @@ internal sealed class PartitionContext
         Locks = new LockTable(Cache);
         Batches = new BatchQueue(ownership.Ledger, ownership.Next);
         Outbox = new Outbox(ownership, Batches, limits);
+        History = new CommandHistory(this);
     }
 
     public PartitionId Id => _ownership.Id;
@@ -46,6 +47,8 @@ internal sealed class PartitionContext
     public BatchQueue Batches { get; }
 
     public Outbox Outbox { get; }
+
+    public CommandHistory History { get; }
 
     /// <summary>Commands that must be decided again with more streams, each with the stream that it holds; null if it starts from
     /// scratch.</summary>

@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Core.Partition;
 
 /// <summary>The sizes a partition keeps to; from <c>DaybookOptions</c>.</summary>
@@ -26,6 +28,12 @@ internal sealed record PartitionLimits
 
     /// <summary>The number of records after which a recovery point is taken.</summary>
     public int RecoveryPointEvery { get; init; } = 500_000;
+
+    /// <summary>For how long command ids are remembered.</summary>
+    public TimeSpan CommandRetention { get; init; } = TimeSpan.FromHours(24);
+
+    /// <inheritdoc cref="CommandIndex.MaxLag"/>
+    public int MaxIndexLag { get; init; } = CommandIndex.MaxLag;
 
     /// <summary>The number of bytes after which the journal continues in a new ledger.</summary>
     public long LedgerBytes { get; init; } = 256L * 1024 * 1024;

@@ -16,7 +16,7 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
     {
         if (!head.IsLocked)
             Run(request, head);
-        else if (request is not WriteRequest write || !decider.AnswerDuplicate(write))
+        else if (request is not WriteRequest write || context.History.Check(write) != IdCheck.Answered)
             context.Locks.TryTake(head, request);
     }
 
@@ -47,8 +47,8 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
     private bool TryWrite(WriteRequest write, StreamHead head)
     {
         object? state = null;
-        if (decider.AnswerDuplicate(write))
-            return true;
+        if (context.History.Check(write) is var check and not IdCheck.New)
+            return check == IdCheck.Answered || AwaitIndex(write, head);
         if (write is RetryProbe probe)
         {
             context.Outbox.ReplyFromMemory(probe, probe.NotRecorded);
@@ -97,6 +97,14 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
     {
         context.Outbox.ReplyWhenDurable(request, context.Batches.Open.Entry.Next.Plus(-1));
         return true;
+    }
+
+    private bool AwaitIndex(WriteRequest write, StreamHead head)
+    {
+        if (!head.IsLocked)
+            context.Locks.TryTake(head, write);
+        context.History.Wait(write, head);
+        return false;
     }
 
     private bool Load(Request request, StreamHead head, AggregateModel model)

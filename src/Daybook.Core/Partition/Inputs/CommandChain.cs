@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Partition;
 
@@ -9,7 +10,7 @@ namespace Daybook.Core.Partition;
 internal static class CommandChain
 {
     /// <summary>The header of the count.</summary>
-    public const string Header = "daybook.chain";
+    public const string Header = CustomHeaders.Chain;
 
     /// <summary>How many commands may follow each other.</summary>
     public const int Longest = 10_000;

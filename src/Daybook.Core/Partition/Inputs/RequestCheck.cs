@@ -10,7 +10,7 @@ internal static class RequestCheck
     private const int MaxText = 200;
     private const int MaxHeader = 4000;
 
-    /// <returns>The options with the activity that the caller is in.</returns>
+    /// <returns>The options with the activity that the caller is in, and the reaction or timer.</returns>
     public static CommandOptions Command(CommandId id, CommandOptions? options)
     {
         if (id.IsEmpty)
@@ -23,7 +23,8 @@ internal static class RequestCheck
             Headers(options.Headers);
         }
         var (given, activity) = (options ?? CommandOptions.None, Activity.Current?.Id);
-        return given.TraceParent == activity ? given : given with { TraceParent = activity };
+        var cause = CommandCause.Time is var time and not 0 ? time : given.CausedAt;
+        return given.TraceParent == activity && given.CausedAt == cause ? given : given with { TraceParent = activity, CausedAt = cause };
     }
 
     public static void Stream(StreamId stream)

@@ -31,6 +31,8 @@ internal sealed class RetryProbe(
 
     public override ulong Fingerprint => fingerprint;
 
+    public override long CausedAt => CommandIndex.AnyAge;
+
     public override string Name => SentName;
 
     /// <summary>The answer when no matching command is recorded.</summary>

@@ -54,6 +54,12 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <summary>Whether it was answered from the record of an earlier attempt.</summary>
     public bool IsRetry { get; set; }
 
+    /// <summary>No command before this number of the window has its id. Only <see cref="CommandHistory"/> reads it.</summary>
+    public long CheckedAt { get; set; }
+
+    /// <summary>How far back its id is looked for among the permanent ones (<see cref="CommandOptions.CausedAt"/>).</summary>
+    public virtual long CausedAt => Options.CausedAt;
+
     /// <summary>Whether it is answered with <see cref="Deferred"/> if its stream is past the expected version.</summary>
     public bool DefersConflict { get; set; }
 

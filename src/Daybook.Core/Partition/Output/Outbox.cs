@@ -18,6 +18,9 @@ internal sealed class Outbox(Ownership ownership, BatchQueue batches, PartitionL
     /// <summary>Replies at once, with a response that claims nothing about the journal.</summary>
     public void Reply<T>(Request<T> request, T response) => Output.Replies.Add(request.ReplyWith(response));
 
+    /// <summary>Replies at once, from a record that is durable.</summary>
+    public void Reply(Reply reply) => Output.Replies.Add(reply);
+
     /// <summary>Fails a request at once. Nothing may have been recorded for it.</summary>
     public void Fail(Request request, DaybookException error) => Output.Replies.Add(new Reply(request, error));
 
@@ -66,6 +69,9 @@ internal sealed class Outbox(Ownership ownership, BatchQueue batches, PartitionL
 
     /// <summary>Starts a load that depends on no record.</summary>
     public void Load(TransformLoad load) => Output.TransformLoads.Add(load);
+
+    /// <summary>Has a command looked up in the index, which has only durable ones.</summary>
+    public void Load(CommandLoad load) => Output.CommandLoads.Add(load);
 
     /// <summary>Asks for the next ledger. Everything decided so far must be durable.</summary>
     public void RollLedger() => Output.NextLedgerFrom = batches.Open.Entry.Next;

@@ -28,6 +28,9 @@ internal sealed class PartitionOutput
     /// <summary>Loads for the transform, done together. They are reported back as <see cref="TransformLoaded"/>.</summary>
     public List<TransformLoad> TransformLoads { get; } = [];
 
+    /// <summary>Commands to look up in the index. Each is reported back as <see cref="CommandLoaded"/>.</summary>
+    public List<CommandLoad> CommandLoads { get; } = [];
+
     /// <summary>Messages to other partitions. Each may be lost, doubled or late.</summary>
     public List<TransactionMessage> Messages { get; } = [];
 

@@ -6,9 +6,10 @@ namespace Daybook.Core.Partition;
 /// <summary>What an owner reads outside its turns: states, what the transform is missing, and the records that answer retries.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="journal">Its journal.</param>
+/// <param name="runs">Its command index.</param>
 /// <param name="services">What the partitions share.</param>
 /// <param name="ended">Cancelled with the ownership.</param>
-internal sealed class OwnerReads(PartitionId partition, Journal journal, PartitionServices services, CancellationToken ended)
+internal sealed class OwnerReads(PartitionId partition, Journal journal, OpenRuns runs, PartitionServices services, CancellationToken ended)
 {
     /// <summary>The events of single streams.</summary>
     public EventStreamReader Streams { get; } = new(partition, journal.Reader);
@@ -55,14 +56,26 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, Partiti
         }
     }
 
+    /// <summary>Looks up a command that the machine asked for. Never throws.</summary>
+    public async Task<CommandLoaded> LoadAsync(CommandLoad load)
+    {
+        try
+        {
+            var found = await runs.FindAsync(partition, load.Id, load.CausedAt, ended).ConfigureAwait(false);
+            return new CommandLoaded(load, found is null ? null : await OpenAsync(found).ConfigureAwait(false), null);
+        }
+        catch (Exception e)
+        {
+            return new CommandLoaded(load, null, PartitionErrors.IndexUnreadable(partition, e));
+        }
+    }
+
     /// <summary>The reply to a retry, or to a request for an outcome, from the record of the command. Never throws.</summary>
     public async Task<Reply> AnswerAsync(RecordLookup lookup)
     {
         try
         {
-            var reading = new RecordReader(journal.Reader).ReadCommandAsync(partition, lookup.Record, ended);
-            var (outcome, header) = await reading.AsTask().WaitAsync(ended).ConfigureAwait(false);
-            outcome = await services.Models.Now.Codec.Transform.OpenAsync(outcome, ended).ConfigureAwait(false);
+            var (outcome, header) = await OpenAsync(await ReadAsync(lookup).WaitAsync(ended).ConfigureAwait(false)).ConfigureAwait(false);
             return RecordAnswers.For(lookup.Request, outcome, header, services.Models.Now);
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
@@ -82,6 +95,27 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, Partiti
                 : new Reply(lookup.Request, new DaybookException(ErrorCode.Unavailable, why, e));
         }
     }
+
+    /// <summary>The window may name a truncated record: just after a truncation, or if it was enlarged since. A run has it then.</summary>
+    private async Task<FoundCommand> ReadAsync(RecordLookup lookup)
+    {
+        try
+        {
+            var (outcome, header) = await new RecordReader(journal.Reader).ReadCommandAsync(partition, lookup.Record, ended)
+                .ConfigureAwait(false);
+            return new FoundCommand(outcome, header);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            var id = lookup.Request is WriteRequest retry ? retry.Id : ((OutcomeRequest)(Request)lookup.Request).Id;
+            if (await runs.FindAsync(partition, id, CommandIndex.AnyAge, ended).ConfigureAwait(false) is { } found)
+                return found;
+            throw;
+        }
+    }
+
+    private async ValueTask<FoundCommand> OpenAsync(FoundCommand found) =>
+        found with { Outcome = await services.Models.Now.Codec.Transform.OpenAsync(found.Outcome, ended).ConfigureAwait(false) };
 
     private Task<object?> WatchAsync(Func<FoldWatch, ValueTask<object?>> fold) =>
         FoldWatch.RunAsync(services.Scheduler, services.Time, services.Limits.HandlerTimeout, fold);

@@ -37,6 +37,15 @@ internal static class PartitionErrors
         $"The id {work.Id} belongs to the command '{recorded}' that was sent before; now '{work.Name}' came under it" +
         $"{(recorded == work.Name ? ", with other content" : "")}. Give each intention an id of its own; nothing was written.");
 
+    /// <summary>For a new command while no id can leave the window.</summary>
+    public static DaybookException IndexLags(PartitionId partition) => new(ErrorCode.Overloaded,
+        $"The command index of partition {partition} has fallen behind, so no further id can be remembered. {SendAgain}");
+
+    /// <summary>For a request whose id may be in a part of the index that cannot be read.</summary>
+    public static DaybookException IndexUnreadable(PartitionId partition, Exception why) => new(ErrorCode.Unavailable,
+        $"Partition {partition} cannot read its command index, so it cannot tell whether the id was used before. This attempt wrote " +
+        $"nothing; send again with the same id. The read failed with: {ExceptionText.Of(why)}", why);
+
     /// <summary>For a request that finds no owner, while one is being sought.</summary>
     public static DaybookException NoOwner(PartitionId partition, DaybookException? why) => new(ErrorCode.NotOwner,
         $"Partition {partition} is not owned here at the moment. {(why is null ? "" : $"{Cause(why)} ")}{SendAgain}", why);

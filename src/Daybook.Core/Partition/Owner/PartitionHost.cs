@@ -192,9 +192,11 @@ internal sealed partial class PartitionHost(
         if (services.Arriving is { } arriving)
             await arriving(id, journal.Epoch, journal.RecoveredNext, stopping).ConfigureAwait(false);
         var state = await standby.CompleteAsync(journal, stopping).ConfigureAwait(false);
+        using var index = new IndexWorker(id, journal, services);
+        await index.PrepareAsync(state, stopping).ConfigureAwait(false);
         taking?.Stop(); // here, since the owner's work is no part of it
         var ended = new Promise<DaybookException>(services.Scheduler);
-        var owner = new PartitionOwner(id, lease, journal, state, services, send, e => ended.TrySetResult(e), RecoveryPointFailed);
+        var owner = new PartitionOwner(id, lease, journal, state, index, services, send, e => ended.TrySetResult(e), RecoveryPointFailed);
         _takeoverFails.End(out _); // the next line in the log is its end
         _former.Keep(null);
         LastFailure = null;
@@ -219,10 +221,12 @@ internal sealed partial class PartitionHost(
             _ => Watch(owner), null, services.Limits.HandlerTimeout / 4, services.Limits.HandlerTimeout / 4);
         var failure = await ended.Task.ConfigureAwait(false);
         using var leaving = BookTelemetry.Release(id);
-        _former.Keep(state.Commands);
+        _former.Keep(state);
         _owner = null;
         if (stopping.IsCancellationRequested)
         {
+            if (index.IsRunning) // a promotion copies the manifest next
+                await IsDoneWithinAsync(s_grace, index.IdleAsync()).ConfigureAwait(false);
             await CloseAsync(journal).ConfigureAwait(false);
             if (services.Leaving is { } left)
                 await left(id).ConfigureAwait(false);
@@ -236,6 +240,7 @@ internal sealed partial class PartitionHost(
     private void Watch(PartitionOwner owner)
     {
         owner.EndIfStuck();
+        owner.Index.Tick();
         owner.Journal.Reader.Replayed.Clear();
         if (_recoveryPointFails.IsActive && owner.Journal.Manifest.RecoveryPoint != _pointAtFailure && _recoveryPointFails.End(out _))
             LogRecoveryPointTaken(id);

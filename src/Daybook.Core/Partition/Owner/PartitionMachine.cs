@@ -102,6 +102,7 @@ internal sealed class PartitionMachine
             .. _roll.Held.OfType<Request>(),
             .. _context.PendingRedecisions.Select(pending => pending.Request),
             .. _context.AwaitingLoad,
+            .. _context.History.Parked,
             _requests.Running,
         ];
         foreach (var request in waiting.OfType<Request>())
@@ -129,13 +130,15 @@ internal sealed class PartitionMachine
         switch (input)
         {
             case TransactionMessage message: Receive(message); break;
-            case WriteRequest { All: { } targets } write: _coordinator.Begin(write, targets); break;
-            case WriteRequest write: _requests.Begin(write, _context.State.Streams.GetOrAdd(write.First.Stream.Value)); break;
+            case WriteRequest write: Begin(write); break;
             case EntryDurable: _outbox.OnEntryDurable(); _context.Cache.Durable = _context.Batches.Durable; break;
             case ReadRequest read: Read(read); break;
             case StateLoaded loaded: Loaded(loaded); break;
             case TransformLoaded loaded: Loaded(loaded); break;
-            case OutcomeRequest request: Find(request); break;
+            case CommandLoaded loaded: Loaded(loaded); break;
+            case IndexChanged changed: _context.History.Adopt(changed); break;
+            case UnindexedRequest request: _context.History.Plan(request); break;
+            case OutcomeRequest request: _context.History.Find(request); break;
             case ResolutionRequest request: Find(request); break;
             case SnapshotRequest snapshot: _requests.Begin(snapshot, _context.State.Streams.GetOrAdd(snapshot.Stream.Value)); break;
             case CaptureRequest capture: _maintenance.Capture(capture); break;
@@ -152,6 +155,15 @@ internal sealed class PartitionMachine
             case Tick: break;
             default: throw new InvalidOperationException($"No step for {input.GetType().Name}.");
         }
+    }
+
+    private void Begin(WriteRequest write)
+    {
+        write.CheckedAt = CommandHistory.Unchecked;
+        if (write.All is { } targets)
+            _coordinator.Begin(write, targets);
+        else
+            _requests.Begin(write, _context.State.Streams.GetOrAdd(write.First.Stream.Value));
     }
 
     private void Redecide(WriteRequest request, StreamHead? held)
@@ -185,14 +197,6 @@ internal sealed class PartitionMachine
             _outbox.ReplyWhenDurable(read, new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, null));
         else
             _requests.Begin(read, head);
-    }
-
-    private void Find(OutcomeRequest request)
-    {
-        if (_context.State.Commands.Find(request.Id) is { } at)
-            _outbox.ReplyFromRecord(request!, at);
-        else
-            _outbox.ReplyFromMemory(request, null);
     }
 
     private void Find(ResolutionRequest request)
@@ -230,12 +234,22 @@ internal sealed class PartitionMachine
         }
     }
 
+    private void Loaded(CommandLoaded loaded)
+    {
+        if (_context.History.Loaded(loaded) is not { } write)
+            return;
+        if (loaded.Load.Held is { } head)
+            _requests.Run(write, head);
+        else
+            _coordinator.Begin(write, write.All!);
+    }
+
     private void Admit(in LockGrant grant)
     {
         if (grant.Holder.Branch is { } branch)
             Settle(branch, _branches.Admitted(branch, grant));
         else if (grant.Refusal is { } why)
-            _outbox.Fail(grant.Holder.Request!, why);
+            _context.History.Fail(grant.Holder.Request!, why);
         else
             _requests.Run(grant.Holder.Request!, grant.Head);
     }

@@ -20,6 +20,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private readonly Mailbox _mailbox = new();
     private readonly PartitionOutput _output = new();
     private readonly PartitionServices _services;
+    private readonly CommandWindow _window;
     private readonly OutputSender _sender;
     private readonly OwnerGauges _gauges;
     private readonly Action<DaybookException> _failed;
@@ -37,13 +38,13 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private volatile bool _takenAway;
 
     public PartitionOwner(
-        PartitionId id, ILease lease, Journal journal, PartitionState state, PartitionServices services,
+        PartitionId id, ILease lease, Journal journal, PartitionState state, IndexWorker index, PartitionServices services,
         Action<TransactionMessage> send, Action<DaybookException> failed, Action<DaybookException> warn)
     {
         var next = journal.RecoveredNext;
-        (Id, Journal, _services, _failed) = (id, journal, services, failed);
+        (Id, Journal, Index, _window, _services, _failed) = (id, journal, index, state.Commands, services, failed);
         (_sender, _gauges) = (new OutputSender(id, lease, services, send), new OwnerGauges(services.Time));
-        Reads = new OwnerReads(id, journal, services, _ended.Token);
+        Reads = new OwnerReads(id, journal, index.Runs, services, _ended.Token);
         Feed = new PartitionFeed(id, journal, next, services.Scheduler);
         if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
             OwnStreamAtTakeover = new StreamView(own.Version, own.Last, own.Snapshot, own.SnapshotVersion, null);
@@ -63,6 +64,10 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     public PartitionId Id { get; }
 
     public Journal Journal { get; }
+
+    public IndexWorker Index { get; }
+
+    public OldestCommand OldestCommand => field ??= new(this, _services.Time);
 
     /// <summary>Reads of what is durable, outside the turns.</summary>
     public OwnerReads Reads { get; }
@@ -86,7 +91,11 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     };
 
     /// <summary>Schedules the first turn, which resumes the transactions in flight before it handles any other input.</summary>
-    public void Start() => Schedule();
+    public void Start()
+    {
+        Index.Start(this);
+        Schedule();
+    }
 
     public void Post(PartitionInput input)
     {
@@ -183,6 +192,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         if (_machine.NeedsTicks)
             _ticks.Arm();
         _recoveryPoints.StartIfDue(_machine.Next);
+        Index.StartIfDue(_window);
     }
 
     /// <summary>Carries out all but the messages.</summary>
@@ -205,6 +215,9 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         if (_output.TransformLoads.Count > 0)
             _ = PostAsync(Reads.LoadAsync([.. _output.TransformLoads]));
         _output.TransformLoads.Clear();
+        foreach (var load in _output.CommandLoads)
+            _ = PostAsync(Reads.LoadAsync(load));
+        _output.CommandLoads.Clear();
         foreach (var lookup in _output.Lookups)
             _ = _sender.SendAsync(Reads.AnswerAsync(lookup));
         _output.Lookups.Clear();
@@ -265,6 +278,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         if (_failure is not null)
             return;
         _failure = failure;
+        Index.Dispose();
         _output.Messages.Clear();
         _machine.Abandon(failure, _output);
         if (own is { } reply)

@@ -113,6 +113,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
         ? throw BookClosing.Error()
         : _hosts[partition.Value].Owner ?? throw _hosts[partition.Value].NoOwner();
 
+    /// <summary>The owners in this process.</summary>
+    public IEnumerable<PartitionOwner> Owners => _hosts.Select(host => host.Owner).OfType<PartitionOwner>();
+
     public IReadOnlyList<PartitionStatus> Status() => Array.ConvertAll(_hosts, host => host.Owner?.Status() ?? host.StatusWithoutOwner());
 
     /// <summary>Ends all partitions together: another process waits to take them over.</summary>

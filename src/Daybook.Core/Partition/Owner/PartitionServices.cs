@@ -22,6 +22,8 @@ internal sealed record PartitionServices
 
     public required int CommandWindow { get; init; }
 
+    public required FilterBudget Filters { get; init; }
+
     public required TimeProvider Time { get; init; }
 
     public required Scheduler Scheduler { get; init; }

@@ -37,7 +37,10 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     /// </summary>
     public void Begin(WriteRequest request, Target[] targets)
     {
-        if (decider.AnswerDuplicate(request))
+        var check = context.History.Check(request);
+        if (check == IdCheck.Pending)
+            context.History.Wait(request, held: null);
+        if (check != IdCheck.New)
             return;
         if (_commands.TryGetValue(request.Id, out var underWay))
             (underWay.Retries ??= []).Add(request);
@@ -278,7 +281,10 @@ internal sealed class Coordinator(PartitionContext context, BranchLocks locks, D
     {
         try
         {
-            ReleaseLocks(transaction, committed: !decider.AnswerDuplicate(transaction.Request) && Record(transaction));
+            if (context.History.NeedsLoad(transaction.Request))
+                Restart(transaction);
+            else
+                ReleaseLocks(transaction, committed: !context.History.AnswerFromWindow(transaction.Request) && Record(transaction));
         }
         catch (DaybookException e)
         {

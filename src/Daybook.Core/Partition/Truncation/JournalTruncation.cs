@@ -7,7 +7,8 @@ namespace Daybook.Core.Partition;
 
 /// <summary>
 /// Truncates a partition, in an order in which a crash at any point loses nothing but the records: find how far, keep every
-/// state in a snapshot, let the projections pass, carry the pending timers, then the journal's record, then the ledgers (invariant L21).
+/// state in a snapshot, let the projections pass, keep the outcomes of remembered commands, carry the pending timers, then the journal's
+/// record, then the ledgers (invariant L21).
 /// </summary>
 /// <param name="router">Finds the owner.</param>
 /// <param name="services">What the partitions share.</param>
@@ -32,6 +33,20 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
         if (before.Value < 0)
             throw new DaybookException(ErrorCode.InvalidArgument, $"Offset {before} is negative; a journal starts at 0.");
         var owner = router.OwnerOf(partition);
+        try
+        {
+            return await RunAsync(owner, before, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch)
+        {
+            owner.Stop(e); // a lost compare-and-set shows that there is a later owner (invariant J2)
+            throw;
+        }
+    }
+
+    private async ValueTask<JournalOffset> RunAsync(PartitionOwner owner, JournalOffset before, CancellationToken cancellationToken)
+    {
+        await owner.Index.CatchUpAsync(cancellationToken).ConfigureAwait(false);
         var journal = await owner.Journal.Reader.WholeAsync(cancellationToken).ConfigureAwait(false);
         var replayed = journal.RecoveryPoint?.Offset ?? journal.Start;
         var request = new TruncationRequest(journal.Ledgers, before < replayed ? before : replayed);
@@ -41,12 +56,18 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
             return plan.Start;
         await RequireStates(cancellationToken).ConfigureAwait(false);
         await KeepAllAsync(owner, plan, cancellationToken).ConfigureAwait(false);
-        await settle(partition, plan.Recorded, cancellationToken).ConfigureAwait(false);
-        using var turn = await _cutting.GetOrAdd(partition, _ => new AsyncLock(services.Scheduler)).EnterAsync(cancellationToken)
+        await settle(owner.Id, plan.Recorded, cancellationToken).ConfigureAwait(false);
+        using var turn = await _cutting.GetOrAdd(owner.Id, _ => new AsyncLock(services.Scheduler)).EnterAsync(cancellationToken)
             .ConfigureAwait(false);
         if (plan.Start <= owner.Journal.Manifest.Start) // another call has cut meanwhile
             return owner.Journal.Manifest.Start;
-        return await CutAsync(owner, plan.Start, await Carry(owner, plan, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
+        return await owner.Index.TruncateAsync(plan.Start, CutAsync, cancellationToken).ConfigureAwait(false);
+
+        async ValueTask<JournalOffset> CutAsync()
+        {
+            var timers = await Carry(owner, plan, cancellationToken).ConfigureAwait(false); // after this there is no way back
+            return await owner.Journal.TruncateAsync(plan.Start, owner.Feed.Head, CancellationToken.None, timers).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Keeps the states of all streams. One that comes meanwhile has no events before the plan.</summary>
@@ -72,19 +93,5 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
             && await owner.Journal.Reader.FindLinkAsync(kept.Snapshot.Ledger, CancellationToken.None).ConfigureAwait(false) is { } ledger
             && ledger.First >= start;
         await KeptState.KeepAsync(owner, kept.Stream, model, stays ? kept.Snapshot : Location.None).ConfigureAwait(false);
-    }
-
-    /// <summary>From here on there is no way back; a lost compare-and-set shows that there is a later owner (invariant J2).</summary>
-    private static async ValueTask<JournalOffset> CutAsync(PartitionOwner owner, JournalOffset start, CarriedTimers timers)
-    {
-        try
-        {
-            return await owner.Journal.TruncateAsync(start, owner.Feed.Head, CancellationToken.None, timers).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch)
-        {
-            owner.Stop(e);
-            throw;
-        }
     }
 }

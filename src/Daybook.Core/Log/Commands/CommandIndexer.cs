@@ -1,0 +1,171 @@
+using Daybook.Core.Common;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// Decides what an owner does to its command index. It works in two lanes, so that a long merge never delays new ids: one appends runs
+/// and merges the small ones, the other does everything else.
+/// </summary>
+/// <param name="journal">The owner's journal.</param>
+/// <param name="runs">Its open runs.</param>
+/// <param name="clock">Tells what is past the retention.</param>
+/// <param name="scheduler">Runs what waits.</param>
+internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionClock clock, Scheduler scheduler)
+{
+    private const long SmallMerge = 1 << 20;
+
+    private readonly IndexEditor _editor = new(journal, runs, clock, scheduler);
+    private readonly AsyncLock _appending = new(scheduler);
+    private readonly AsyncLock _compacting = new(scheduler);
+
+    /// <summary>The runs that begin before this offset belong to the second lane. It is raised only while the first is locked.</summary>
+    private long _claimed;
+
+    /// <summary>Whether the index reaches back to the start of the journal.</summary>
+    public bool IsComplete => Index is { } index && index.Start <= journal.Manifest.Start;
+
+    private CommandIndex? Index => journal.Manifest.Commands;
+
+    /// <summary>
+    /// Indexes what a replay has pushed out of the window, before the partition serves. If there was no index, an earlier owner may have
+    /// remembered up to <see cref="CommandIndex.MaxLag"/> commands more. Older ones were forgotten already, and are left to the backfill.
+    /// </summary>
+    public async ValueTask CloseGapAsync(CommandWindow window, CancellationToken cancellationToken)
+    {
+        if (window.Count == 0 || (Index is null && window.Count < window.Capacity))
+            return;
+        var oldest = window.LocationOf(window.Oldest);
+        if (FirstUnindexed(window) == window.Oldest)
+            await CoverAsync(oldest, oldest, cancellationToken).ConfigureAwait(false);
+        for (var seen = 0; seen < CommandIndex.MaxLag && Index is { } index && index.Start > journal.Manifest.Start;)
+        {
+            seen += await _editor.BackfillAsync(index, cancellationToken).ConfigureAwait(false);
+            await MergeSmallAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The number of the first command in a window that the index may lack. It reads nothing.</summary>
+    public long FirstUnindexed(CommandWindow window)
+    {
+        for (var (number, last) = (window.Added, Index?.Last); last is not null && number > window.Oldest; number--)
+        {
+            if (window.LocationOf(number - 1) is var at && at.Entry == last.Entry && at.Ledger == last.Ledger)
+                return number;
+        }
+        return window.Oldest;
+    }
+
+    /// <summary>Indexes all commands up to a durable one.</summary>
+    /// <param name="oldest">The oldest command of the window, where a new index begins.</param>
+    /// <param name="last">The last command that must be indexed.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    public async ValueTask CoverAsync(Location oldest, Location last, CancellationToken cancellationToken)
+    {
+        using var turn = await _appending.EnterAsync(cancellationToken).ConfigureAwait(false);
+        if (await journal.Reader.FindLinkAsync(last.Ledger, cancellationToken).ConfigureAwait(false) is null)
+            return; // it was truncated
+        var entry = (await journal.Reader.ReadAsync(last.Ledger, last.Entry, last.Entry, cancellationToken).ConfigureAwait(false))[0];
+        for (var index = Index ?? await NewIndexAsync(oldest, cancellationToken).ConfigureAwait(false); index.End < entry.Frame.Next;)
+        {
+            await _editor.ExtendAsync(index, entry, cancellationToken).ConfigureAwait(false);
+            if (Index!.End < entry.Frame.Next)
+                await MergeSmallAsync(cancellationToken).ConfigureAwait(false);
+            index = Index;
+        }
+    }
+
+    /// <summary>Merges the newest runs while they are small.</summary>
+    public async ValueTask MergeNewestAsync(CancellationToken cancellationToken)
+    {
+        using var turn = await _appending.EnterAsync(cancellationToken).ConfigureAwait(false);
+        await MergeSmallAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Does one step of the second lane: it expires a run, merges some, rebuilds a damaged one, or backfills.</summary>
+    /// <returns>False if there was nothing to do.</returns>
+    public async ValueTask<bool> CompactAsync(CancellationToken cancellationToken)
+    {
+        using var turn = await _compacting.EnterAsync(cancellationToken).ConfigureAwait(false);
+        if (await TryRunAsync(NextCompaction, cancellationToken).ConfigureAwait(false))
+            return true;
+        if (Index is not { } index || index.Start <= journal.Manifest.Start)
+            return false;
+        await _editor.BackfillAsync(index, cancellationToken).ConfigureAwait(false);
+        return true;
+    }
+
+    /// <summary>Copies the outcomes of the remembered commands before an offset into their runs, and then has the journal cut.</summary>
+    public async ValueTask<T> TruncateAsync<T>(JournalOffset start, Func<ValueTask<T>> cut, CancellationToken cancellationToken)
+    {
+        using var turn = await _compacting.EnterAsync(cancellationToken).ConfigureAwait(false);
+        while (await TryRunAsync(Next, cancellationToken).ConfigureAwait(false))
+            cancellationToken.ThrowIfCancellationRequested();
+        return await cut().ConfigureAwait(false);
+
+        Step? Next(CommandIndex index) => index.FirstNeeding(start) is not { } run ? null
+            : NextExpiry([run]) ?? NextMerge([.. index.Runs.Where(each => each.HasOutcomes)])
+                ?? new Step(run.End, token => _editor.RebuildAsync(run, start, withOutcomes: true, token));
+    }
+
+    /// <summary>What may fail for good comes last, so that it holds up nothing else.</summary>
+    private Step? NextCompaction(CommandIndex index) => NextExpiry(index.Runs) ?? NextMerge([.. index.Runs]) ?? NextRepair();
+
+    private Step? NextRepair() =>
+        runs.Current.All.FirstOrDefault(open => open is { Reader.IsDamaged: true, Run.HasOutcomes: false }) is { Run: var damaged }
+            ? new Step(damaged.End, token => _editor.RebuildAsync(damaged, damaged.End, withOutcomes: false, token))
+            : null;
+
+    private Step? NextExpiry(IEnumerable<CommandRun> candidates) =>
+        candidates.FirstOrDefault(run => !run.IsExpired && run.Newest <= clock.Horizon && (run.Layout.Permanent == 0 || !IsDamaged(run)))
+            is { } expired
+            ? new Step(expired.End, token => _editor.MergeAsync([expired], expires: true, token))
+            : null;
+
+    private Step? NextMerge(CommandRun[] candidates) => ChooseMerge(candidates, long.MaxValue) is [_, ..] merged
+        ? new Step(merged.Max(run => run.End), token => _editor.MergeAsync(merged, expires: false, token))
+        : null;
+
+    private CommandRun[] ChooseMerge(IEnumerable<CommandRun> candidates, long mostIds) =>
+        MergePolicy.Choose([.. candidates.Where(run => !IsDamaged(run))], clock.Retention, mostIds);
+
+    private bool IsDamaged(CommandRun run) => runs.Current.All.Any(open => open.Reader.IsDamaged && open.Run == run);
+
+    private async ValueTask<bool> TryRunAsync(Func<CommandIndex, Step?> choose, CancellationToken cancellationToken)
+    {
+        Step? step;
+        using (await _appending.EnterAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (Index is not { } index || (step = choose(index)) is null)
+                return false;
+            Volatile.Write(ref _claimed, step.End.Value);
+        }
+        try
+        {
+            await step.RunAsync(cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        finally
+        {
+            Volatile.Write(ref _claimed, 0);
+        }
+    }
+
+    private async ValueTask MergeSmallAsync(CancellationToken cancellationToken)
+    {
+        // The claim is read first: once it has ended, the manifest shows its result.
+        while (Volatile.Read(ref _claimed) is var claimed && Index is { } index
+            && ChooseMerge(index.Runs.Where(run => run.From.Value >= claimed), SmallMerge) is [_, ..] merged)
+            await _editor.MergeAsync(merged, expires: false, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<CommandIndex> NewIndexAsync(Location oldest, CancellationToken cancellationToken)
+    {
+        var link = await journal.Reader.FindLinkAsync(oldest.Ledger, cancellationToken).ConfigureAwait(false);
+        var start = link?.First ?? journal.Manifest.Start;
+        return new CommandIndex(scheduler.NewRandom().NextInt64(), start, start, []);
+    }
+
+    /// <summary>A change of runs that all begin before an offset.</summary>
+    private sealed record Step(JournalOffset End, Func<CancellationToken, ValueTask> RunAsync);
+}

@@ -1,0 +1,77 @@
+using System.Text.Json;
+using Daybook.Ledgers;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Log;
+
+/// <summary>A run that was just written, with the filter that was built on the way.</summary>
+internal sealed record WrittenRun(CommandRun Run, RunFilter? Filter);
+
+/// <summary>Writes the runs of one journal. A run counts only once the manifest names it.</summary>
+/// <param name="ledgers">Where they go.</param>
+/// <param name="origin">The metadata of their ledgers.</param>
+/// <param name="scheduler">Lets other work run in between.</param>
+internal sealed class CommandRunStore(ILedgerStore ledgers, LedgerOrigin origin, Scheduler scheduler)
+{
+    /// <returns>Null if there is no command to remember.</returns>
+    public async ValueTask<WrittenRun?> WriteAsync(long key, CommandRunBuilder builder, CancellationToken cancellationToken)
+    {
+        var (run, items) = (builder.Run, builder.Items);
+        var size = new RunSize(run.From, items.Count, items.Bytes);
+        return await WriteAsync(key, run, size, writer => items.WriteAsync(writer, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Merges runs of one kind, or rewrites one that has expired.</summary>
+    /// <returns>Null if no command is left.</returns>
+    public ValueTask<WrittenRun?> MergeAsync(long key, IReadOnlyList<OpenRun> runs, bool expires, CancellationToken cancellationToken)
+    {
+        var merged = CommandRun.Of([.. runs.Select(open => open.Run)]);
+        var (all, bytes) = (runs.Sum(open => open.Run.Layout.Count), runs.Sum(open => open.Run.Layout.Bytes));
+        var kept = expires ? runs.Sum(open => open.Run.Layout.Permanent) : all;
+        var inputs = runs.Select(open => new MergeInput(open.Reader, open.Run.From, open.Run.End));
+        return WriteAsync(
+            key, merged with { IsExpired = merged.IsExpired || expires }, new RunSize(merged.From, kept, bytes / Math.Max(all, 1) * kept),
+            writer => RunMerge.RunAsync(inputs, expires, writer, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Deletes runs that the manifest does not name.</summary>
+    public async ValueTask DeleteAsync(IEnumerable<LedgerId> runs)
+    {
+        foreach (var ledger in runs)
+            await ledgers.DeleteAsync(ledger, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>The index with only the run in a ledger, from its last entry; null if the run was not finished.</summary>
+    public static async ValueTask<CommandIndex?> ReadSummaryAsync(ILedgerStore store, FoundLedger run, CancellationToken cancellationToken)
+    {
+        var reader = await store.OpenAsync(run.Id, cancellationToken).ConfigureAwait(false);
+        var entry = JournalReader.Verified(run.Id, await reader.ReadAsync(run.Last, cancellationToken).ConfigureAwait(false));
+        return entry.RecordAt(EntryFrame.HeaderBytes) is { Kind: RecordKind.RunSummary } summary
+            ? JsonSerializer.Deserialize(summary.Body, JournalManifestJson.Default.CommandIndex)
+            : null;
+    }
+
+    private async ValueTask<WrittenRun?> WriteAsync(
+        long key, CommandRun run, RunSize size, Func<RunWriter, ValueTask> fill, CancellationToken cancellationToken)
+    {
+        if (size.Count == 0)
+            return null;
+        var ledger = await ledgers.CreateAsync(origin.ToBytes(), cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await using var closing = ledger.ConfigureAwait(false);
+            using var writer = new RunWriter(ledger, origin.Epoch, size, scheduler);
+            await fill(writer).ConfigureAwait(false);
+            run = run with { Layout = await writer.EndItemsAsync(cancellationToken).ConfigureAwait(false) };
+            var summary = JsonSerializer.SerializeToUtf8Bytes(new(key, run.From, run.End, [run]), JournalManifestJson.Default.CommandIndex);
+            await writer.CloseAsync(summary, cancellationToken).ConfigureAwait(false);
+            return new WrittenRun(run, writer.Filter);
+        }
+        catch (Exception e) when (e is DaybookException or OperationCanceledException)
+        {
+            await DeleteAsync([ledger.Id]).ConfigureAwait(false);
+            throw;
+        }
+    }
+}

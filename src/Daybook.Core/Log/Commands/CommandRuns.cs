@@ -1,0 +1,82 @@
+namespace Daybook.Core.Log;
+
+/// <summary>A run of the index with what reads it.</summary>
+/// <param name="Run">The run.</param>
+/// <param name="Reader">Reads its ledger.</param>
+/// <param name="Filter">Its filter, while that is in memory.</param>
+internal sealed record OpenRun(CommandRun Run, RunReader Reader, RunFilter? Filter)
+{
+    public bool MayContain(CommandKey id, long causedAt) => Run.MayContain(id, causedAt) && Filter?.MayContain(id.Hash) != false;
+}
+
+/// <summary>The outcome of a command as it is stored, and the header of its record.</summary>
+internal sealed record FoundCommand(Outcome Outcome, CommandHeader Header);
+
+/// <summary>One version of a journal's <see cref="CommandIndex"/>, ready for lookups. Immutable.</summary>
+/// <param name="index">The index; null for a journal without one.</param>
+/// <param name="runs">Its runs, newest first.</param>
+internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
+{
+    public static CommandRuns None { get; } = new(null, []);
+
+    public CommandIndex? Index => index;
+
+    public IReadOnlyList<OpenRun> All => runs;
+
+    /// <summary>The runs of a journal, for a reader that looks up only a few commands.</summary>
+    public static CommandRuns WithoutFilters(JournalReader journal) => journal.Manifest.Commands is { } index
+        ? new(index, [.. index.Runs.Reverse().Select(run => new OpenRun(run, new RunReader(journal.Store, run.Layout), null))])
+        : None;
+
+    /// <summary>False if the id is certainly in no run. It reads nothing.</summary>
+    /// <param name="id">The id.</param>
+    /// <param name="causedAt">See <see cref="CommandOptions.CausedAt"/>.</param>
+    public bool MayContain(CommandId id, long causedAt)
+    {
+        if (runs.Length == 0)
+            return false;
+        var key = CommandKey.Of(id, index!.Key);
+        foreach (var run in runs)
+        {
+            if (run.MayContain(key, causedAt))
+                return true;
+        }
+        return false;
+    }
+
+    /// <summary>Reads the runs that may have an id, and the records with its hash.</summary>
+    /// <returns>Null if the command is in none.</returns>
+    /// <exception cref="DaybookException">A run or a record cannot be read.</exception>
+    public async ValueTask<FoundCommand?> FindAsync(
+        JournalReader journal, PartitionId partition, CommandId id, long causedAt, CancellationToken cancellationToken)
+    {
+        var key = CommandKey.Of(id, index?.Key ?? 0);
+        foreach (var open in runs)
+        {
+            if (!open.MayContain(key, causedAt))
+                continue;
+            foreach (var item in await open.Reader.FindAsync(key.Hash, cancellationToken).ConfigureAwait(false))
+            {
+                if (open.Run.Includes(item.Offset)
+                    && await ReadAsync(journal, partition, item, cancellationToken).ConfigureAwait(false) is var found
+                    && found.Header.CommandId == id)
+                    return found;
+            }
+        }
+        return null;
+    }
+
+    private static async ValueTask<FoundCommand> ReadAsync(
+        JournalReader journal, PartitionId partition, RunItem item, CancellationToken cancellationToken)
+    {
+        var position = new Position(partition, item.Offset);
+        if (!item.Value.IsEmpty)
+            return Of(KeptOutcome.Read(item.Value.Span), position);
+        await foreach (var entry in journal.ReadAsync(item.Offset, item.Offset.Plus(1), cancellationToken).ConfigureAwait(false))
+            return Of(entry.RecordAt(item.Offset), position);
+        throw new DaybookException(ErrorCode.Unavailable, $"The record at {position} cannot be read yet.");
+    }
+
+    private static FoundCommand Of(in JournalRecord record, Position position) =>
+        new(record.Outcome(position), CommandHeader.Of(record.Command.Metadata(), record.Command.Fingerprint));
+}

@@ -1,0 +1,103 @@
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// The changes that an owner makes to its command index. Each writes at most one run, then the manifest, and only then deletes the runs
+/// that it replaces, so a crash leaves at worst a ledger that nothing names. Callers keep concurrent changes to different runs.
+/// </summary>
+/// <param name="journal">The owner's journal.</param>
+/// <param name="runs">Its open runs.</param>
+/// <param name="clock">Tells what is past the retention.</param>
+/// <param name="scheduler">Lets other work run in between.</param>
+internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock clock, Scheduler scheduler)
+{
+    private CommandRunStore Store => field ??= journal.NewRunStore();
+
+    /// <summary>Indexes the next records before the end of an entry, as many as one run takes.</summary>
+    /// <param name="index">The index, or an empty one for a journal that has none.</param>
+    /// <param name="last">The entry.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    public async ValueTask ExtendAsync(CommandIndex index, JournalEntry last, CancellationToken cancellationToken)
+    {
+        var from = Later(index.End, journal.Manifest.Start);
+        using var builder = new CommandRunBuilder(index.Key, from, clock.Horizon, Math.Min(index.Newest, clock.Latest));
+        var written = await BuildAsync(index, builder, last.Frame.Next, cancellationToken).ConfigureAwait(false);
+        var (end, entry) = (builder.Next, builder.Next == last.Frame.Next ? new IndexedEntry(last.Ledger, last.Entry) : null);
+        await CommitAsync(now => (now ?? index).Replace([], written?.Run) with { End = end, Last = entry }, written, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Indexes the records before the start of the index, as many as one run takes.</summary>
+    /// <returns>How many commands they had.</returns>
+    public async ValueTask<int> BackfillAsync(CommandIndex index, CancellationToken cancellationToken)
+    {
+        var from = Later(index.Start.Plus(-Math.Min(index.Start.Value, CommandRunBuilder.MostRecords)), journal.Manifest.Start);
+        using var builder = new CommandRunBuilder(index.Key, from, clock.Horizon, notBefore: 0);
+        var written = await BuildAsync(index, builder, index.Start, cancellationToken).ConfigureAwait(false);
+        await CommitAsync(now => now!.Replace([], written?.Run) with { Start = from }, written, cancellationToken).ConfigureAwait(false);
+        return builder.Seen;
+    }
+
+    /// <summary>Builds the first part of a run again from the journal. The old run keeps the rest of its range.</summary>
+    /// <param name="run">A run without outcomes.</param>
+    /// <param name="end">Where to stop at the latest.</param>
+    /// <param name="withOutcomes">Whether the new run shall outlive the records.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    public async ValueTask RebuildAsync(CommandRun run, JournalOffset end, bool withOutcomes, CancellationToken cancellationToken)
+    {
+        var (index, horizon) = (journal.Manifest.Commands!, run.IsExpired ? long.MaxValue : long.MinValue);
+        using var builder = new CommandRunBuilder(index.Key, Later(run.From, journal.Manifest.Start), horizon, run.Newest)
+        {
+            HasOutcomes = withOutcomes,
+        };
+        var written = await BuildAsync(index, builder, end < run.End ? end : run.End, cancellationToken).ConfigureAwait(false);
+        var rest = run with { From = builder.Next };
+        await CommitAsync(now => now!.Replace([run], written?.Run, rest), written, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Replaces runs by one, which has only the permanent ids if they have expired.</summary>
+    public async ValueTask MergeAsync(CommandRun[] merged, bool expires, CancellationToken cancellationToken)
+    {
+        var current = runs.Current;
+        OpenRun[] inputs = [.. merged.Select(run => current.All.First(open => open.Run == run))];
+        var written = await Store.MergeAsync(current.Index!.Key, inputs, expires, cancellationToken).ConfigureAwait(false);
+        await CommitAsync(now => now!.Replace(merged, written?.Run), written, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static JournalOffset Later(JournalOffset one, JournalOffset other) => one > other ? one : other;
+
+    private async ValueTask<WrittenRun?> BuildAsync(
+        CommandIndex index, CommandRunBuilder builder, JournalOffset end, CancellationToken cancellationToken)
+    {
+        await builder.ReadAsync(journal.Reader, end, scheduler, cancellationToken).ConfigureAwait(false);
+        return await Store.WriteAsync(index.Key, builder, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>After a failure the new run is deleted only if it is certain that no manifest names it.</summary>
+    private async ValueTask CommitAsync(Func<CommandIndex?, CommandIndex> change, WrittenRun? written, CancellationToken cancellationToken)
+    {
+        LedgerId[] replaced = [];
+        var hasBegun = false;
+        try
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            await journal.ChangeCommandsAsync(
+                before =>
+                {
+                    var after = change(before);
+                    hasBegun = true;
+                    replaced = [.. (before?.Ledgers ?? []).Except(after.Ledgers)];
+                    return after;
+                },
+                CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception e) when (written is not null && (!hasBegun || e is DaybookException { Code: ErrorCode.VersionMismatch }))
+        {
+            await Store.DeleteAsync([written.Run.Layout.Ledger]).ConfigureAwait(false);
+            throw;
+        }
+        runs.Refresh(written);
+        await Store.DeleteAsync(replaced).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,111 @@
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// Keeps the runs that a journal's manifest names open, with as many filters in memory as the budget allows, newest first. A run without
+/// its filter costs a read for each lookup, so a new owner can serve before it has loaded any. Safe for many threads.
+/// </summary>
+/// <param name="journal">The journal.</param>
+/// <param name="budget">The memory for filters.</param>
+/// <param name="time">The clock.</param>
+internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeProvider time) : IDisposable
+{
+    /// <summary>For so many milliseconds, new time-ordered ids from a clock that is behind may fall into the range of a run.</summary>
+    private const long Recent = 5 * 60 * 1000;
+
+    private readonly Lock _lock = new();
+    private volatile CommandRuns _current = CommandRuns.None;
+    private volatile OpenRun? _unloaded;
+    private long _claimed;
+    private bool _isDisposed;
+
+    /// <summary>The runs that the manifest names at this moment.</summary>
+    public CommandRuns Current => _current is var runs && ReferenceEquals(runs.Index, journal.Manifest.Commands) ? runs : Refresh();
+
+    /// <summary>Follows the manifest, and drops the filters that no longer fit.</summary>
+    /// <param name="offered">A filter to keep if it fits.</param>
+    public CommandRuns Refresh(WrittenRun? offered = null)
+    {
+        lock (_lock)
+        {
+            var index = journal.Manifest.Commands;
+            OpenRun[] runs = [.. (index?.Runs ?? []).OrderBy(run => run.IsExpired).ThenByDescending(run => run.From).Select(Open)];
+            Fit(runs);
+            if (!ReferenceEquals(index, _current.Index) || !runs.SequenceEqual(_current.All))
+                _current = new CommandRuns(index, runs);
+            return _current;
+        }
+
+        OpenRun Open(CommandRun run)
+        {
+            var known = _current.All.FirstOrDefault(open => open.Run.Layout == run.Layout);
+            var filter = offered?.Run.Layout == run.Layout ? offered.Filter : known?.Filter;
+            return new OpenRun(run, known?.Reader ?? new RunReader(journal.Store, run.Layout), filter);
+        }
+    }
+
+    /// <summary>Loads one filter that fits.</summary>
+    /// <returns>False if none is missing.</returns>
+    public async ValueTask<bool> LoadFilterAsync(CancellationToken cancellationToken)
+    {
+        Refresh();
+        if (_unloaded is not { } open)
+            return false;
+        try
+        {
+            Refresh(new WrittenRun(open.Run, await open.Reader.ReadFilterAsync(cancellationToken).ConfigureAwait(false)));
+        }
+        catch (DaybookException) when (!Current.All.Any(other => other.Reader == open.Reader))
+        {
+            // The run was merged meanwhile.
+        }
+        return true;
+    }
+
+    /// <summary>Looks a command up, and starts again if a run or its records were replaced meanwhile.</summary>
+    /// <inheritdoc cref="CommandRuns.FindAsync"/>
+    public async ValueTask<FoundCommand?> FindAsync(PartitionId partition, CommandId id, long causedAt, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var runs = Current;
+            try
+            {
+                return await runs.FindAsync(journal, partition, id, causedAt, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException) when (!ReferenceEquals(runs.Index, journal.Manifest.Commands))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+            }
+        }
+    }
+
+    /// <summary>Gives the memory of its filters back to the budget.</summary>
+    public void Dispose()
+    {
+        lock (_lock)
+            _isDisposed = true;
+        Refresh();
+    }
+
+    private void Fit(OpenRun[] runs)
+    {
+        var recent = runs.Length == 0 ? 0 : time.GetUtcNow().ToUnixTimeMilliseconds() - Recent;
+        var wanted = runs.Sum(open => (long)BytesWanted(open.Run));
+        var left = budget.Claim(_claimed, wanted);
+        (_claimed, _unloaded) = (wanted, null);
+        foreach (ref var open in runs.AsSpan())
+        {
+            var bytes = BytesWanted(open.Run);
+            if (bytes == 0 || bytes > left)
+            {
+                open = open with { Filter = null };
+                continue;
+            }
+            left -= bytes;
+            if (open is { Filter: null, Reader.IsDamaged: false })
+                _unloaded ??= open;
+        }
+
+        int BytesWanted(CommandRun run) => !_isDisposed && (run.Ids.Random || run.Ids.Early || run.Newest > recent) ? run.Layout.Filter : 0;
+    }
+}

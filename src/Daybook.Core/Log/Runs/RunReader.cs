@@ -1,0 +1,103 @@
+using System.Runtime.CompilerServices;
+using Daybook.Ledgers;
+
+namespace Daybook.Core.Log;
+
+/// <summary>Reads one run, and keeps its ledger open. Safe for many threads.</summary>
+internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
+{
+    private volatile ILedgerReader? _ledger;
+    private volatile bool _isDamaged;
+
+    /// <summary>Whether a read has failed in a way that no retry will fix.</summary>
+    public bool IsDamaged => _isDamaged;
+
+    /// <summary>The items with a hash. It usually reads one entry.</summary>
+    public async ValueTask<IReadOnlyList<RunItem>> FindAsync(ulong hash, CancellationToken cancellationToken)
+    {
+        List<RunItem>? found = null;
+        for (var entry = RunLayout.RangeOf(hash, layout.Buckets); ; entry++)
+        {
+            var block = RunBlock.Of(await ReadAsync(entry, cancellationToken).ConfigureAwait(false));
+            RunItem item;
+            while (block.TryRead(out item) && item.Hash <= hash)
+            {
+                if (item.Hash == hash)
+                    (found ??= []).Add(item);
+            }
+            if (item.Hash > hash || !block.Overflows)
+                return found ?? (IReadOnlyList<RunItem>)[];
+        }
+    }
+
+    /// <summary>All items, entry by entry.</summary>
+    public IAsyncEnumerable<RunBlock> ReadAllAsync(CancellationToken cancellationToken) =>
+        ReadAsync(0, layout.Entries - 1, cancellationToken).Select(RunBlock.Of);
+
+    public async ValueTask<RunFilter> ReadFilterAsync(CancellationToken cancellationToken)
+    {
+        var (filter, at) = (new RunFilter(layout.Filter), 0);
+        await foreach (var entry in ReadAsync(layout.Entries, null, cancellationToken).ConfigureAwait(false))
+        {
+            var part = RunBlock.BodyOf(entry, RecordKind.RunFilter);
+            if (!part.Span.TryCopyTo(filter.Bytes[at..]))
+                break;
+            if ((at += part.Length) == layout.Filter)
+                return filter;
+        }
+        _isDamaged = true;
+        throw new DaybookException(ErrorCode.Corrupted, $"The filter in ledger {layout.Ledger} does not have {layout.Filter} bytes.");
+    }
+
+    private async ValueTask<JournalEntry> ReadAsync(int entry, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var ledger = _ledger ?? await OpenAsync(cancellationToken).ConfigureAwait(false);
+            var stored = await ledger.ReadAsync(new EntryId(entry), cancellationToken).ConfigureAwait(false);
+            return JournalReader.Verified(layout.Ledger, stored);
+        }
+        catch (DaybookException e)
+        {
+            Note(e);
+            throw;
+        }
+    }
+
+    private async IAsyncEnumerable<JournalEntry> ReadAsync(int first, int? last, [EnumeratorCancellation] CancellationToken token)
+    {
+        await ReadAsync(first, token).ConfigureAwait(false); // opens the ledger
+        var end = last is { } entry ? new EntryId(entry) : _ledger!.LastAddConfirmed;
+        var entries = _ledger!.ReadAsync(new EntryId(first), end, token).GetAsyncEnumerator(token);
+        await using var disposing = entries.ConfigureAwait(false);
+        while (await NextAsync(entries).ConfigureAwait(false) is { } next)
+            yield return next;
+    }
+
+    private async ValueTask<JournalEntry?> NextAsync(IAsyncEnumerator<LedgerEntry> entries)
+    {
+        try
+        {
+            return await entries.MoveNextAsync().ConfigureAwait(false) ? JournalReader.Verified(layout.Ledger, entries.Current) : null;
+        }
+        catch (DaybookException e)
+        {
+            Note(e);
+            throw;
+        }
+    }
+
+    /// <summary>Rejects a ledger that has lost its end, so that a scan never takes a part of the run for all of it.</summary>
+    private async ValueTask<ILedgerReader> OpenAsync(CancellationToken cancellationToken)
+    {
+        var ledger = await ledgers.OpenAsync(layout.Ledger, cancellationToken).ConfigureAwait(false);
+        return _ledger = ledger.LastAddConfirmed.Value >= layout.Entries ? ledger
+            : throw new DaybookException(ErrorCode.Corrupted, $"The run in ledger {layout.Ledger} is incomplete.");
+    }
+
+    private void Note(DaybookException failure)
+    {
+        if (failure.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger or ErrorCode.NoSuchEntry)
+            _isDamaged = true;
+    }
+}

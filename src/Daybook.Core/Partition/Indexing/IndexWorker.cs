@@ -1,0 +1,158 @@
+using Daybook.Core.Log;
+using Daybook.Diagnostics;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>Keeps the command index of one ownership up to date in the background, and tells the machine what it covers.</summary>
+internal sealed partial class IndexWorker : IDisposable
+{
+    private readonly Lock _publishing = new();
+    private readonly CancellationTokenSource _ended = new();
+    private readonly PartitionId _partition;
+    private readonly Journal _journal;
+    private readonly PartitionServices _services;
+    private readonly CommandIndexer _indexer;
+    private readonly IndexJob _appending;
+    private readonly IndexJob _compacting;
+    private readonly ConditionLog _fails;
+    private PartitionOwner _owner = null!;
+    private CommandRuns _published = CommandRuns.None;
+
+    public IndexWorker(PartitionId partition, Journal journal, PartitionServices services)
+    {
+        (_partition, _journal, _services, _fails) = (partition, journal, services, new ConditionLog(services.Time));
+        Runs = new OpenRuns(journal.Reader, services.Filters, services.Time);
+        var clock = new RetentionClock(services.Time, services.Limits.CommandRetention);
+        _indexer = new CommandIndexer(journal, Runs, clock, services.Scheduler);
+        _appending = new IndexJob(AppendAsync, Failed, services, _ended.Token);
+        _compacting = new IndexJob(CompactAsync, Failed, services, _ended.Token);
+    }
+
+    public OpenRuns Runs { get; }
+
+    public bool IsRunning => _appending.IsRunning || _compacting.IsRunning;
+
+    /// <summary>Makes the index and the window of a replayed state cover every remembered command between them.</summary>
+    public async ValueTask PrepareAsync(PartitionState state, CancellationToken cancellationToken)
+    {
+        var isComplete = _indexer.IsComplete;
+        try
+        {
+            await _indexer.CloseGapAsync(state.Commands, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (!isComplete && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
+        {
+            Log(e); // damage in records that an earlier release had forgotten must not stop the partition
+        }
+        state.Runs = _published = Runs.Current;
+        state.Commands.Hold(_indexer.FirstUnindexed(state.Commands));
+    }
+
+    public void Start(PartitionOwner owner)
+    {
+        _owner = owner;
+        Tick();
+    }
+
+    /// <summary>Called at the end of each turn.</summary>
+    public void StartIfDue(CommandWindow window)
+    {
+        if (window.Held >= window.Capacity)
+            _appending.Wake();
+    }
+
+    /// <summary>Called at intervals: runs expire, and other partitions may need a share of the memory.</summary>
+    public void Tick()
+    {
+        if (Runs.Current.Index is not { } index || (index.Runs.Count == 0 && _indexer.IsComplete))
+            return;
+        if (_services.Filters.IsExceeded)
+        {
+            Runs.Refresh();
+            Publish();
+        }
+        _compacting.Wake();
+    }
+
+    /// <summary>Indexes the commands that keep the window above its capacity.</summary>
+    /// <returns>False if there were none.</returns>
+    public async ValueTask<bool> CatchUpAsync(CancellationToken cancellationToken)
+    {
+        var request = new UnindexedRequest();
+        _owner.Post(request);
+        if (await request.AnswerAsync(cancellationToken).ConfigureAwait(false) is not { } due)
+            return false;
+        await _indexer.CoverAsync(due.Oldest, due.Last, cancellationToken).ConfigureAwait(false);
+        Publish(due.Before);
+        return true;
+    }
+
+    /// <inheritdoc cref="CommandIndexer.TruncateAsync"/>
+    public async ValueTask<T> TruncateAsync<T>(JournalOffset start, Func<ValueTask<T>> cut, CancellationToken cancellationToken)
+    {
+        var result = await _indexer.TruncateAsync(start, cut, cancellationToken).ConfigureAwait(false);
+        Tick();
+        return result;
+    }
+
+    /// <summary>Completes when no background work is left, or what was cancelled has ended.</summary>
+    public async Task IdleAsync()
+    {
+        await _appending.IdleAsync().ConfigureAwait(false);
+        await _compacting.IdleAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Cancels the background work. The source has no timer, and work that is ending still looks at it.</summary>
+    public void Dispose()
+    {
+        _ended.Cancel();
+        Runs.Dispose();
+    }
+
+    private async ValueTask<bool> AppendAsync()
+    {
+        if (!await CatchUpAsync(_ended.Token).ConfigureAwait(false))
+            return false;
+        await _indexer.MergeNewestAsync(_ended.Token).ConfigureAwait(false);
+        Publish();
+        _compacting.Wake();
+        return false;
+    }
+
+    private async ValueTask<bool> CompactAsync()
+    {
+        var hasWorked = await Runs.LoadFilterAsync(_ended.Token).ConfigureAwait(false)
+            || await _indexer.CompactAsync(_ended.Token).ConfigureAwait(false);
+        Publish();
+        return hasWorked;
+    }
+
+    /// <summary>Under a lock, so that the machine never gets older runs after newer ones.</summary>
+    private void Publish(long indexed = 0)
+    {
+        lock (_publishing)
+        {
+            var runs = Runs.Current;
+            if (runs != _published || indexed > 0)
+                _owner.Post(new IndexChanged(_published = runs, indexed));
+        }
+    }
+
+    private void Failed(Exception failure)
+    {
+        if (failure is DaybookException { Code: ErrorCode.VersionMismatch } overtaken)
+            _owner.Stop(overtaken); // there is a later owner (invariant J2)
+        else
+            Log(failure);
+    }
+
+    private void Log(Exception failure)
+    {
+        if (_fails.Observe(out _))
+            LogFailed(_services.Logging.CreateLogger(LogCategories.Partitions), _partition, failure);
+    }
+
+    [LoggerMessage(1350, LogLevel.Warning, "The command index of partition {Partition} could not be written or read")]
+    private static partial void LogFailed(ILogger logger, PartitionId partition, Exception failure);
+}

@@ -1,0 +1,23 @@
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// Marks the commands that a reaction or timer sends, so that their ids are remembered for ever. It flows with the execution context, so
+/// the mark does not depend on the options that a reaction or behavior passes on.
+/// </summary>
+internal sealed class CommandCause : IDisposable
+{
+    private static readonly AsyncLocal<CommandCause?> s_current = new();
+
+    private long _time;
+
+    private CommandCause(long time) => _time = time;
+
+    /// <summary>The <see cref="CommandOptions.CausedAt"/> of commands that are sent now; 0 outside of reactions and timers.</summary>
+    public static long Time => s_current.Value is { } cause ? Volatile.Read(ref cause._time) : 0;
+
+    /// <summary>Holds for the calling method and all that it starts, until the result is disposed.</summary>
+    /// <param name="time">When the event was recorded, or the timer was due.</param>
+    public static CommandCause Enter(DateTimeOffset time) => s_current.Value = new CommandCause(Math.Max(1, time.ToUnixTimeSeconds()));
+
+    public void Dispose() => Volatile.Write(ref _time, 0);
+}
