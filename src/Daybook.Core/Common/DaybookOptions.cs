@@ -11,7 +11,7 @@ public sealed partial class DaybookOptions
     public int Partitions { get; set; } = 8;
 
     /// <summary>
-    /// For how long a retry finds the first outcome of its command, at any rate of commands; zero to 3,660 days. Default 24 hours. A later
+    /// For how long a retry finds the first outcome of its command, at any rate of commands; zero to 36,500 days. Default 24 hours. A later
     /// retry may count as a new command. The commands of reactions and timers are remembered for ever.
     /// </summary>
     public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
@@ -101,7 +101,7 @@ public sealed partial class DaybookOptions
     {
         Within(nameof(Partitions), Partitions, 1, 4096);
         Within(nameof(CommandWindow), CommandWindow, 1_000, 10_000_000);
-        Within(nameof(CommandRetention), (long)CommandRetention.TotalMilliseconds, 0, 3660L * 24 * 60 * 60 * 1000, " ms");
+        Within(nameof(CommandRetention), (long)CommandRetention.TotalMilliseconds, 0, 36_500L * 24 * 60 * 60 * 1000, " ms");
         Within(nameof(CommandFilterBytes), CommandFilterBytes, 0, long.MaxValue, " bytes");
         Within(nameof(CachedStates), CachedStates, 16, int.MaxValue);
         Within(nameof(SnapshotEvery), SnapshotEvery, 0, int.MaxValue);
