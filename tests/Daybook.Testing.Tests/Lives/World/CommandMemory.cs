@@ -20,7 +20,8 @@ internal static class CommandMemory
     }
 
     /// <summary>Remembers every command of a life.</summary>
-    public static void Long(DaybookOptions options) => options.CommandWindow = 100_000;
+    public static void Long(DaybookOptions options) =>
+        (options.CommandWindow, options.CommandRetention) = (SmallWindow, TimeSpan.FromDays(36_500));
 
-    public static void Short(DaybookOptions options) => options.CommandWindow = SmallWindow;
+    public static void Short(DaybookOptions options) => (options.CommandWindow, options.CommandRetention) = (SmallWindow, TimeSpan.Zero);
 }
