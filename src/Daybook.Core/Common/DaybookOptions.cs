@@ -11,7 +11,7 @@ public sealed partial class DaybookOptions
     public int Partitions { get; set; } = 8;
 
     /// <summary>
-    /// For how long a retry finds the first outcome of its command, at any rate of commands; zero to 36,500 days. Default 24 hours. A later
+    /// For how long a retry finds the first outcome of its command, at any rate of commands; zero to 36,500 days. Default 1 d. A later
     /// retry may count as a new command. The commands of reactions and timers are remembered for ever.
     /// </summary>
     public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
@@ -23,8 +23,8 @@ public sealed partial class DaybookOptions
     public int CommandWindow { get; set; } = 250_000;
 
     /// <summary>
-    /// How many bytes a process uses for the filters of the command ids that have left the window; at least 0. Default 192 MiB, enough for
-    /// 100 million ids. Beyond that, a new command with a random id costs reads of the ledger store. Time-ordered ids need no filter.
+    /// How many bytes a process uses for the filters of the command ids that have left the window; at least 0. Default 192 MiB. Each random
+    /// id takes about 2 bytes. Beyond the limit, a new command with such an id costs reads of the ledger store. Time-ordered ids need none.
     /// </summary>
     public long CommandFilterBytes { get; set; } = 192L * 1024 * 1024;
 
