@@ -31,19 +31,11 @@ internal sealed record ExpectedBook
 
     public ExpectedBook Copy() => this with { Features = CopyOf(Features) };
 
-    public void AddMoment(DateTimeOffset time, bool hasOutage) =>
-        Moments = Moments.Add(new Moment(time, CopyOf(Features), Sent, hasOutage));
+    public void AddMoment(DateTimeOffset time) => Moments = Moments.Add(new Moment(time, CopyOf(Features), Sent));
 
     /// <summary>The model of a restore to an earlier moment. The application keeps its release.</summary>
     public ExpectedBook At(Moment moment) =>
         this with { Features = CopyOf(moment.Features), Sent = moment.Sent, Moments = Moments.FindAll(each => each.Time <= moment.Time) };
-
-    /// <summary>Notes that the commands so far have left the window; see <see cref="CommandMemory"/>.</summary>
-    public void ForgetCommands()
-    {
-        Sent = [];
-        Moments = [.. Moments.Where(moment => !moment.HasOutage).Select(moment => moment with { Sent = [] })];
-    }
 
     private static Feature[] CopyOf(Feature[] features) => Array.ConvertAll(features, feature => feature.Copy());
 }
@@ -52,4 +44,4 @@ internal sealed record ExpectedBook
 internal sealed record SentCommand(object Command, CommandId Id, string Outcome);
 
 /// <summary>The model between two steps.</summary>
-internal sealed record Moment(DateTimeOffset Time, Feature[] Features, ImmutableList<SentCommand> Sent, bool HasOutage);
+internal sealed record Moment(DateTimeOffset Time, Feature[] Features, ImmutableList<SentCommand> Sent);

@@ -88,7 +88,7 @@ internal sealed class Life
         await RunAsync().WaitAsync(s_longestStep, Deployment.Scheduler.Time);
         await Deployment.PauseAsync(s_quiet);
         if (!Expected.Sent.IsEmpty)
-            Expected.AddMoment(Deployment.Calendar.GetUtcNow(), Deployment.Outside.HasOutage);
+            Expected.AddMoment(Deployment.Calendar.GetUtcNow());
         await Deployment.PauseAsync(s_quiet);
 
         async Task RunAsync()

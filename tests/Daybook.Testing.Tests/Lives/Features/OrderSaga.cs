@@ -54,8 +54,7 @@ public static class OrderHandlers
 [Reaction("billing")]
 internal sealed class Billing(Outside outside) : IReaction
 {
-    public bool Concerns(ProjectedEvent projected) =>
-        projected.Body is Placed or Advanced { Step: "cancelled" } && projected.Recorded.Metadata.Time >= outside.Effects.BilledUntil;
+    public bool Concerns(ProjectedEvent projected) => projected.Body is Placed or Advanced { Step: "cancelled" };
 
     public async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
     {

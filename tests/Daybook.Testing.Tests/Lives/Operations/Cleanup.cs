@@ -16,19 +16,15 @@ internal sealed class Cleanup(Life life)
     {
         var heads = Deployment.Book.Partitions.Select(status => (status.Partition, status.Head!.Value)).ToList();
         await life.Clients.SubscribeAsync(); // truncation does not wait for subscriptions
-        var (memory, sink) = (Deployment.Memory, Deployment.Sink);
-        var forgets = CommandMemory.LimitsTruncation && !Deployment.Outside.HasOutage;
-        var needsProcess = forgets || release != life.Expected.Release;
-        if (forgets)
-            ForgetCommands();
+        var (sink, needsProcess) = (Deployment.Sink, release != life.Expected.Release);
         if (needsProcess)
-            await RestartAsync(release, forgets ? CommandMemory.Short : memory, release == Application.NoRelease ? new LossySink() : sink);
+            await RestartAsync(release, release == Application.NoRelease ? new LossySink() : sink);
         var isCut = false;
         foreach (var (partition, head) in heads)
             isCut |= await TruncateAsync(partition, head.Plus(-random.NextInt64(head.Value / 4)));
         life.Expected.HasLostEvents |= isCut;
         if (needsProcess)
-            await RestartAsync(life.Expected.Release, memory, sink);
+            await RestartAsync(life.Expected.Release, sink);
         return isCut;
     }
 
@@ -82,17 +78,10 @@ internal sealed class Cleanup(Life life)
         }
     }
 
-    /// <summary>All earlier events are handled. The saga ignores them if they come again, since their commands would be repeated.</summary>
-    private void ForgetCommands()
-    {
-        life.Expected.ForgetCommands();
-        Deployment.Outside.Effects = Deployment.Outside.Effects with { BilledUntil = Deployment.Calendar.GetUtcNow() };
-    }
-
-    private async Task RestartAsync(int release, Action<DaybookOptions> memory, LossySink sink)
+    private async Task RestartAsync(int release, LossySink sink)
     {
         await Deployment.StopAsync();
-        (Deployment.Memory, Deployment.Sink) = (memory, sink);
+        Deployment.Sink = sink;
         await Deployment.StartAsync(release);
     }
 

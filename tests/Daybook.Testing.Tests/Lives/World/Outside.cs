@@ -15,9 +15,6 @@ internal sealed record Effects
 
     /// <summary>The movements that the subscriber has handled.</summary>
     public ImmutableHashSet<string> Received { get; init; } = [];
-
-    /// <summary>The saga ignores earlier events; see <see cref="CommandMemory"/>.</summary>
-    public DateTimeOffset BilledUntil { get; init; }
 }
 
 /// <summary>The services that the application calls: payments, mail and a message broker. It is also the reactions' container.</summary>
