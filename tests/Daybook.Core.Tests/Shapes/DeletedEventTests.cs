@@ -1,4 +1,5 @@
 using Daybook.Core.Tests.Projections;
+using Daybook.Core.Tests.Reading;
 using Daybook.Core.Tests.Upgrading;
 using Daybook.Testing.Time;
 
@@ -29,6 +30,7 @@ public sealed class DeletedEventTests
     {
         await (await Application().OpenAsync()).DisposeAsync();
         await using var book = await _book.OpenAsync();
+        await ReadingBed.AppendAsync(book, "notes");
 
         await ReleasedBook.TruncateAsync(book);
 

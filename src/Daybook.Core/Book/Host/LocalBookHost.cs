@@ -139,7 +139,7 @@ internal sealed partial class LocalBookHost(
                 await WarmUpAsync(book, stopping).ConfigureAwait(false);
                 return;
             }
-            LogStandsBy(logger, book.Partitions.FirstOrDefault(p => !p.IsOwned)?.Error ?? book.ReadModelsError);
+            LogStandsBy(logger, $"{book.Partitions.FirstOrDefault(p => !p.IsOwned)?.Error} {book.ReadModelsError}".Trim());
             await Task.WhenAll(LogReadyAsync(ready, book), WarmUpAsync(book, stopping)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
@@ -167,8 +167,10 @@ internal sealed partial class LocalBookHost(
         LogReady(logger, book.Partitions.Count);
     }
 
-    [LoggerMessage(2001, LogLevel.Warning, "This process stands by: it serves read models, and refuses commands as NotOwner. {Reason}")]
-    private static partial void LogStandsBy(ILogger logger, string? reason);
+    [LoggerMessage(2001, LogLevel.Warning,
+        "This process stands by until it owns the book and has opened its read models. " +
+        "It refuses commands only while it does not own the book. {Reason}")]
+    private static partial void LogStandsBy(ILogger logger, string reason);
 
     [LoggerMessage(2002, LogLevel.Information, "This process owns the book, all {Partitions} partitions")]
     private static partial void LogReady(ILogger logger, int partitions);

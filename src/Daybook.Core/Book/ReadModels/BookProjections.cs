@@ -42,7 +42,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     {
         RequestCheck.Position(position, partitions);
         await closing.EndsAsync(
-            async token => await (await SetOf(projection).OpenedAsync(token).ConfigureAwait(false))
+            async token => await (await SetOf(projection).OpenedAsync(position.Partition, token).ConfigureAwait(false))
                 .WaitForAsync(projection, position, token).ConfigureAwait(false),
             cancellationToken).ConfigureAwait(false);
     }
@@ -101,7 +101,7 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
             List<ProjectionId> running = [FailedTimers.Id]; // its events never expire, and the TimerCarrier checks a cut for them
             foreach (var set in _sets)
             {
-                var host = await set.OpenedAsync(token).ConfigureAwait(false);
+                var host = await set.OpenedAsync(partition, token).ConfigureAwait(false);
                 await host.SettleAsync(partition, next, token).ConfigureAwait(false);
                 running.AddRange(host.Registered);
             }

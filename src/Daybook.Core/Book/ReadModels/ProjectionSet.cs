@@ -26,7 +26,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
     /// <summary>Starts every projection on a partition, now or when the sink is open. A later feed of the partition replaces it.</summary>
     public void Attach(IEventFeed feed)
     {
-        var attachment = new Attachment(feed);
+        var attachment = new Attachment(feed) { PrecedesSink = Host is null };
         _attached[feed.Partition] = attachment;
         attachment.Done = AttachAsync(attachment);
     }
@@ -34,9 +34,14 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
     /// <summary>Waits until the projections run on every partition that is owned now.</summary>
     public Task AttachedAsync() => Task.WhenAll(_attached.Values.Select(a => a.Done));
 
-    /// <summary>Waits for the sink.</summary>
-    public async ValueTask<ProjectionHost> OpenedAsync(CancellationToken cancellationToken) =>
-        (await models.Opening.OpenedAsync(cancellationToken).ConfigureAwait(false)).Host;
+    /// <summary>Waits for the sink, and for the projections of a partition that was owned before the sink was open.</summary>
+    public async ValueTask<ProjectionHost> OpenedAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        var opened = await models.Opening.OpenedAsync(cancellationToken).ConfigureAwait(false);
+        if (_attached.TryGetValue(partition, out var attachment) && attachment.PrecedesSink)
+            await attachment.Done.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return opened.Host;
+    }
 
     /// <summary>The first thing that is written to a sink is written for a book, so the sink is bound to it before. An owner that appears
     /// while the book is being closed gets no projections.</summary>
@@ -60,6 +65,8 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
     private sealed class Attachment(IEventFeed feed)
     {
         public IEventFeed Feed => feed;
+
+        public bool PrecedesSink { get; init; }
 
         public Task Done { get; set; } = Task.CompletedTask;
     }
