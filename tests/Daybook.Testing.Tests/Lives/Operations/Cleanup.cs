@@ -18,7 +18,7 @@ internal sealed class Cleanup(Life life)
         await life.Clients.SubscribeAsync(); // truncation does not wait for subscriptions
         var (sink, needsProcess) = (Deployment.Sink, release != life.Expected.Release);
         if (needsProcess)
-            await RestartAsync(release, release == Application.NoRelease ? new LossySink() : sink);
+            await RestartAsync(release, new LossySink());
         var isCut = false;
         foreach (var (partition, head) in heads)
             isCut |= await TruncateAsync(partition, head.Plus(-random.NextInt64(head.Value / 4)));

@@ -17,7 +17,7 @@ internal sealed class Site(Scheduler scheduler, int partitions, bool ordersAcros
 
     public SimulatedLeases Leases { get; } = new(ClusterBug.None);
 
-    /// <summary>The site as the target of a copy.</summary>
+    /// <summary>The site as the target of a copy, which needs a window that passes validation.</summary>
     public DaybookBuilder AsTarget() => new DaybookBuilder().UseScheduler(scheduler)
         .UseLedgers(_ => new(Ledgers)).UseCoordinator(_ => new(Records))
         .Configure(CommandMemory.Long).Configure(options => options.CommandWindow = Math.Max(options.CommandWindow, 1_000));
