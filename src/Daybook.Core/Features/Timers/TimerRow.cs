@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Daybook.Projections;
 
 namespace Daybook.Core.Features;
 
@@ -12,4 +13,8 @@ internal sealed record TimerRow(Guid Timer, DateTimeOffset At, long Version, Sto
     /// <summary>The timer as it is recorded when it ends.</summary>
     [JsonIgnore]
     public EndedTimer Ended => new(Timer, At, Version);
+
+    /// <summary>The row of a <see cref="TimerAdopted"/>, which <see cref="TimerTable"/> must not mention; null for other events.</summary>
+    public static TimerRow? AdoptedBy(ProjectedEvent projected) =>
+        projected.Body is TimerAdopted e ? new(e.Timer, e.At, projected.Recorded.Version.Value, e.Command) : null;
 }

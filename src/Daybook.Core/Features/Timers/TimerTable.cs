@@ -9,6 +9,7 @@ namespace Daybook.Core.Features;
 /// The pending timers as a read model: each under its name, and a queue for each partition, ordered by time. A timer that is cancelled or
 /// replaced leaves its place in the queue until that time comes, since an event that ends it does not know the place.
 /// </summary>
+/// <remarks>PostgreSQL parks the table if the event types that this class mentions, or the properties of its rows, change.</remarks>
 [Projection(Name)]
 internal sealed class TimerTable : IDocumentProjection<TimerRow>
 {
@@ -22,10 +23,9 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
         return projected.Body switch
         {
             CommandScheduled e => RowsOf(new EndedTimer(TimerOf(recorded, e.Name), e.At, recorded.Version.Value)),
-            TimerAdopted e => RowsOf(new EndedTimer(e.Timer, e.At, recorded.Version.Value)),
             CancelledCommand e => [KeyOf(TimerOf(recorded, e.Name))],
             TimersEnded e => e.Timers.SelectMany(RowsOf),
-            _ => [],
+            _ => TimerRow.AdoptedBy(projected) is { } adopted ? RowsOf(adopted.Ended) : [],
         };
 
         string[] RowsOf(EndedTimer timer) => [KeyOf(timer.Timer), PlaceOf(recorded.Position.Partition, timer)];
@@ -36,9 +36,9 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
         CommandScheduled e => new TimerRow(
             TimerOf(projected.Recorded, e.Name), e.At, projected.Recorded.Version.Value,
             key[0] == Queue ? CommandOf(e, projected.Recorded) : null),
-        TimerAdopted e => new TimerRow(e.Timer, e.At, projected.Recorded.Version.Value, key[0] == Queue ? e.Command : null),
         // it was replaced meanwhile
         TimersEnded e when key[0] != Queue && document is not null && e.Timers.BinarySearch(document.Ended) < 0 => document,
+        _ when TimerRow.AdoptedBy(projected) is { } adopted => key[0] == Queue ? adopted : adopted with { Command = null },
         _ => null,
     };
 
