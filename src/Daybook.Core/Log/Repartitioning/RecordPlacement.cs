@@ -21,6 +21,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     private readonly PartitionMap _map = new(journals.Length);
     private readonly Dictionary<(PartitionId Partition, TransactionId Transaction), (byte[] Body, byte Format)> _prepared = [];
     private readonly HashSet<TransactionId> _decided = [];
+    private readonly HashSet<PartitionId> _wholeOwnStreams = [];
     private long _number;
 
     /// <summary>For each old partition, the new ones that may have streams of it.</summary>
@@ -72,8 +73,8 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         {
             if (!PartitionMap.IsOwnStream(Encoding.UTF8.GetBytes(stream.Name)))
                 _routing.Fill(Encoding.UTF8.GetBytes(stream.Name), stream.Version);
-            else if (from.MayLackTimers && stream.Version > 0)
-                throw NotAdopted(from.Partition);
+            else if (from.IsUnchecked && stream.Version > 0 && !_wholeOwnStreams.Contains(from.Partition))
+                throw NotAdopted(from.Partition); // the events that are gone may have ended timers
         }
     }
 
@@ -162,6 +163,8 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     private void Repeat(SourceJournal from, in JournalRecord events, byte format)
     {
         var group = events.Groups.Next();
+        if (group.FirstVersion == 1)
+            _wholeOwnStreams.Add(from.Partition);
         foreach (var partition in _heirs[from.Partition.Value])
         {
             var journal = journals[partition.Value];

@@ -35,6 +35,9 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     /// <summary>Whether an earlier release truncated it, and its timers had not been adopted when the copy began.</summary>
     public bool MayLackTimers => _first is { HasAllTimers: false };
 
+    /// <summary>Whether only an earlier release truncated it, so that nobody has checked the deleted records for timers.</summary>
+    public bool IsUnchecked => _first is { HasAllTimers: false, Timers: null };
+
     /// <summary>The epoch of its owner.</summary>
     public Epoch Epoch => _reader?.Manifest.Epoch ?? default;
 

@@ -18,10 +18,11 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
     public async ValueTask<CarriedTimers> CarryAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken)
     {
         var manifest = owner.Journal.Manifest;
-        var isMarked = sendsTimers || await HasOwnEventsAsync(owner, cancellationToken).ConfigureAwait(false);
+        var own = await OwnStreamAsync(owner, cancellationToken).ConfigureAwait(false);
+        var isMarked = sendsTimers || own.Version > 0; // the mark may be truncated, but the version of its stream stays
         if (!isMarked && manifest.Timers is { Ledger: null } none)
             return none with { Next = plan.Recorded };
-        if (isMarked && !manifest.HasAllTimers)
+        if (!manifest.HasAllTimers && isMarked && await HasRunTimersAsync(owner, own, cancellationToken).ConfigureAwait(false))
             throw NotAdopted(owner.Id);
 
         // 0.1.0 set timers without a mark. One look at the whole journal rules them out for all later truncations.
@@ -48,12 +49,22 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
         return new CarriedTimers(ledger, next);
     }
 
-    /// <summary>The <see cref="TimerMark"/> itself may have been truncated, but the version of its stream stays.</summary>
-    private static async ValueTask<bool> HasOwnEventsAsync(PartitionOwner owner, CancellationToken cancellationToken)
+    private static async ValueTask<StreamView> OwnStreamAsync(PartitionOwner owner, CancellationToken cancellationToken)
     {
         var request = new ReadRequest(owner.OwnStream, null);
         owner.Post(request);
-        return (await request.AnswerAsync(cancellationToken).ConfigureAwait(false)).Version > 0;
+        return await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The own stream also has erasures of personal data. What an earlier release truncated of it counts as timers unless the
+    /// program has personal data; what this release truncated was checked here before.</summary>
+    private async ValueTask<bool> HasRunTimersAsync(PartitionOwner owner, StreamView own, CancellationToken cancellationToken)
+    {
+        if (sendsTimers)
+            return true;
+        var events = owner.Reads.Streams.BackwardsAsync(owner.OwnStream.Value, own, own.Version, cancellationToken);
+        return await TimerMark.IsInAsync(events, cancellationToken).ConfigureAwait(false)
+            ?? (owner.Journal.Manifest.Timers is null && !models.Now.Codec.Transforms);
     }
 
     /// <summary>The offset before which no failed timer is needed any more.</summary>
