@@ -21,8 +21,11 @@ public static class BackupExtensions
         ArgumentNullException.ThrowIfNull(under);
         var hosted = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);
         await hosted.RecordProgressAsync(cancellationToken).ConfigureAwait(false);
-        return await new BookBackup(hosted.Storage.Ledgers, hosted.Storage.Coordinator, hosted.HeadOf, hosted.Scheduler, hosted.Time)
-            .RunAsync(under, cancellationToken).ConfigureAwait(false);
+        var backup = new BookBackup(hosted.Storage.Ledgers, hosted.Storage.Coordinator, hosted.HeadOf, hosted.Scheduler, hosted.Time)
+        {
+            SinkProgress = await hosted.TryReactionsAsync(cancellationToken).ConfigureAwait(false),
+        };
+        return await backup.RunAsync(under, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>

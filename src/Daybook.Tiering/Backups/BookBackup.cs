@@ -15,7 +15,7 @@ namespace Daybook.Tiering.Backups;
 internal sealed class BookBackup(
     ILedgerStore ledgers, ICoordinator coordinator, Func<PartitionId, JournalOffset?> owned, Scheduler scheduler, TimeProvider time)
 {
-    /// <summary>The checkpoints of reactions in the sink of a closed book, for the backup to adopt.</summary>
+    /// <summary>The checkpoints of reactions in the sink, read before the backup, for it to adopt.</summary>
     public IReadOnlyList<ReactionProgress> SinkProgress { get; init; } = [];
 
     /// <exception cref="DaybookException">The under-store or the book's store failed. Earlier backups are not affected.</exception>

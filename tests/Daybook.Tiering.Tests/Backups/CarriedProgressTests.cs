@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Embedded.Tests.Truncation;
 using Daybook.Projections;
+using Daybook.Projections.Memory;
 using Daybook.Reactions;
 using Daybook.Tiering.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -103,6 +104,18 @@ public sealed class CarriedProgressTests : IDisposable
         Assert.Equal(10, ((Filled)(await copy.Streams.ReadAllAsync(former).SingleAsync()).Deserialize()).By);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Backup_adopts_the_checkpoints_of_a_shared_sink_unless_that_is_down(bool isUp)
+    {
+        await using (var book = await OpenAsync(_books.Book().UseProjectionSink(_ => new(new SharedSink(isUp)))))
+            await book.BackUpAsync(_books.Under);
+        await _books.Book("copy").RestoreAsync(_books.Under);
+        await using var copy = await _books.Book("copy").OpenAsync();
+        Assert.Equal(isUp, await copy.Storage.Value!.Progress.ReadAsync("reaction:elsewhere", default, default) is not null);
+    }
+
     [Fact, Soak]
     public async Task Truncation_waits_for_the_retirement_of_a_reaction_that_was_removed()
     {
@@ -129,6 +142,24 @@ public sealed class CarriedProgressTests : IDisposable
         public bool IsDown { get; set; }
 
         public ConcurrentQueue<int> Calls { get; } = new();
+    }
+
+    /// <summary>Also has a checkpoint that a process of an earlier release wrote.</summary>
+    private sealed class SharedSink(bool isUp) : IProjectionSink, ICheckpointSink
+    {
+        private readonly MemoryProjections _inner = new();
+
+        public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
+            where TDocument : class => _inner.Writer(projection);
+
+        public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
+            where TDocument : class => _inner.ReadModel(projection);
+
+        public ICheckpoints Checkpoints(string name) => _inner.Checkpoints(name);
+
+        public ValueTask<IReadOnlyList<ReactionProgress>> ReadProgressAsync(CancellationToken cancellationToken = default) => isUp
+            ? new([new ReactionProgress("reaction:elsewhere", default)])
+            : throw new DaybookException(ErrorCode.Unavailable, "The database is down.");
     }
 
     private sealed class SetClock : TimeProvider

@@ -11,6 +11,8 @@ namespace Daybook;
 /// </summary>
 internal sealed class HostedStorage : IAsyncDisposable
 {
+    private static readonly TimeSpan s_sinkPatience = TimeSpan.FromSeconds(5);
+
     private readonly Book _book;
     private bool _isStopped;
 
@@ -60,6 +62,20 @@ internal sealed class HostedStorage : IAsyncDisposable
         _book.ReadModels.Reactions.Count > 0 && _book.ReadModels.Opened().Sink is ICheckpointSink shared
             ? await shared.ReadProgressAsync().ConfigureAwait(false)
             : [];
+
+    /// <summary>The same for a backup, which a sink that is down must not prevent. It adds the partitions that an earlier release owns
+    /// during a rolling upgrade.</summary>
+    public async Task<IReadOnlyList<ReactionProgress>> TryReactionsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ReactionsAsync().WaitAsync(s_sinkPatience, Time, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is DaybookException or TimeoutException)
+        {
+            return [];
+        }
+    }
 
     public ValueTask DisposeAsync() => _isStopped ? _book.DisposeAsync() : default;
 
