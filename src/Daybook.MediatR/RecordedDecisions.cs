@@ -21,9 +21,7 @@ internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
         where TCommand : notnull
     {
         var streams = catalog.TargetsOf(command).Select(target => target.Stream).Distinct().ToArray();
-        var events = streams.Length == 1
-            ? await OfStreamAsync(streams[0], accepted, cancellationToken).ConfigureAwait(false)
-            : await OfStreamsAsync(streams, accepted, cancellationToken).ConfigureAwait(false);
+        var events = await ReadAsync(streams, accepted, cancellationToken).ConfigureAwait(false);
         // A tagged event is in the stream of each tag, but was emitted once.
         events.RemoveAll(e => e.Tags?.FirstOrDefault(tag => streams.Contains(new StreamId(tag))) is { } first && first != e.Stream.Value);
         var decision = Decision.Nothing;
@@ -33,6 +31,22 @@ internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
                 decision = streams.Length == 1 ? decision.And(body) : decision.On(e.Stream).Emit(body);
         }
         return decision;
+    }
+
+    private async ValueTask<List<RecordedEvent>> ReadAsync(StreamId[] streams, Outcome.Accepted accepted,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            return streams.Length == 1
+                ? await OfStreamAsync(streams[0], accepted, cancellationToken).ConfigureAwait(false)
+                : await OfStreamsAsync(streams, accepted, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            throw new DaybookException(ErrorCode.Truncated,
+                $"Command {accepted.CommandId} was accepted and has taken effect, but its decision cannot be returned: {e.Message}", e);
+        }
     }
 
     private async ValueTask<List<RecordedEvent>> OfStreamAsync(StreamId stream, Outcome.Accepted accepted,

@@ -122,6 +122,22 @@ public sealed class CommandRetentionTests : IAsyncLifetime
         await _busy.ExpectRetriesAsync();
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Index_that_lacks_the_start_of_the_journal_gets_it_before_a_retry_or_a_cut(bool wasInterrupted)
+    {
+        await OpenWithOldSamplesAsync();
+        var start = _busy.Runs[0].End;
+        await _busy.EditAsync(manifest => manifest with
+        {
+            Commands = manifest.Commands!.Replace(manifest.Commands.Runs.Take(1)) with { Start = start, IsAdopting = wasInterrupted },
+        });
+        await _busy.OpenAsync();
+        if (!wasInterrupted)
+            await _busy.TruncateAsync();
+        await _busy.ExpectRetriesAsync();
+        Assert.False(_busy.Owner.Journal.Manifest.Commands!.IsAdopting);
+    }
+
     [Fact]
     public async Task Takeover_indexes_what_the_last_owner_had_only_in_memory()
     {

@@ -1,5 +1,3 @@
-using Daybook.Core.Partition;
-
 namespace Daybook.Reactions;
 
 /// <summary>The reaction that the calling code runs in, for adapters that send commands without a <see cref="ReactionContext"/>.</summary>
@@ -7,10 +5,9 @@ internal sealed class CurrentReaction : IDisposable
 {
     private static readonly AsyncLocal<CurrentReaction?> s_current = new();
 
-    private readonly CommandCause _cause;
     private volatile ReactionContext? _context;
 
-    private CurrentReaction(ReactionContext context) => (_context, _cause) = (context, CommandCause.Enter(context.Recorded.Metadata.Time));
+    private CurrentReaction(ReactionContext context) => _context = context;
 
     /// <summary>The tenant, correlation and cause that the event passes on to commands; null outside of a reaction.</summary>
     public static CommandOptions? Options => s_current.Value?._context?.FromEvent;
@@ -19,9 +16,5 @@ internal sealed class CurrentReaction : IDisposable
     public static CurrentReaction Enter(ReactionContext context) => s_current.Value = new CurrentReaction(context);
 
     /// <summary>Background work that the reaction started keeps the execution context, but no longer acts for the event.</summary>
-    public void Dispose()
-    {
-        _context = null;
-        _cause.Dispose();
-    }
+    public void Dispose() => _context = null;
 }

@@ -59,11 +59,18 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         commands.BeginAttempt();
         var context = new ReactionContext(projected, id, book)
         {
-            Attempt = delivery.Attempts, IsResumed = delivery.IsResumed, SendStep = commands.SendAsync,
+            Attempt = delivery.Attempts, IsResumed = delivery.IsResumed, SendStep = SendStepAsync,
         };
         if (!context.IsResumed)
             context.FromEvent = context.FromEvent with { Headers = CommandChain.After(projected.Recorded.Metadata) };
         return context;
+
+        // The context may be used where the execution context of the reaction does not flow, or after the reaction has returned.
+        async ValueTask<Outcome> SendStepAsync(string step, Func<CommandId, ValueTask<Outcome>> send, CancellationToken cancellationToken)
+        {
+            using var cause = CommandCause.Enter(projected.Recorded.Metadata.Time);
+            return await commands.SendAsync(step, send, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <exception cref="TimeoutException">The deadline has passed.</exception>
@@ -71,19 +78,26 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     {
         if (reaction.Deadline is var span && span == Timeout.InfiniteTimeSpan)
         {
-            await reaction.ReactAsync(context, cancellationToken).ConfigureAwait(false);
+            await RunAsync(context, cancellationToken).ConfigureAwait(false);
             return;
         }
         using var late = new CancellationTokenSource(span, time);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
         try
         {
-            await reaction.ReactAsync(context, ended.Token).AsTask().WaitAsync(ended.Token).ConfigureAwait(false);
+            await RunAsync(context, ended.Token).AsTask().WaitAsync(ended.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException e) when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             throw new TimeoutException($"It did not end before its deadline of {span.TotalSeconds:0.###} s.", e);
         }
+    }
+
+    /// <summary>Marks the reaction's commands until it ends, even if that is after its deadline.</summary>
+    private async ValueTask RunAsync(ReactionContext context, CancellationToken cancellationToken)
+    {
+        using var cause = CommandCause.Enter(context.Recorded.Metadata.Time);
+        await reaction.ReactAsync(context, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The book does not record a rejection by a behavior, so the log is its only trace.</summary>

@@ -16,12 +16,19 @@ internal sealed record CommandIndex(long Key, JournalOffset Start, JournalOffset
     /// <summary>How many commands may wait for the index beyond those of the window, before new ones are rejected.</summary>
     public const int MaxLag = 1_000_000;
 
+    /// <summary>The most commands that any owner keeps in memory: the largest window, and the lag.</summary>
+    public const int MostInMemory = 10_000_000 + MaxLag;
+
     /// <summary>Stands for the cause of a lookup that must search all runs.</summary>
     public const long AnyAge = 1;
 
     /// <summary>The journal entry that ends at <see cref="End"/>, if it is known. It places that end in a replayed window.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IndexedEntry? Last { get; init; }
+
+    /// <summary>Whether a takeover must go further back: commands that were remembered may be before <see cref="Start"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAdopting { get; init; }
 
     /// <summary>The time of the newest command in a run; 0 if there is none.</summary>
     internal long Newest => Runs.Count == 0 ? 0 : Runs[^1].Newest;
@@ -36,9 +43,11 @@ internal sealed record CommandIndex(long Key, JournalOffset Start, JournalOffset
     };
 
     /// <summary>The index without the records from an offset on.</summary>
-    public CommandIndex Before(JournalOffset end) => end >= End ? this : new CommandIndex(
-        Key, end < Start ? end : Start, end,
-        [.. Runs.Where(run => run.From < end).Select(run => run.End > end ? run with { End = end } : run)]);
+    public CommandIndex Before(JournalOffset end) => end >= End ? this : this with
+    {
+        Start = end < Start ? end : Start, End = end, Last = null,
+        Runs = [.. Runs.Where(run => run.From < end).Select(run => run.End > end ? run with { End = end } : run)],
+    };
 
     /// <summary>The first run that needs records before an offset.</summary>
     public CommandRun? FirstNeeding(JournalOffset before) => Runs.FirstOrDefault(run => !run.HasOutcomes && run.From < before);

@@ -25,11 +25,14 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
     /// <summary>Whether the index reaches back to the start of the journal.</summary>
     public bool IsComplete => Index is { } index && index.Start <= journal.Manifest.Start;
 
+    /// <summary>Whether there is no index yet, or the takeover that began it has not finished.</summary>
+    public bool IsAdopting => Index is null or { IsAdopting: true };
+
     private CommandIndex? Index => journal.Manifest.Commands;
 
     /// <summary>
     /// Indexes what a replay has pushed out of the window, before the partition serves. If there was no index, an earlier owner may have
-    /// remembered up to <see cref="CommandIndex.MaxLag"/> commands more. Older ones were forgotten already, and are left to the backfill.
+    /// had a larger window, so it goes back to the end of the retention or of the largest window. The rest is left to the backfill.
     /// </summary>
     public async ValueTask CloseGapAsync(CommandWindow window, CancellationToken cancellationToken)
     {
@@ -37,10 +40,10 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
             return;
         var oldest = window.LocationOf(window.Oldest);
         if (FirstUnindexed(window) == window.Oldest)
-            await CoverAsync(oldest, oldest, cancellationToken).ConfigureAwait(false);
-        for (var seen = 0; seen < CommandIndex.MaxLag && Index is { } index && index.Start > journal.Manifest.Start;)
+            await CoverAsync(oldest, oldest, isTakeover: true, cancellationToken).ConfigureAwait(false);
+        for (var left = CommandIndex.MostInMemory; Index is { IsAdopting: true } index;)
         {
-            seen += await _editor.BackfillAsync(index, cancellationToken).ConfigureAwait(false);
+            left -= await _editor.BackfillAsync(index, left, cancellationToken).ConfigureAwait(false);
             await MergeSmallAsync(cancellationToken).ConfigureAwait(false);
         }
     }
@@ -59,14 +62,16 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
     /// <summary>Indexes all commands up to a durable one.</summary>
     /// <param name="oldest">The oldest command of the window, where a new index begins.</param>
     /// <param name="last">The last command that must be indexed.</param>
+    /// <param name="isTakeover">Whether a replay may have dropped commands before <paramref name="oldest"/>.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    public async ValueTask CoverAsync(Location oldest, Location last, CancellationToken cancellationToken)
+    public async ValueTask CoverAsync(Location oldest, Location last, bool isTakeover, CancellationToken cancellationToken)
     {
         using var turn = await _appending.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (await journal.Reader.FindLinkAsync(last.Ledger, cancellationToken).ConfigureAwait(false) is null)
             return; // it was truncated
         var entry = (await journal.Reader.ReadAsync(last.Ledger, last.Entry, last.Entry, cancellationToken).ConfigureAwait(false))[0];
-        for (var index = Index ?? await NewIndexAsync(oldest, cancellationToken).ConfigureAwait(false); index.End < entry.Frame.Next;)
+        var index = Index ?? await NewIndexAsync(oldest, isTakeover, cancellationToken).ConfigureAwait(false);
+        while (index.End < entry.Frame.Next)
         {
             await _editor.ExtendAsync(index, entry, cancellationToken).ConfigureAwait(false);
             if (Index!.End < entry.Frame.Next)
@@ -87,12 +92,7 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
     public async ValueTask<bool> CompactAsync(CancellationToken cancellationToken)
     {
         using var turn = await _compacting.EnterAsync(cancellationToken).ConfigureAwait(false);
-        if (await TryRunAsync(NextCompaction, cancellationToken).ConfigureAwait(false))
-            return true;
-        if (Index is not { } index || index.Start <= journal.Manifest.Start)
-            return false;
-        await _editor.BackfillAsync(index, cancellationToken).ConfigureAwait(false);
-        return true;
+        return await TryRunAsync(index => NextCompaction(index) ?? NextBackfill(index), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Copies the outcomes of the remembered commands before an offset into their runs, and then has the journal cut.</summary>
@@ -103,13 +103,18 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
             cancellationToken.ThrowIfCancellationRequested();
         return await cut().ConfigureAwait(false);
 
-        Step? Next(CommandIndex index) => index.FirstNeeding(start) is not { } run ? null
+        Step? Next(CommandIndex index) => NextBackfill(index) is { } backfill ? NextMerge([.. index.Runs]) ?? backfill
+            : index.FirstNeeding(start) is not { } run ? null
             : NextExpiry([run]) ?? NextMerge([.. index.Runs.Where(each => each.HasOutcomes)])
                 ?? new Step(run.End, token => _editor.RebuildAsync(run, start, withOutcomes: true, token));
     }
 
     /// <summary>What may fail for good comes last, so that it holds up nothing else.</summary>
     private Step? NextCompaction(CommandIndex index) => NextExpiry(index.Runs) ?? NextMerge([.. index.Runs]) ?? NextRepair();
+
+    private Step? NextBackfill(CommandIndex index) => index.Start > journal.Manifest.Start
+        ? new Step(default, async token => await _editor.BackfillAsync(index, enough: 0, token).ConfigureAwait(false))
+        : null;
 
     private Step? NextRepair() =>
         runs.Current.All.FirstOrDefault(open => open is { Reader.IsDamaged: true, Run.HasOutcomes: false }) is { Run: var damaged }
@@ -159,11 +164,14 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
             await _editor.MergeAsync(merged, expires: false, cancellationToken).ConfigureAwait(false);
     }
 
-    private async ValueTask<CommandIndex> NewIndexAsync(Location oldest, CancellationToken cancellationToken)
+    private async ValueTask<CommandIndex> NewIndexAsync(Location oldest, bool isTakeover, CancellationToken cancellationToken)
     {
         var link = await journal.Reader.FindLinkAsync(oldest.Ledger, cancellationToken).ConfigureAwait(false);
         var start = link?.First ?? journal.Manifest.Start;
-        return new CommandIndex(scheduler.NewRandom().NextInt64(), start, start, []);
+        return new CommandIndex(scheduler.NewRandom().NextInt64(), start, start, [])
+        {
+            IsAdopting = isTakeover && start > journal.Manifest.Start,
+        };
     }
 
     /// <summary>A change of runs that all begin before an offset.</summary>

@@ -31,6 +31,9 @@ internal sealed class CommandRunBuilder(long key, JournalOffset from, long horiz
     /// <summary>How many commands were looked at, including those that were left out.</summary>
     public int Seen { get; private set; }
 
+    /// <summary>Whether one of them was past the retention.</summary>
+    public bool HasSeenExpired { get; private set; }
+
     public bool IsFull => Items.Count >= MostRecords || Items.Bytes >= MostBytes;
 
     /// <summary>The run so far, without its layout.</summary>
@@ -103,6 +106,7 @@ internal sealed class CommandRunBuilder(long key, JournalOffset from, long horiz
         var time = command.Time.ToUnixTimeMilliseconds() + 1; // rounded up, so that it never expires early
         Seen++;
         (_newest, isPermanent, hash) = (Math.Max(_newest, time), command.CausedAt != 0, 0);
+        HasSeenExpired |= _newest <= horizon;
         if (_newest <= horizon && !isPermanent)
             return false;
         var id = CommandKey.Of(command.Id, key);

@@ -21,7 +21,7 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
     public async ValueTask ExtendAsync(CommandIndex index, JournalEntry last, CancellationToken cancellationToken)
     {
         var from = Later(index.End, journal.Manifest.Start);
-        using var builder = new CommandRunBuilder(index.Key, from, clock.Horizon, Math.Min(index.Newest, clock.Latest));
+        using var builder = new CommandRunBuilder(index.Key, from, clock.Horizon, clock.NotBefore(from, index.Newest));
         var written = await BuildAsync(index, builder, last.Frame.Next, cancellationToken).ConfigureAwait(false);
         var (end, entry) = (builder.Next, builder.Next == last.Frame.Next ? new IndexedEntry(last.Ledger, last.Entry) : null);
         await CommitAsync(now => (now ?? index).Replace([], written?.Run) with { End = end, Last = entry }, written, cancellationToken)
@@ -29,13 +29,18 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
     }
 
     /// <summary>Indexes the records before the start of the index, as many as one run takes.</summary>
+    /// <param name="index">The index.</param>
+    /// <param name="enough">After so many commands, or one that is past the retention, it is no longer adopting.</param>
+    /// <param name="cancellationToken">Stops it.</param>
     /// <returns>How many commands they had.</returns>
-    public async ValueTask<int> BackfillAsync(CommandIndex index, CancellationToken cancellationToken)
+    public async ValueTask<int> BackfillAsync(CommandIndex index, int enough, CancellationToken cancellationToken)
     {
         var from = Later(index.Start.Plus(-Math.Min(index.Start.Value, CommandRunBuilder.MostRecords)), journal.Manifest.Start);
         using var builder = new CommandRunBuilder(index.Key, from, clock.Horizon, notBefore: 0);
         var written = await BuildAsync(index, builder, index.Start, cancellationToken).ConfigureAwait(false);
-        await CommitAsync(now => now!.Replace([], written?.Run) with { Start = from }, written, cancellationToken).ConfigureAwait(false);
+        var isAdopting = index.IsAdopting && from > journal.Manifest.Start && builder.Seen < enough && !builder.HasSeenExpired;
+        await CommitAsync(now => now!.Replace([], written?.Run) with { Start = from, IsAdopting = isAdopting }, written, cancellationToken)
+            .ConfigureAwait(false);
         return builder.Seen;
     }
 

@@ -88,7 +88,7 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
         if (_reader is null)
             return;
         var (count, index) = (0, _reader.Manifest.Commands);
-        window += index is null ? CommandIndex.MaxLag : 0; // its first run may be missing yet
+        window = index is null || index.Start > _reader.Manifest.Start ? CommandIndex.MostInMemory : window; // the runs may lack some
         for (var i = _reader.Manifest.Ledgers.Count - 1; i >= 0 && count < window; i--)
         {
             _remembered = _reader.Manifest.Ledgers[i].First;

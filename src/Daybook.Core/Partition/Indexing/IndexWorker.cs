@@ -12,6 +12,7 @@ internal sealed partial class IndexWorker : IDisposable
     private readonly PartitionId _partition;
     private readonly Journal _journal;
     private readonly PartitionServices _services;
+    private readonly RetentionClock _clock;
     private readonly CommandIndexer _indexer;
     private readonly IndexJob _appending;
     private readonly IndexJob _compacting;
@@ -23,8 +24,8 @@ internal sealed partial class IndexWorker : IDisposable
     {
         (_partition, _journal, _services, _fails) = (partition, journal, services, new ConditionLog(services.Time));
         Runs = new OpenRuns(journal.Reader, services.Filters, services.Time);
-        var clock = new RetentionClock(services.Time, services.Limits.CommandRetention);
-        _indexer = new CommandIndexer(journal, Runs, clock, services.Scheduler);
+        _clock = new RetentionClock(services.Time, services.Limits.CommandRetention);
+        _indexer = new CommandIndexer(journal, Runs, _clock, services.Scheduler);
         _appending = new IndexJob(AppendAsync, Failed, services, _ended.Token);
         _compacting = new IndexJob(CompactAsync, Failed, services, _ended.Token);
     }
@@ -36,12 +37,11 @@ internal sealed partial class IndexWorker : IDisposable
     /// <summary>Makes the index and the window of a replayed state cover every remembered command between them.</summary>
     public async ValueTask PrepareAsync(PartitionState state, CancellationToken cancellationToken)
     {
-        var isComplete = _indexer.IsComplete;
         try
         {
             await _indexer.CloseGapAsync(state.Commands, cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (!isComplete && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
+        catch (DaybookException e) when (_indexer.IsAdopting && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
         {
             Log(e); // damage in records that an earlier release had forgotten must not stop the partition
         }
@@ -55,9 +55,10 @@ internal sealed partial class IndexWorker : IDisposable
         Tick();
     }
 
-    /// <summary>Called at the end of each turn.</summary>
-    public void StartIfDue(CommandWindow window)
+    /// <summary>Starts to index if the window is full.</summary>
+    public void EndTurn(CommandWindow window, JournalOffset next)
     {
+        _clock.Observe(next);
         if (window.Held >= window.Capacity)
             _appending.Wake();
     }
@@ -83,7 +84,7 @@ internal sealed partial class IndexWorker : IDisposable
         _owner.Post(request);
         if (await request.AnswerAsync(cancellationToken).ConfigureAwait(false) is not { } due)
             return false;
-        await _indexer.CoverAsync(due.Oldest, due.Last, cancellationToken).ConfigureAwait(false);
+        await _indexer.CoverAsync(due.Oldest, due.Last, isTakeover: false, cancellationToken).ConfigureAwait(false);
         Publish(due.Before);
         return true;
     }

@@ -192,7 +192,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         if (_machine.NeedsTicks)
             _ticks.Arm();
         _recoveryPoints.StartIfDue(_machine.Next);
-        Index.StartIfDue(_window);
+        Index.EndTurn(_window, _machine.Next);
     }
 
     /// <summary>Carries out all but the messages.</summary>
