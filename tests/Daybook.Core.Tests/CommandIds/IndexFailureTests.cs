@@ -86,6 +86,23 @@ public sealed class IndexFailureTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Damaged_old_ledger_is_skipped_by_the_first_index()
+    {
+        await _busy.PushOutAsync();
+        await _busy.PushOutAsync();
+        await _busy.Owner.PrepareToLeaveAsync(); // takes a recovery point, so that no replay needs the ledger
+        var (damaged, next) = (_busy.Owner.Journal.Manifest.Ledgers[1].Id, _busy.Owner.Journal.Manifest.Ledgers[2].First);
+        await _busy.EditAsync(manifest => manifest with { Format = 1, Commands = null });
+        _busy.Ledgers.ThrowFromReads = ledger => ledger == damaged ? new DaybookException(ErrorCode.Corrupted, "It is damaged.") : null;
+
+        await _busy.OpenAsync();
+        await _busy.ExpectRetriesAsync();
+        var index = _busy.Owner.Journal.Manifest.Commands!;
+        Assert.Equal((default, false), (index.Start, index.IsAdopting));
+        Assert.Contains(index.Runs, run => run.Includes(next));
+    }
+
+    [Fact]
     public async Task Run_that_no_manifest_names_is_deleted_and_the_others_stay()
     {
         await _busy.PushOutAsync();

@@ -11,11 +11,12 @@ namespace Daybook.Core.Log;
 /// <param name="runs">Its open runs.</param>
 /// <param name="clock">Tells what is past the retention.</param>
 /// <param name="scheduler">Runs what waits.</param>
-internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionClock clock, Scheduler scheduler)
+/// <param name="warn">Receives damage that the backfill has skipped.</param>
+internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionClock clock, Scheduler scheduler, Action<Exception> warn)
 {
     private const long SmallMerge = 1 << 20;
 
-    private readonly IndexEditor _editor = new(journal, runs, clock, scheduler);
+    private readonly IndexEditor _editor = new(journal, runs, clock, scheduler, warn);
     private readonly AsyncLock _appending = new(scheduler);
     private readonly AsyncLock _compacting = new(scheduler);
 
@@ -24,9 +25,6 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
 
     /// <summary>Whether the index reaches back to the start of the journal.</summary>
     public bool IsComplete => Index is { } index && index.Start <= journal.Manifest.Start;
-
-    /// <summary>Whether there is no index yet, or the takeover that began it has not finished.</summary>
-    public bool IsAdopting => Index is null or { IsAdopting: true };
 
     private CommandIndex? Index => journal.Manifest.Commands;
 
@@ -166,8 +164,10 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
 
     private async ValueTask<CommandIndex> NewIndexAsync(Location oldest, bool isTakeover, CancellationToken cancellationToken)
     {
-        var link = await journal.Reader.FindLinkAsync(oldest.Ledger, cancellationToken).ConfigureAwait(false);
-        var start = link?.First ?? journal.Manifest.Start;
+        var start = await journal.Reader.FindLinkAsync(oldest.Ledger, cancellationToken).ConfigureAwait(false) is null
+            ? journal.Manifest.Start
+            : (await journal.Reader.ReadAsync(oldest.Ledger, oldest.Entry, oldest.Entry, cancellationToken).ConfigureAwait(false))[0]
+                .Frame.First;
         return new CommandIndex(scheduler.NewRandom().NextInt64(), start, start, [])
         {
             IsAdopting = isTakeover && start > journal.Manifest.Start,

@@ -10,7 +10,8 @@ namespace Daybook.Core.Log;
 /// <param name="runs">Its open runs.</param>
 /// <param name="clock">Tells what is past the retention.</param>
 /// <param name="scheduler">Lets other work run in between.</param>
-internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock clock, Scheduler scheduler)
+/// <param name="warn">Receives damage that the backfill has skipped.</param>
+internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock clock, Scheduler scheduler, Action<Exception> warn)
 {
     private CommandRunStore Store => field ??= journal.NewRunStore();
 
@@ -36,8 +37,9 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
     public async ValueTask<int> BackfillAsync(CommandIndex index, int enough, CancellationToken cancellationToken)
     {
         var from = Later(index.Start.Plus(-Math.Min(index.Start.Value, CommandRunBuilder.MostRecords)), journal.Manifest.Start);
-        using var builder = new CommandRunBuilder(index.Key, from, clock.Horizon, notBefore: 0);
-        var written = await BuildAsync(index, builder, index.Start, cancellationToken).ConfigureAwait(false);
+        using var builder = await ReadBackAsync(index, from, cancellationToken).ConfigureAwait(false);
+        from = builder.Run.From;
+        var written = await Store.WriteAsync(index.Key, builder, cancellationToken).ConfigureAwait(false);
         var isAdopting = index.IsAdopting && from > journal.Manifest.Start && builder.Seen < enough && !builder.HasSeenExpired;
         await CommitAsync(now => now!.Replace([], written?.Run) with { Start = from, IsAdopting = isAdopting }, written, cancellationToken)
             .ConfigureAwait(false);
@@ -71,6 +73,34 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
     }
 
     private static JournalOffset Later(JournalOffset one, JournalOffset other) => one > other ? one : other;
+
+    /// <summary>Reads up to the start of the index. Damage must not keep the older records out, nor hold up a truncation: so the range
+    /// shrinks until the damage is in its last ledger, whose rest is skipped.</summary>
+    private async ValueTask<CommandRunBuilder> ReadBackAsync(CommandIndex index, JournalOffset from, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var builder = new CommandRunBuilder(index.Key, from, clock.Horizon, notBefore: 0);
+            try
+            {
+                await builder.ReadAsync(journal.Reader, index.Start, scheduler, cancellationToken).ConfigureAwait(false);
+                return builder;
+            }
+            catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
+            {
+                var last = await journal.Reader.SearchAsync(
+                    index.Start.Plus(-1), static (chain, offset, token) => chain.LedgerOfAsync(offset, token), cancellationToken)
+                    .ConfigureAwait(false);
+                if (builder.Next >= last.First)
+                {
+                    warn(e);
+                    return builder;
+                }
+                from = last.First.Plus((builder.Next.Value - last.First.Value) / 2);
+                builder.Dispose();
+            }
+        }
+    }
 
     private async ValueTask<WrittenRun?> BuildAsync(
         CommandIndex index, CommandRunBuilder builder, JournalOffset end, CancellationToken cancellationToken)

@@ -25,7 +25,7 @@ internal sealed partial class IndexWorker : IDisposable
         (_partition, _journal, _services, _fails) = (partition, journal, services, new ConditionLog(services.Time));
         Runs = new OpenRuns(journal.Reader, services.Filters, services.Time);
         _clock = new RetentionClock(services.Time, services.Limits.CommandRetention);
-        _indexer = new CommandIndexer(journal, Runs, _clock, services.Scheduler);
+        _indexer = new CommandIndexer(journal, Runs, _clock, services.Scheduler, Log);
         _appending = new IndexJob(AppendAsync, Failed, services, _ended.Token);
         _compacting = new IndexJob(CompactAsync, Failed, services, _ended.Token);
     }
@@ -41,9 +41,9 @@ internal sealed partial class IndexWorker : IDisposable
         {
             await _indexer.CloseGapAsync(state.Commands, cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (_indexer.IsAdopting && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
+        catch (DaybookException e) when (Runs.Current.Index is null && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
         {
-            Log(e); // damage in records that an earlier release had forgotten must not stop the partition
+            Log(e); // a damaged journal that opened without an index still opens
         }
         state.Runs = _published = Runs.Current;
         state.Commands.Hold(_indexer.FirstUnindexed(state.Commands));
