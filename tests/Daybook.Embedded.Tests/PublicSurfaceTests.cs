@@ -12,7 +12,7 @@ namespace Daybook.Embedded.Tests;
 
 /// <summary>Every public member of the assembly with null, default and extreme arguments, and once it is disposed. Files themselves may
 /// answer as files do.</summary>
-public sealed class PublicSurfaceTests : IAsyncDisposable
+public sealed class PublicSurfaceTests : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private readonly List<IAsyncDisposable> _opened = [];
@@ -46,12 +46,15 @@ public sealed class PublicSurfaceTests : IAsyncDisposable
         Assert.True(surface.Failures.Count == 0, string.Join('\n', surface.Failures));
     }
 
-    public async ValueTask DisposeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
     {
         foreach (var part in _opened)
             await part.DisposeAsync();
-        _folder.Dispose();
     }
+
+    public void Dispose() => _folder.Dispose();
 
     private PublicSurface NewSurface() => new(
         new ArgumentValues { TypeArguments = [typeof(Tally), typeof(DaybookBuilder)], OfParameter = Places, OfType = Made },

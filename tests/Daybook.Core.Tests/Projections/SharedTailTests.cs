@@ -6,7 +6,7 @@ using Daybook.Testing.Projections;
 
 namespace Daybook.Core.Tests.Projections;
 
-public sealed class SharedTailTests : IAsyncDisposable
+public sealed class SharedTailTests : IAsyncLifetime
 {
     private readonly MemoryEventFeed _feed = new(default);
     private readonly CountingDecoder _decoder = new();
@@ -14,7 +14,9 @@ public sealed class SharedTailTests : IAsyncDisposable
 
     public SharedTailTests() => _tail = new SharedTail(_feed, _decoder, new ProjectionOptions(), Scheduler.ThreadPool);
 
-    public ValueTask DisposeAsync() => _tail.DisposeAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _tail.DisposeAsync().AsTask();
 
     [Fact]
     public async Task Event_is_decoded_once_for_all_projections_of_a_host()

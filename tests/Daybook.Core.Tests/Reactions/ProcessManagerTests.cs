@@ -8,7 +8,7 @@ using Daybook.Reactions;
 namespace Daybook.Core.Tests.Reactions;
 
 /// <summary>A reaction that sends commands, on whole books that are closed and opened again.</summary>
-public sealed class ProcessManagerTests : IAsyncDisposable
+public sealed class ProcessManagerTests : IAsyncLifetime
 {
     private readonly MemoryLedgerStore _ledgers = new();
     private readonly MemoryCoordinator _coordinator = new();
@@ -17,7 +17,9 @@ public sealed class ProcessManagerTests : IAsyncDisposable
 
     public ProcessManagerTests() => Bonus.Sent.Clear();
 
-    public async ValueTask DisposeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
     {
         if (_book is not null)
             await _book.DisposeAsync();

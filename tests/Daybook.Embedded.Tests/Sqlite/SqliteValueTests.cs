@@ -3,7 +3,7 @@ using Daybook.Embedded.Sqlite;
 
 namespace Daybook.Embedded.Tests.Sqlite;
 
-public sealed class SqliteValueTests : IAsyncDisposable
+public sealed class SqliteValueTests : IAsyncLifetime, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
     private readonly List<SqliteProjections> _opened = [];
@@ -13,12 +13,15 @@ public sealed class SqliteValueTests : IAsyncDisposable
     [Theory, MemberData(nameof(Names))]
     public Task Document_is_the_same_in_one_batch_and_after_a_restart(string name) => Samples.Named(name).RunAsync(new DocumentRun(Open));
 
-    public async ValueTask DisposeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
     {
         foreach (var sink in _opened)
             await sink.DisposeAsync();
-        _folder.Dispose();
     }
+
+    public void Dispose() => _folder.Dispose();
 
     private SqliteProjections Open(string name)
     {
