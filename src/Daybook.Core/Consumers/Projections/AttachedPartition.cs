@@ -37,11 +37,7 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
 
     private ProjectionRunner RunnerOf(ProjectionBuild build, Random random) => build.Feed is { } other
         ? new ProjectionRunner(build, other(feed), null, context, random)
-        : new ProjectionRunner(build, feed, _tail.Join(), context, random)
-        {
-            Guard = GuardOf(build.Writer),
-            Completeness = CompletenessOf(build.Writer),
-        };
+        : new ProjectionRunner(build, feed, _tail.Join(), context, random, GuardOf(build.Writer), CompletenessOf(build.Writer));
 
     private CheckpointGuard? GuardOf(IProjectionWriter writer) => context.Watch is { } watch && writer is not ISideEffectWriter
         ? new(watch.Sink, writer, feed, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to))

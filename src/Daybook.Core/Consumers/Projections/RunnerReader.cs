@@ -1,0 +1,94 @@
+namespace Daybook.Projections;
+
+/// <summary>Reads and decodes the batches of one runner, from the shared tail or the feed, and one batch ahead during a catch-up.</summary>
+/// <param name="writer">Whose batches they are.</param>
+/// <param name="feed">What it reads.</param>
+/// <param name="tail">Its place in what others read of the same feed; null when it reads alone.</param>
+/// <param name="context">What it shares with other runners.</param>
+/// <param name="machine">Knows which events to skip.</param>
+/// <param name="paceNow">What slows the runner down at the moment; null for nothing.</param>
+internal sealed class RunnerReader(
+    IProjectionWriter writer, IEventFeed feed, TailReader? tail, ProjectionRunnerContext context, RunnerMachine machine,
+    Func<ProjectionPace?> paceNow)
+{
+    private const int MostLoggedTypes = 100;
+
+    private readonly EventAudience _audience = context.Audiences.GetValueOrDefault(writer.Projection.Name, EventAudience.Default);
+    private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
+    private readonly ReadAhead _ahead = new();
+    private readonly Lock _lock = new();
+
+    /// <inheritdoc cref="ProjectionRunner.Guard"/>
+    internal CheckpointGuard? Guard { get; init; }
+
+    /// <inheritdoc cref="ProjectionRunner.Completeness"/>
+    internal Completeness? Completeness { get; init; }
+
+    /// <summary>The batch that was read last.</summary>
+    internal DecodedBatch Last { get; private set; } = DecodedBatch.Nothing;
+
+    /// <summary>Discards what was read ahead, because the runner starts again.</summary>
+    internal void Reset() => _ahead.Drop();
+
+    internal async ValueTask<RunnerInput> ReadAsync(JournalOffset from, CancellationToken stop)
+    {
+        if (Guard is not null && feed.Head <= from)
+        {
+            return await Guard.WaitAsync(async token => Last = await FetchAsync(from, machine.Skips, token).ConfigureAwait(false), stop)
+                .ConfigureAwait(false)
+                ? new RunnerInput.BatchRead(Last.Next, Last.Head, Last.Poison)
+                : new RunnerInput.Paused();
+        }
+        var pace = paceNow();
+        var read = pace is not null && feed.Head > from
+            ? await pace.RunAsync(() => FetchAsync(from, machine.Skips, stop), stop).ConfigureAwait(false)
+            : await (_ahead.Take(from) ?? FetchAsync(from, machine.Skips, stop)).ConfigureAwait(false);
+        Last = read;
+        // A batch after which a person wants an event skipped is decoded when its turn has come.
+        if (pace is null && read.Poison is null && !machine.SkipsAny
+            && feed.Head.Value - read.Next.Value >= context.Options.BatchRecords)
+            _ahead.Start(read.Next, FetchAsync(read.Next, static _ => false, stop));
+        return new RunnerInput.BatchRead(read.Next, read.Head, read.Poison);
+    }
+
+    /// <summary>Waits until nothing is read any more, and leaves the shared tail.</summary>
+    internal async Task EndAsync()
+    {
+        await _ahead.EndAsync().ConfigureAwait(false);
+        tail?.Dispose();
+    }
+
+    private async Task<DecodedBatch> FetchAsync(JournalOffset from, Func<RecordedEvent, bool> skips, CancellationToken stop)
+    {
+        // a catch-up may find every batch ready; it must not keep a pool thread to itself
+        await context.Scheduler.YieldAsync().ConfigureAwait(false);
+        var head = feed.Head;
+        var records = paceNow() is null ? context.Options.RecordsOf(head.Value - from.Value) : context.Options.BatchRecords;
+        if (tail is not null && paceNow() is null && !machine.SkipsAny
+            && await tail.ReadAsync(from, records, stop).ConfigureAwait(false) is { } shared)
+        {
+            shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded));
+            return shared;
+        }
+        var batch = _audience.Narrow(Completeness is null
+            ? await feed.ReadAsync(from, records, stop).ConfigureAwait(false)
+            : await Completeness.ReadAsync(from, records, stop).ConfigureAwait(false));
+        if (batch.First != from || batch.Next <= from)
+            throw new InvalidOperationException(
+                $"The feed of partition {feed.Partition} was asked for {from} on and returned {batch.First} to {batch.Next}.");
+        await context.Decoder.PrepareAsync(batch.Events, stop).ConfigureAwait(false);
+        return BatchDecoder.Decode(batch, head, writer.Projection.Name, context.Decoder, skips, StaysUndecoded);
+    }
+
+    private bool StaysUndecoded(RecordedEvent recorded)
+    {
+        if (!_audience.GetsUndecoded(recorded, context.Decoder))
+            return false;
+        bool isFirst;
+        lock (_lock)
+            isFirst = _undecoded.Count < MostLoggedTypes && _undecoded.Add(recorded.Type);
+        if (isFirst)
+            context.Logger.Undecoded(writer.Projection.Label, recorded.Type, recorded.Position);
+        return true;
+    }
+}

@@ -1,0 +1,200 @@
+using Daybook.Reactions;
+using Daybook.Scheduling;
+using static Daybook.Projections.RunnerErrors;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// What other threads see of a runner and ask of it: its status, the waits for its checkpoint, and requests to retry or skip. The runner
+/// publishes here after each step.
+/// </summary>
+internal sealed class RunnerStatus
+{
+    private readonly IProjectionWriter _writer;
+    private readonly IEventFeed _feed;
+    private readonly ProjectionRunnerContext _context;
+    private readonly RunnerMachine _machine;
+    private readonly ReactionWindow? _window;
+    private readonly CheckpointWaiters _waiters;
+    private readonly Lock _lock = new();
+    private Promise<bool>? _parked;
+    private FailingEvent? _retried;
+    private Task<bool> _resumed = Task.FromResult(false);
+    private long _troubledSince;
+    private ProjectionStatus _status;
+
+    internal RunnerStatus(
+        IProjectionWriter writer, IEventFeed feed, ProjectionRunnerContext context, RunnerMachine machine, ReactionWindow? window)
+    {
+        (_writer, _feed, _context, _machine, _window) = (writer, feed, context, machine, window);
+        _waiters = new CheckpointWaiters(context.Scheduler);
+        _status = Snapshot();
+        _troubledSince = context.Time.GetTimestamp();
+    }
+
+    /// <inheritdoc cref="ProjectionRunner.Guard"/>
+    internal CheckpointGuard? Guard { get; init; }
+
+    /// <inheritdoc cref="ProjectionRunner.Completeness"/>
+    internal Completeness? Completeness { get; init; }
+
+    /// <summary>The status as the runner last published it.</summary>
+    internal ProjectionStatus Published => _status;
+
+    /// <summary>The event that a reaction is retrying; null if there is none.</summary>
+    internal FailingEvent? Retried => _retried;
+
+    /// <summary>The published status, with what has changed since.</summary>
+    internal ProjectionStatus Current
+    {
+        get
+        {
+            var status = Volatile.Read(ref _status);
+            var overdue = IsTroubled(status.State)
+                && _context.Time.GetElapsedTime(Volatile.Read(ref _troubledSince)) > _context.Options.OverdueAfter;
+            if (status.State is ProjectionState.Running or ProjectionState.CatchingUp
+                && (_writer as ISideEffectWriter)?.TroubleIn(_feed.Partition) is { } trouble)
+            {
+                status = status with { State = ProjectionState.Retrying, Error = trouble.Reason, Code = ErrorCode.Unavailable };
+                overdue = trouble.Lasting > _context.Options.OverdueAfter;
+            }
+            var checkpoint = Guard?.Limit(status.Checkpoint) ?? status.Checkpoint;
+            status = status with { Checkpoint = checkpoint, Head = _feed.Head, IsOverdue = overdue };
+            return _window?.Show(status) ?? Completeness?.Describe(status) ?? status;
+        }
+    }
+
+    /// <summary>A batch that ends the wait has just checked the sink. A checkpoint from before the call may have been lost since.</summary>
+    internal Task WaitForAsync(JournalOffset offset, CancellationToken cancellationToken)
+    {
+        var wait = _waiters.WaitAsync(offset, cancellationToken);
+        return Guard is not null && wait.IsCompletedSuccessfully ? ConfirmAsync(Guard) : wait;
+
+        async Task ConfirmAsync(CheckpointGuard guard)
+        {
+            if (await guard.ConfirmAsync(offset, cancellationToken).ConfigureAwait(false) is { } halted)
+                throw Halted(halted, _machine.Error);
+            await _waiters.WaitAsync(offset, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Sets a parked runner going, or skips the event that a reaction is retrying.</summary>
+    /// <param name="skip">The position of the event to leave out; null to try it again.</param>
+    internal void Resume(JournalOffset? skip)
+    {
+        lock (_lock)
+        {
+            if (_retried is { } retried && retried.Recorded.Position.Offset == skip)
+                retried.Resume(skip: true);
+            else if (_window?.TryResume(skip) != true)
+                Unpark(skip);
+            ReleaseWaiters();
+        }
+    }
+
+    /// <summary>Retries if the runner is parked at truncated records.</summary>
+    internal void ResumeAfterTruncation()
+    {
+        lock (_lock)
+        {
+            if (_parked is not null && _status.Code == ErrorCode.Truncated)
+                Resume(null);
+        }
+    }
+
+    internal async ValueTask<RunnerInput> ParkAsync(CancellationToken stop)
+    {
+        if (Guard is not null && !await Guard.WaitAsync(_resumed.WaitAsync, stop).ConfigureAwait(false))
+        {
+            lock (_lock)
+            {
+                if (_parked is not null)
+                    Resume(null);
+            }
+        }
+        return new RunnerInput.Resumed(await _resumed.WaitAsync(stop).ConfigureAwait(false));
+    }
+
+    internal void Publish(RunnerStep step)
+    {
+        var before = _status.State;
+        var status = Snapshot();
+        lock (_lock)
+        {
+            if (IsTroubled(status.State) && !IsTroubled(before))
+                Volatile.Write(ref _troubledSince, _context.Time.GetTimestamp());
+            if (step.Act == RunnerAct.Park)
+                _resumed = (_parked = new Promise<bool>(_context.Scheduler)).Task;
+            if (_retried?.Is(status.RetryingAt) != true)
+                _retried = status.RetryingAt is { } recorded ? new FailingEvent(recorded, _context.Scheduler, _context.Time) : null;
+            Volatile.Write(ref _status, status);
+            ReleaseWaiters();
+        }
+        if (before != status.State || step.Act == RunnerAct.Pause)
+            _context.Logger.StateChanged(
+                status.Projection.Label, status.Partition, status.State, status.Checkpoint, status.Error,
+                ExceptionText.Readable(_machine.Error));
+    }
+
+    /// <summary>Completes the waits that progress has passed, and fails the others if it cannot move by itself.</summary>
+    internal void ReleaseWaiters()
+    {
+        lock (_lock)
+        {
+            var checkpoint = _window?.Checkpoint ?? _status.Checkpoint;
+            var isHalted = _status.State == ProjectionState.Stopped || (_parked is not null && checkpoint >= _status.Checkpoint);
+            var cause = _window?.HaltedBy;
+            if (!isHalted || checkpoint <= _feed.Head) // a checkpoint beyond the head counts records that the journal has lost
+                _waiters.Pass(checkpoint);
+            if (isHalted || cause is not null)
+                _waiters.Halt(Halted(_window?.Show(_status) ?? _status, cause ?? _machine.Error));
+        }
+    }
+
+    internal void End()
+    {
+        lock (_lock)
+        {
+            (_parked, _retried) = (null, null);
+            if (_machine.State != ProjectionState.Stopped)
+                Volatile.Write(ref _status,
+                    _status with
+                    {
+                        State = ProjectionState.Stopped, Error = "the host was stopped", Code = ErrorCode.Closed, RetryingAt = null,
+                    });
+            ReleaseWaiters();
+        }
+    }
+
+    private void Unpark(JournalOffset? skip)
+    {
+        if (_parked is null)
+            throw Refused(Current, "is not parked");
+        if (skip is not null && _status.ParkedAt?.Position.Offset != skip)
+            throw Refused(Current, $"is not parked at an event at offset {skip}");
+        Volatile.Write(ref _troubledSince, _context.Time.GetTimestamp());
+        Volatile.Write(ref _status, _status with { State = ProjectionState.Starting, Error = null, Code = null, ParkedAt = null });
+        _parked.TrySetResult(skip is not null);
+        _parked = null;
+    }
+
+    private ProjectionStatus Snapshot() => new()
+    {
+        Projection = _writer.Projection,
+        Partition = _feed.Partition,
+        Epoch = _feed.Epoch,
+        State = _machine.State,
+        Checkpoint = _machine.Checkpoint,
+        Head = _feed.Head,
+        Error = _machine.Error is { } error
+            ? _context.Decoder.Redact(_machine.ParkedAt ?? _machine.RetryingAt, ExceptionText.Of(error))
+            : null,
+        Code = (_machine.Error as DaybookException)?.Code,
+        ParkedAt = _machine.ParkedAt,
+        RetryingAt = _machine.RetryingAt,
+        FailedAttempts = _machine.FailedAttempts,
+        Skipped = _machine.Skipped,
+    };
+
+    private static bool IsTroubled(ProjectionState state) => state is ProjectionState.Starting or ProjectionState.Retrying;
+}
