@@ -49,10 +49,11 @@ public sealed class DiskTests
     {
         var run = await BankAsync(disk, args);
         Assert.Equal(1, run.ExitCode);
-        Assert.StartsWith("bank: ", run.Error, StringComparison.Ordinal);
-        Assert.Contains(disk.Data, run.Error, StringComparison.Ordinal);
-        Assert.Single(run.Error.TrimEnd().Split('\n'));
-        return run.Error;
+        // A run that lasts long enough also warns that its read models are stuck.
+        var error = Assert.Single(run.Error.TrimEnd().Split('\n'), line => !line.Contains("ProgressLog[2010]", StringComparison.Ordinal));
+        Assert.StartsWith("bank: ", error, StringComparison.Ordinal);
+        Assert.Contains(disk.Data, error, StringComparison.Ordinal);
+        return error;
     }
 
     /// <summary>The import ends well, and with the balances of one that never met a full disk.</summary>
