@@ -21,13 +21,25 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         ["a new reaction starts when its sink is up"] = Erasing(Operation.Deploy, "receipt", BookKeys.Reactions, "receipts"),
         ["a rollback leaves a read model stale"] = Hiding("balances", "read model"),
         ["a rollback loses a timer"] = Hiding(TimerTable.Name, "alarm"),
-        ["a restore after a truncation has no timers"] = During(Operation.Restore, "alarm", DropCarriedTimers),
+        ["a restore after a truncation has no timers"] = During(Operation.Restore, "alarm", DropCarriedTimers) with
+        {
+            Script = [.. Enumerable.Repeat(Operation.Work, 10), Operation.Truncate, Operation.Restore, Operation.Wait],
+        },
         ["a restore abandons a saga"] = Erasing(Operation.Restore, "order", BookKeys.Reactions, "billing"),
         ["a re-partitioning abandons a saga"] = Erasing(Operation.Repartition, "order", BookKeys.Reactions, "billing"),
         ["an incomplete read model looks healthy"] = new(Operation.Expire, "read model", life => Erase(life, BookKeys.Incomplete, "")),
         ["a new member makes snapshots unreadable"] = Erasing(Operation.Deploy, "read", BookKeys.Shapes, ""),
         ["truncation without handlers destroys states"] = Erasing(Operation.TruncateWithoutHandlers, "read", BookKeys.Shapes, ""),
     };
+
+    /// <summary>The operations of its lives, for a fault that random lives meet too rarely. Seeds still decide all details.</summary>
+    public Operation[]? Script { get; init; }
+
+    /// <summary>The lives in which to look for it.</summary>
+    public IEnumerable<(int Seed, Step[] Steps)> Lives => Script is { } script
+        ? Enumerable.Range(0, 200).Select(seed => (seed, Step.OfScript(seed, script)))
+        : Enumerable.Range(0, 2_000).Select(seed => (Seed: seed, Steps: Step.OfShortLife(seed)))
+            .Where(life => life.Steps.Any(step => step.Operation == Operation));
 
     private static SeededFault During(Operation operation, string subject, Action<Life> strike) => new(operation, subject, life =>
     {

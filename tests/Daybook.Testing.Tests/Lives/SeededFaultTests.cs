@@ -9,17 +9,21 @@ public sealed class SeededFaultTests(ITestOutputHelper output)
 
     [Theory, Soak]
     [MemberData(nameof(Faults))]
-    public void Seeded_fault_is_found_by_the_lives_of_the_soak_tier(string name)
+    public void Seeded_fault_is_found(string name)
     {
         var fault = SeededFault.All[name];
         var (faulty, sound) = (new Campaign(fault), new Campaign());
+        var seen = new List<string>();
 
-        var found = Enumerable.Range(0, 2_000)
-            .Where(seed => Step.OfShortLife(seed).Any(step => step.Operation == fault.Operation))
-            .Select(seed => faulty.Run(seed, Step.OfShortLife(seed)))
-            .FirstOrDefault(failure => failure?.Subject == fault.Subject && sound.Run(failure.Seed, failure.Steps) is null);
+        var found = fault.Lives.Select(life => faulty.Run(life.Seed, life.Steps)).FirstOrDefault(failure =>
+        {
+            seen.Add(failure?.Kind ?? "no failure");
+            return failure?.Subject == fault.Subject && sound.Run(failure.Seed, failure.Steps) is null;
+        });
 
-        Assert.NotNull(found);
+        Assert.True(found is not null,
+            $"No life fails in '{fault.Subject}' because of the fault. Seen: {string.Join(", ", seen.CountBy(kind => kind))}. " +
+            $"Took effect: {string.Join(", ", faulty.Effective.Order())}.");
         output.WriteLine($"{faulty.Shrink(found)}");
     }
 

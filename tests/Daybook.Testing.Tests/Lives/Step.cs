@@ -51,6 +51,13 @@ internal readonly record struct Step(Operation Operation, int Seed)
         return [.. Endless(random, Enum.GetValues<Operation>()).TakeWhile(step => (days += step.Days) - step.Days < 3_653)];
     }
 
+    /// <summary>The steps of a life with given operations.</summary>
+    public static Step[] OfScript(int seed, Operation[] operations)
+    {
+        var random = new Random(Life.Spread(seed));
+        return Array.ConvertAll(operations, operation => new Step(operation, random.Next(10_000)));
+    }
+
     public override string ToString() => Days > 0 ? $"Wait {Days} days" : $"{Operation}({Seed})";
 
     private static IEnumerable<Step> Endless(Random random, Operation[] operations)
