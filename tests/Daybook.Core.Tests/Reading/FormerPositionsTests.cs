@@ -35,6 +35,14 @@ public sealed class FormerPositionsTests
         Assert.Equal(expected, string.Join(' ', s_former.Find(position, Guid.Empty).Places.ToArray()));
     }
 
+    [Fact]
+    public void Reader_at_the_former_end_gets_the_transactions_that_repartitioning_completed()
+    {
+        var former = new FormerPositions { Book = s_former.Book, Partitions = 1, Marks = [[0, 0], [10, 7], [10, 8]] };
+        var end = new BookPosition(former.Book, [new(new JournalOffset(10))]);
+        Assert.Equal(7, former.Find(end, Guid.Empty).Places[0].Next.Value);
+    }
+
     [Theory, InlineData("mail", 16, 6L), InlineData("mail", 17, null), InlineData("other", 16, null)]
     public void Only_the_first_owner_starts_a_former_reaction_at_its_former_place(string reaction, long takenOverAt, long? expected) =>
         Assert.Equal(expected, s_former.StartOf(reaction, new PartitionId(1), new JournalOffset(takenOverAt))?.Value);

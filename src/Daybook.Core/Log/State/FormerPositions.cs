@@ -89,9 +89,12 @@ internal sealed record FormerPositions
         var present = new PartitionMap(Marks[0].Length - Partitions);
         var places = new long[present.Count];
         Array.Fill(places, long.MaxValue);
+        // Between the last two marks lie the transactions that re-partitioning completed. No reader of the former book has seen those.
+        var marks = Marks is [.., var before, var last] && before.AsSpan(0, Partitions).SequenceEqual(last.AsSpan(0, Partitions))
+            ? Marks.SkipLast(1) : Marks;
         for (var i = 0; i < Partitions; i++)
         {
-            var mark = Marks.Last(mark => mark == Marks[0] || mark[i] <= former.Places[i].Next.Value);
+            var mark = marks.Last(mark => mark == Marks[0] || mark[i] <= former.Places[i].Next.Value);
             foreach (var partition in new PartitionMap(Partitions).Overlapping(new PartitionId(i), present))
                 places[partition.Value] = Math.Min(places[partition.Value], mark[Partitions + partition.Value]);
         }
