@@ -18,15 +18,15 @@ internal sealed class FakeConnection(Socket socket, X509Certificate2? certificat
     CancellationToken end) : IAsyncDisposable
 {
     private Stream _stream = new NetworkStream(socket, ownsSocket: true);
-    private Task _reading = Task.CompletedTask;
+    private readonly TaskCompletionSource<Task> _reading = new();
     private bool _isV2;
 
     /// <summary>Completes when the client has closed the connection.</summary>
-    public Task Closed => _reading;
+    public Task Closed => _reading.Task.Unwrap(); // a request can reach the test before Start returns
 
     public bool IsEncrypted => _stream is SslStream;
 
-    public void Start() => _reading = ReadAllAsync();
+    public void Start() => _reading.SetResult(ReadAllAsync());
 
     public async Task SendAsync(byte[] bytes)
     {
@@ -51,7 +51,8 @@ internal sealed class FakeConnection(Socket socket, X509Certificate2? certificat
     public async ValueTask DisposeAsync()
     {
         await _stream.DisposeAsync();
-        await _reading;
+        if (_reading.Task.IsCompleted)
+            await Closed;
     }
 
     private async Task ReadAllAsync()
