@@ -52,9 +52,12 @@ internal sealed class ReadAhead(ReadContext context, EntryId first, EntryId last
             return _underWay.Count == 0;
         var bytes = BlockBytes;
         foreach (var block in _underWay)
-            bytes += block.Entries.IsCompletedSuccessfully ? block.Entries.Result.Bytes : BlockBytes;
+            bytes += block.Entries.IsCompletedSuccessfully ? block.Entries.Result.Bytes : ExpectedBytes(block.Count);
         return bytes <= MostBytes;
     }
+
+    /// <summary>A block that was requested before the entries grew has more of them than fit into its share.</summary>
+    private long ExpectedBytes(int count) => Math.Max(BlockBytes, BlockBytes * count / _size.Count);
 
     private Task<FetchedEntries> FetchAsync(EntryId from, int count)
     {

@@ -45,6 +45,29 @@ public sealed class ReadWindowTests
         Assert.InRange(most, ReadAhead.MostBytes / 2, ReadAhead.MostBytes);
     }
 
+    [Fact]
+    public async Task Unanswered_blocks_count_with_the_size_of_the_entries_that_came_since()
+    {
+        const int Small = 1500, Size = 10_000;
+        var ledger = new WrittenLedger(new QuorumSizes(3, 2, 2)).Append(Small).Append(1500, Size).Close();
+        var reader = await ledger.OpenAsync();
+        await using var entries = reader.ReadAsync(new EntryId(0), new EntryId(2999)).GetAsyncEnumerator();
+        var (highest, most) = (0L, 0L);
+
+        for (var entry = 0L; entry < 3000; entry++)
+        {
+            var moving = entries.MoveNextAsync().AsTask();
+            if (!moving.IsCompleted && ledger.Bookies.InFlight.Max(message => message.Entry.Value) is var asked && asked > highest)
+                (highest, most) = (asked, entry > Small ? Math.Max(most, (asked - entry) * Size) : 0);
+            // The bookies answer only the block that the consumer waits for.
+            for (var answered = entry; !moving.IsCompleted && answered < 3000; answered++)
+                ledger.Bookies.DeliverWhere(message => message.Entry.Value <= answered);
+            Assert.True(await moving);
+        }
+
+        Assert.InRange(most, ReadAhead.MostBytes / 2, ReadAhead.MostBytes);
+    }
+
     [Theory]
     [InlineData(3, 3)]
     [InlineData(3, 2)]
