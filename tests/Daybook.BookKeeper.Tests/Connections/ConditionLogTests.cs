@@ -40,6 +40,9 @@ public sealed class ConditionLogTests
         {
             asker.Add(bookie, attempt);
             Assert.Equal(BookieStatus.Unreachable, (await asker.NextAsync()).Status);
+            // A connection that is refused before it takes the request may log after the answer.
+            var expected = attempt < 20 ? 1 : 2;
+            await Wait.UntilAsync(() => log.Lines.Count >= expected, "the outage is logged");
             asker.Time.Advance(TimeSpan.FromSeconds(3));
         }
         bookie.Restart();
