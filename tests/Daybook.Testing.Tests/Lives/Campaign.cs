@@ -8,8 +8,8 @@ internal sealed class Campaign(SeededFault? fault = null)
 
     private readonly Application _application = new();
 
-    /// <summary>The operations that took effect in any life so far.</summary>
-    public HashSet<Operation> Effective { get; } = [];
+    /// <summary>In how many lives so far each operation took effect.</summary>
+    public Dictionary<Operation, int> Effective { get; } = [];
 
     /// <summary>Identifies everything that happened in the last life.</summary>
     public ulong LastTrace { get; private set; }
@@ -30,7 +30,8 @@ internal sealed class Campaign(SeededFault? fault = null)
         }
         finally
         {
-            Effective.UnionWith(life.Effective);
+            foreach (var operation in life.Effective)
+                Effective[operation] = Effective.GetValueOrDefault(operation) + 1;
             LastTrace = life.Deployment.Scheduler.Trace;
         }
     }

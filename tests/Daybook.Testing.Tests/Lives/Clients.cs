@@ -55,19 +55,8 @@ internal sealed class Clients(Life life)
         }
     }
 
-    private List<SentCommand> Choose(Feature feature, int count, Random random)
-    {
-        var commands = new List<SentCommand>();
-        while (commands.Count < count)
-        {
-            var (command, outcome) = feature.Next(random, life.Now, ++Tickets);
-            commands.Add(new SentCommand(command, CommandId.From("life", Tickets.ToString(CultureInfo.InvariantCulture)), outcome));
-        }
-        life.Expected.Sent = life.Expected.Sent.AddRange(commands);
-        return commands;
-    }
-
-    private async Task SendAsync(List<SentCommand> commands)
+    /// <summary>Sends commands in order, each until it has an outcome, which must be the expected one.</summary>
+    public async Task SendAsync(List<SentCommand> commands)
     {
         foreach (var sent in commands)
         {
@@ -78,6 +67,18 @@ internal sealed class Clients(Life life)
             if (Describe(outcome) != sent.Outcome)
                 throw new DifferenceException([new Difference("outcome", $"of {sent.Command}", sent.Outcome, Describe(outcome))]);
         }
+    }
+
+    private List<SentCommand> Choose(Feature feature, int count, Random random)
+    {
+        var commands = new List<SentCommand>();
+        while (commands.Count < count)
+        {
+            var (command, outcome) = feature.Next(random, life.Now, ++Tickets);
+            commands.Add(new SentCommand(command, CommandId.From("life", Tickets.ToString(CultureInfo.InvariantCulture)), outcome));
+        }
+        life.Expected.Sent = life.Expected.Sent.AddRange(commands);
+        return commands;
     }
 
     /// <returns>Null if no process has answered, or the answer is to try again.</returns>

@@ -6,7 +6,7 @@ namespace Daybook.Testing.Tests.Lives;
 /// <summary>An application with every feature lives through random operations, and its book is compared with a model after each.</summary>
 public sealed class LifeTests(ITestOutputHelper output)
 {
-    private const int MostFailures = 40, MostReports = 8;
+    private const int MostFailures = 40, MostReports = 8, EnoughLives = 200;
 
     private static readonly int? s_seed = NumberIn("DAYBOOK_LIFE_SEED");
     private static readonly Operation[] s_leftOut =
@@ -21,18 +21,6 @@ public sealed class LifeTests(ITestOutputHelper output)
 
     [Fact, Soak]
     public void Life_of_ten_years_matches_the_model() => Explore(seeds: 1, Step.OfTenYears);
-
-    /// <summary>A refusal is always right, so the other tests would also pass if the book refused everything.</summary>
-    [Fact, Soak]
-    public void Every_operation_that_is_safe_takes_effect_in_some_life()
-    {
-        var campaign = new Campaign();
-        Operation[] safe = [.. Enum.GetValues<Operation>().Except([Operation.TruncateWithoutHandlers])];
-        for (var seed = 0; seed < 500 && !campaign.Effective.IsSupersetOf(safe); seed++)
-            campaign.Run(seed, Step.OfShortLife(seed));
-
-        Assert.Equal(safe, campaign.Effective.Order());
-    }
 
     [Fact, Soak]
     public void Seed_repeats_its_life()
@@ -49,6 +37,14 @@ public sealed class LifeTests(ITestOutputHelper output)
     private static int? NumberIn(string variable) =>
         Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
 
+    /// <summary>A refusal is always right, so the lives would also match the model if the book refused everything.</summary>
+    private void AssertEffects(Dictionary<Operation, int> effective, int lives)
+    {
+        output.WriteLine($"Took effect in so many of {lives} lives: {string.Join(", ", effective.OrderBy(each => each.Key))}");
+        Assert.Equal(Enum.GetValues<Operation>().Except([Operation.TruncateWithoutHandlers]), effective.Keys.Order());
+        Assert.All([Operation.Truncate, Operation.Expire], operation => Assert.InRange(effective[operation], lives / 20, lives));
+    }
+
     /// <summary>Continues after a failure, and reports the shortest life of each kind of failure.</summary>
     private void Explore(int seeds, Func<int, Step[]> stepsOf)
     {
@@ -61,6 +57,8 @@ public sealed class LifeTests(ITestOutputHelper output)
         var summary = string.Join(", ", failures.Select(failure => $"{failure.Seed} ({failure.Kind})"));
 
         Assert.True(failures.Count == 0, string.Join("\n\n", reports.Prepend($"These seeds fail: {summary}")));
+        if (seeds >= EnoughLives && s_seed is null && s_leftOut.Length == 0)
+            AssertEffects(campaign.Effective, seeds);
 
         Step[] StepsOf(int seed) => Array.FindAll(stepsOf(seed), step => !s_leftOut.Contains(step.Operation));
     }

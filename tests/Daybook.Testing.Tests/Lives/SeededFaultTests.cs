@@ -23,7 +23,7 @@ public sealed class SeededFaultTests(ITestOutputHelper output)
 
         Assert.True(found is not null,
             $"No life fails in '{fault.Subject}' because of the fault. Seen: {string.Join(", ", seen.CountBy(kind => kind))}. " +
-            $"Took effect: {string.Join(", ", faulty.Effective.Order())}.");
+            $"Took effect: {string.Join(", ", faulty.Effective.Keys.Order())}.");
         output.WriteLine($"{faulty.Shrink(found)}");
     }
 

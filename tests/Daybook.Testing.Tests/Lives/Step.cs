@@ -27,6 +27,7 @@ internal enum Operation
     TruncateWithoutHandlers,
     Expire,
     Offload,
+    LoseBrokerTail,
 }
 
 /// <summary>One step of a life. It has its own seed, so it makes the same choices when other steps are left out.</summary>

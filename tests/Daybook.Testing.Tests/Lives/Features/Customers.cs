@@ -41,14 +41,16 @@ internal sealed class Customers : Feature
 {
     private const int Active = 3;
 
-    /// <summary>A partition with personal data cannot be truncated, so all customers are in the first one.</summary>
     private static readonly string[] s_keys =
     [
         .. Enumerable.Range(0, int.MaxValue).Select(number => $"c{number}")
-            .Where(key => new PartitionMap(Site.MostPartitions).Of(StreamId.For("customer", key)).Value == 0).Take(500),
+            .Where(key => new PartitionMap(Site.MostPartitions).Of(StreamId.For("customer", key)) == Partition).Take(500),
     ];
 
     private ImmutableSortedDictionary<int, string> _emails = ImmutableSortedDictionary<int, string>.Empty;
+
+    /// <summary>A partition with personal data cannot be truncated, so all customers are in the first one.</summary>
+    public static PartitionId Partition => default;
 
     public static StreamId StreamOf(int customer) => StreamId.For("customer", s_keys[customer]);
 

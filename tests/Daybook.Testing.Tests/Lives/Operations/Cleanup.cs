@@ -9,11 +9,16 @@ internal sealed class Cleanup(Life life)
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
     private static readonly EventFilter s_sensors = new() { Category = "sensor" };
 
+    private readonly Aging _aging = new(life);
+
     private Deployment Deployment => life.Deployment;
 
     /// <summary>Truncates every partition that does not refuse, from a process of the given release.</summary>
     public async Task<bool> TruncateAsync(Random random, int release)
     {
+        var isAged = random.Next(5) > 0;
+        if (isAged)
+            await _aging.ForTruncationAsync();
         var heads = Deployment.Book.Partitions.Select(status => (status.Partition, status.Head!.Value)).ToList();
         await life.Clients.SubscribeAsync(); // truncation does not wait for subscriptions
         var (sink, needsProcess) = (Deployment.Sink, release != life.Expected.Release);
@@ -21,15 +26,17 @@ internal sealed class Cleanup(Life life)
             await RestartAsync(release, new LossySink());
         var isCut = false;
         foreach (var (partition, head) in heads)
-            isCut |= await TruncateAsync(partition, head.Plus(-random.NextInt64(head.Value / 4)));
+            isCut |= await TruncateAsync(partition, isAged ? head : head.Plus(-random.NextInt64(head.Value / 4)));
         life.Expected.HasLostEvents |= isCut;
         if (needsProcess)
             await RestartAsync(life.Expected.Release, sink);
         return isCut;
     }
 
-    public async Task<bool> ExpireAsync()
+    public async Task<bool> ExpireAsync(Random random)
     {
+        if (random.Next(5) > 0)
+            await _aging.ForExpiryAsync();
         var before = await ReadingsAsync();
         await TryAsync(token => Deployment.Book.Expiry!.WorkAsync(rests: false, token).AsTask());
         var (after, oldest) = (await ReadingsAsync(), Deployment.Calendar.GetUtcNow() - Sensors.Kept);

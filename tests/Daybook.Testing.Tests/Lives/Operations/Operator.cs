@@ -37,8 +37,9 @@ internal sealed class Operator(Life life)
             Operation.Repartition => _copies.RepartitionAsync(random),
             Operation.Truncate => _cleanup.TruncateAsync(random, life.Expected.Release),
             Operation.TruncateWithoutHandlers => _cleanup.TruncateAsync(random, Application.NoRelease),
-            Operation.Expire => _cleanup.ExpireAsync(),
+            Operation.Expire => _cleanup.ExpireAsync(random),
             Operation.Offload => _cleanup.OffloadAsync(),
+            Operation.LoseBrokerTail => LoseBrokerTailAsync(random),
             _ => throw new ArgumentOutOfRangeException(nameof(step)),
         };
     }
@@ -60,6 +61,25 @@ internal sealed class Operator(Life life)
     {
         Deployment.Outside.HasOutage = !Deployment.Outside.HasOutage;
         return life.Clients.WorkAsync(random);
+    }
+
+    /// <summary>
+    /// The broker loses its last messages, except those whose events were truncated. An outlet notices that when it publishes or starts,
+    /// so a burst of work and a new process follow.
+    /// </summary>
+    private async Task<bool> LoseBrokerTailAsync(Random random)
+    {
+        if (Deployment.Outside.HasOutage)
+            return false;
+        var lost = 0;
+        foreach (var status in Deployment.Book.Partitions)
+        {
+            var manifest = Deployment.Book.OwnerOf(status.Partition).Journal.Manifest;
+            lost += Deployment.Outside.Topic.LoseTail(status.Partition, manifest.Timers?.Next ?? manifest.Start, random);
+        }
+        life.Log.Note($"  the broker has lost {lost} messages");
+        await (random.Next(2) == 0 ? _processes.RestartAsync(random) : _processes.CrashAsync(random));
+        return lost > 0;
     }
 
     /// <summary>Lets incomplete read models continue, which also lets the book delete events again.</summary>

@@ -3,7 +3,7 @@ namespace Daybook.Testing.Tests.Lives;
 /// <summary>How long the simulated books remember commands. Their window is tiny, so that nearly every retry needs the index.</summary>
 internal static class CommandMemory
 {
-    private const int Window = 8;
+    public const int Window = 8;
 
     /// <summary>Remembers every command of a life.</summary>
     public static void Long(DaybookOptions options) =>

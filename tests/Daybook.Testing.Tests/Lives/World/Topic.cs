@@ -19,6 +19,21 @@ internal sealed class Topic(Outside outside) : IBroker
         return new(new Publisher(_logs[producer.Partition], outside));
     }
 
+    /// <summary>Drops the last messages of a partition. One at or after an offset stays, so that an outlet can continue from it.</summary>
+    /// <returns>How many are lost.</returns>
+    public int LoseTail(PartitionId partition, JournalOffset readable, Random random)
+    {
+        var log = _logs.GetValueOrDefault(partition, []);
+        var most = log.Count(message => message.Recorded.Position.Offset >= readable) - 1;
+        if (most < 1)
+            return 0;
+        var lost = log[^random.Next(1, most + 1)..];
+        log.RemoveRange(log.Count - lost.Count, lost.Count);
+        var published = outside.Effects.Published.Except(lost.Select(message => message.Content.Key));
+        outside.Effects = outside.Effects with { Published = published };
+        return lost.Count;
+    }
+
     private static DaybookException Unavailable() => new(ErrorCode.Unavailable, "The broker is down, or has another publisher.");
 
     private sealed class Publisher(List<OutgoingMessage> log, Outside outside) : IPublisher
