@@ -17,7 +17,7 @@ public sealed class ReplacedFileTests : IDisposable
     [SkippableTheory, InlineData(true), InlineData(false)]
     public async Task New_file_gets_every_event_before_a_wait_returns(bool isReplaced)
     {
-        Skip.IfNot(OperatingSystem.IsLinux());
+        Skip.If(OperatingSystem.IsWindows());
         await using var book = await new DaybookBuilder().UseMemory().UseSqliteProjections(Path).AddHandlers(typeof(JarHandlers))
             .AddProjection<Levels, Level>().Configure(o => o.Partitions = 1).OpenAsync();
         await FillAsync(book, 1);
