@@ -2,6 +2,7 @@ using System.Text;
 using Daybook.Core.Log;
 using Daybook.Core.Tests.Upgrading;
 using Daybook.Projections.Memory;
+using Daybook.Servers;
 using Daybook.Testing.Time;
 
 namespace Daybook.Core.Tests.Projections;
@@ -11,6 +12,7 @@ public sealed class IncompleteReadModelTests
 {
     private readonly ManualTime _time = new();
     private readonly ReleasedBook _book = new(builder => builder.AddHandlers(typeof(PotHandlers)).Configure(o => o.Partitions = 1));
+    private readonly LogLines _log = new();
     private MemoryProjections _sink = new();
 
     [Fact]
@@ -41,6 +43,36 @@ public sealed class IncompleteReadModelTests
             Assert.Contains("projections accept pots", $"{trouble.Value}", StringComparison.Ordinal);
         }
         Assert.Equal("""{"format":1,"projections":[{"name":"pots","version":1,"firstBuild":1}]}""", await RecordAsync());
+    }
+
+    [Fact]
+    public async Task Read_model_of_an_earlier_release_gets_one_warning_if_events_have_expired()
+    {
+        var last = await ExpireAsync();
+        await _book.Records.DeleteAsync(BookKeys.Naming, (await _book.Records.ReadAsync(BookKeys.Naming))!.Version);
+
+        for (var start = 0; start < 2; start++)
+        {
+            await using var book = await OpenAsync<PotSums>();
+            await book.ProjectedAsync(last);
+            Assert.Null(book.Projections.Status[0].Error);
+            Assert.Single(_log.Lines, line => line.Contains("may be incomplete", StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    public async Task Unmarked_read_model_is_reported_if_its_journal_was_repartitioned_with_gaps()
+    {
+        await using (var first = await OpenAsync<PotSums>())
+            await first.ProjectedAsync(await first.FillAsync("a", 1000));
+        var record = (await _book.Records.ReadAsync(BookKeys.Manifest(default)))!;
+        var withGaps = JournalManifest.Parse(record.Key, record.Value.Span) with { States = new JournalOffset(1) };
+        await _book.Records.PutAsync(record.Key, withGaps.ToBytes(), record.Version, default);
+
+        await using var book = await OpenAsync<PotSums>();
+        await book.ProjectedAsync(await book.FillAsync("a", -30));
+
+        Assert.True(book.Projections.Status[0].IsIncomplete);
     }
 
     [Fact]
@@ -132,7 +164,7 @@ public sealed class IncompleteReadModelTests
 
     private ValueTask<Book> OpenAsync<TProjection>()
         where TProjection : PotSums => _book.Builder().UseProjectionSink(_ => new(_sink)).AddProjection<TProjection, PotSum>()
-        .WithRetention(r => r.Category<Pot>(Retention.For(TimeSpan.FromDays(30)))).OpenAsync(time: _time);
+        .WithRetention(r => r.Category<Pot>(Retention.For(TimeSpan.FromDays(30)))).OpenAsync(time: _time, logging: _log);
 
     private async Task<string> RecordAsync() => Encoding.UTF8.GetString((await _book.Records.ReadAsync("incomplete/0"))!.Value.Span);
 }

@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Projections;
 using Daybook.Core.Tests.Reading;
 using Daybook.Core.Tests.Upgrading;
@@ -51,12 +53,7 @@ public sealed class DeletedEventTests
     [Fact]
     public async Task State_with_a_new_optional_member_is_read_after_its_events_have_expired()
     {
-        var time = new ManualTime();
-        await FillAsync(time);
-        time.Advance(TimeSpan.FromDays(40));
-        var expiring = Application().WithRetention(r => r.Category<Pot>(Retention.For(TimeSpan.FromDays(30))));
-        await using (var old = await expiring.OpenAsync(time: time))
-            await old.Expiry!.WorkAsync(rests: false, default);
+        var time = await FillAndExpireAsync();
 
         await using var book = await _book.Builder().AddAggregate<LabelledPot>().OpenAsync(time: time);
 
@@ -64,15 +61,68 @@ public sealed class DeletedEventTests
         Assert.Equal(new LabelledPot(1000), (await book.ReadAsync<LabelledPot>("a")).State);
     }
 
+    [Fact]
+    public async Task Release_that_cannot_read_a_snapshot_of_expired_events_is_refused_until_it_accepts_that()
+    {
+        var time = await FillAndExpireAsync();
+        var records = await _book.Records.ListAsync(BookKeys.Shapes);
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await Renaming().OpenAsync(time: time));
+
+        var shape = Renaming().BuildModel().Shapes.Types.Single(type => type.Name == "pot");
+        Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+        Assert.All(["'pot/a'", $"AcceptShape(\"pot\", \"{shape.Id}\")"],
+            text => Assert.Contains(text, refused.Message, StringComparison.Ordinal));
+        Assert.Equal(records.Count, (await _book.Records.ListAsync(BookKeys.Shapes)).Count);
+        await using var book = await Renaming().AcceptShape("pot", shape.Id).OpenAsync(time: time);
+        Assert.Equal(new RenamedPot(0), (await book.ReadAsync<RenamedPot>("a")).State);
+    }
+
+    [Fact]
+    public async Task State_may_change_freely_if_only_other_aggregates_have_lost_events()
+    {
+        await using (var old = await Application().Configure(o => o.SnapshotEvery = 1).OpenAsync())
+        {
+            await old.Send(new Add<string>("first", 1));
+            await ReleasedBook.TruncateAsync(old);
+            await old.FillAsync("a", 1000);
+        }
+
+        await using var book = await Renaming().OpenAsync();
+
+        Assert.Equal(new RenamedPot(1000), (await book.ReadAsync<RenamedPot>("a")).State);
+    }
+
     private static async Task ExpectDeletedAsync(Book book) => Assert.Equal(ErrorCode.Truncated,
         (await Assert.ThrowsAsync<DaybookException>(async () => await book.Streams.ReadAsync(new StreamId("pot/a")).ToListAsync())).Code);
 
     private DaybookBuilder Application() => _book.Builder().AddHandlers(typeof(PotHandlers));
 
+    private DaybookBuilder Renaming() => _book.Builder().AddAggregate<RenamedPot>();
+
+    private async Task<ManualTime> FillAndExpireAsync()
+    {
+        var time = new ManualTime();
+        await FillAsync(time);
+        time.Advance(TimeSpan.FromDays(40));
+        var expiring = Application().WithRetention(r => r.Category<Pot>(Retention.For(TimeSpan.FromDays(30))));
+        await using var old = await expiring.OpenAsync(time: time);
+        await old.Expiry!.WorkAsync(rests: false, default);
+        return time;
+    }
+
     private async Task FillAsync(TimeProvider? time = null)
     {
         await using var book = await Application().OpenAsync(time: time);
         await book.FillAsync("a", 1000);
+    }
+
+    [Aggregate("pot")]
+    public sealed record RenamedPot(int Total)
+    {
+        public static RenamedPot Create(PotFilled e) => new(e.Amount);
+
+        public RenamedPot Apply(PotFilled e) => new(Total + e.Amount);
     }
 
     [Aggregate("pot")]

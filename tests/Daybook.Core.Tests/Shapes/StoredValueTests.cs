@@ -88,8 +88,8 @@ public sealed class StoredValueTests
         }
         await using (var book = await _book.Builder().AddAggregate<GrownTrial>().OpenAsync())
             Assert.Equal(new GrownTrial(Appended.Declined), (await book.ReadAsync<GrownTrial>("d")).State);
-        await using var shifted = await _book.Builder().AddAggregate<ShiftedTrial>().OpenAsync();
-        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await shifted.ReadAsync<ShiftedTrial>("d"));
+        var shifted = _book.Builder().AddAggregate<ShiftedTrial>();
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await shifted.OpenAsync());
         Assert.Contains("would be read as Inserted.Approved", refused.Message, StringComparison.Ordinal);
     }
 

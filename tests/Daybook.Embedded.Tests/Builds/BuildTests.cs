@@ -25,8 +25,8 @@ public sealed class BuildTests : IDisposable
         await WriteAsync(andTruncate: true);
         var failed = await Assert.ThrowsAsync<DaybookException>(
             () => new Build(new Version(1, 1), "Number").RunAsync(_folder["book"], "read"));
-        Assert.Equal(ErrorCode.Truncated, failed.Code);
-        Assert.Contains("order/o0", failed.Message, StringComparison.Ordinal);
+        Assert.Equal(ErrorCode.InvalidArgument, failed.Code);
+        Assert.Matches("'order/o[01]'", failed.Message);
         Assert.Equal("1.2.0.0: 1000 pieces", await new Build(new Version(1, 2)).RunAsync(_folder["book"], "read"));
     }
 

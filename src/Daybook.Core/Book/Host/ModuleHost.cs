@@ -164,8 +164,13 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
                 _composer.Prepare(module, Book, model);
             await Book.Storage.TriedAsync(cancellationToken).ConfigureAwait(false);
             if (Book.Storage.Value is { } storage) // otherwise the model is checked when the store opens
-                await new ShapeCheck(storage, model.Shapes) { IsWriting = true, SendsCommands = !Book.Beginning.IsWhole }
-                    .AdmitAsync(Logging.CreateLogger<Book>(), recordsShapes, cancellationToken).ConfigureAwait(false);
+            {
+                var check = new ShapeCheck(storage, model.Shapes)
+                {
+                    IsWriting = true, SendsCommands = !Book.Beginning.IsWhole, Snapshots = new(storage, model),
+                };
+                await check.AdmitAsync(Logging.CreateLogger<Book>(), recordsShapes, cancellationToken).ConfigureAwait(false);
+            }
             return model;
         }
         catch

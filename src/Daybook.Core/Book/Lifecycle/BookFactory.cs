@@ -37,6 +37,8 @@ internal static partial class BookFactory
             .ConfigureAwait(false);
         try
         {
+            if (storage.IsAdopted && await MayHaveHiddenGapsAsync(storage, plan, cancellationToken).ConfigureAwait(false))
+                LogUnknownCompleteness(plan.Logger);
             await BookFeatures.AdmitAsync(storage, plan, cancellationToken).ConfigureAwait(false);
         }
         catch
@@ -49,6 +51,14 @@ internal static partial class BookFactory
             LogMixedNaming(plan.Logger);
         return storage;
     }
+
+    /// <summary>0.1.0 parked a projection at truncated records, but passed over expired events and the gaps in a re-partitioned book. A
+    /// truncation may have deleted the evidence of both.</summary>
+    private static ValueTask<bool> MayHaveHiddenGapsAsync(StoredBook storage, BookPlan plan, CancellationToken cancellationToken) =>
+        storage.ReadJournalsAsync(cancellationToken).AnyAsync(
+            async (journal, token) => (journal.Start.Value > 0 && (plan.Retention is not null || storage.Former is not null))
+                || await journal.HasExpiredAsync(token).ConfigureAwait(false),
+            cancellationToken);
 
     private static void Check(PartitionLimits limits, ILedgerStore ledgers)
     {
@@ -65,4 +75,8 @@ internal static partial class BookFactory
 
     [LoggerMessage(1203, LogLevel.Warning, "The book may have two spellings of decimal and time keys; choose one with UseKeyNaming")]
     private static partial void LogMixedNaming(ILogger logger);
+
+    [LoggerMessage(1349, LogLevel.Warning,
+        "Read models that 0.1.0 built after events were deleted may be incomplete. Compare them with the aggregates")]
+    private static partial void LogUnknownCompleteness(ILogger logger);
 }

@@ -42,8 +42,10 @@ internal static class BookFeatures
 
     /// <summary>The stores are open, and no partition is owned yet. An exception closes them again.</summary>
     public static async ValueTask AdmitAsync(StoredBook storage, BookPlan plan, CancellationToken cancellationToken) =>
-        await new ShapeCheck(storage, plan.Models.Now.Shapes) { SendsCommands = plan.Seams.Network is not null }
-            .AdmitAsync(plan.Logger, records: true, cancellationToken).ConfigureAwait(false);
+        await new ShapeCheck(storage, plan.Models.Now.Shapes)
+        {
+            SendsCommands = plan.Seams.Network is not null, Snapshots = new(storage, plan.Models.Now),
+        }.AdmitAsync(plan.Logger, records: true, cancellationToken).ConfigureAwait(false);
 
     /// <summary>A silo has joined its cluster by then, so it can reach the other partitions.</summary>
     private static async Task FirstOwnedAsync(Book book, CancellationToken cancellationToken)

@@ -24,6 +24,8 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
         if (_isLoaded || checkpoint.Value == 0)
             return;
         Learn(await record.ReadAsync(writer.Projection, cancellationToken).ConfigureAwait(false));
+        if (feed.BeganWithoutEvents && !_lacksEvents) // 0.1.0 passed over the gaps without a record
+            await MarkAsync(cancellationToken).ConfigureAwait(false);
         _isLoaded = true;
     }
 

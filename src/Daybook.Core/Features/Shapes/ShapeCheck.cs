@@ -15,6 +15,9 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
     /// <summary>Whether this process is writing to the book, as it is when a plugin is replaced.</summary>
     public bool IsWriting { get; init; }
 
+    /// <summary>Checks the states that have changed against the snapshots; null to skip that.</summary>
+    public SnapshotCheck? Snapshots { get; init; }
+
     /// <summary>Compares, and writes nothing.</summary>
     /// <exception cref="DaybookException">The records cannot be read.</exception>
     public async ValueTask<(ShapePlan Plan, ShapeRecords Records)> CompareAsync(CancellationToken cancellationToken)
@@ -44,6 +47,8 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
             var (plan, found) = await CompareAsync(cancellationToken).ConfigureAwait(false);
             if (plan.Refusal is { } refusal)
                 throw new DaybookException(ErrorCode.InvalidArgument, refusal);
+            if (Snapshots is not null)
+                await Snapshots.RequireReadableAsync(plan.ChangedStates, cancellationToken).ConfigureAwait(false);
             if (!records)
                 return;
             if (!await found.TryAddAsync(storage.Coordinator, plan.Additions, cancellationToken).ConfigureAwait(false))

@@ -49,6 +49,9 @@ internal sealed record JournalManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public JournalOffset States { get; init; }
 
+    /// <summary>Whether re-partitioning made the journal from one with deleted events. A truncation erases that evidence.</summary>
+    internal bool BeganWithoutEvents => Start.Value == 0 && States.Value > 0;
+
     [JsonPropertyName("checkpoint")]
     public RecoveryPoint? RecoveryPoint { get; init; }
 

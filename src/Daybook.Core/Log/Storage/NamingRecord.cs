@@ -22,25 +22,26 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
     public static async ValueTask<BookNaming> FindAsync(ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken)
         => await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is { } record
             ? Parse(record.Value.Span)
-            : await RecognizeAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
+            : (await RecognizeAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false)).Naming;
 
     /// <summary>Records the naming of a book, and the application's choice if it has made one. Call it before the first write.</summary>
-    public static async ValueTask<BookNaming> EstablishAsync(
+    /// <returns>The naming, and whether this call has written the first record of a book that had journals.</returns>
+    public static async ValueTask<(BookNaming Naming, bool IsAdopted)> EstablishAsync(
         ILedgerStore ledgers, ICoordinator coordinator, KeyNaming? choice, CancellationToken cancellationToken)
     {
         while (true)
         {
             var record = await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false);
-            var found = record is null
+            var (found, isAdopted) = record is null
                 ? await RecognizeAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false)
-                : Parse(record.Value.Span);
+                : (Parse(record.Value.Span), false);
             var naming = found.With(choice);
             try
             {
                 if (record is null || naming != found)
                     await SettledWrite.WriteAsync(coordinator, BookKeys.Naming, ToBytes(naming), record?.Version, cancellationToken)
                         .ConfigureAwait(false);
-                return naming;
+                return (naming, isAdopted);
             }
             catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
             {
@@ -59,14 +60,15 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
             ? new(record.Naming, record.Mixed)
             : throw VersionedRecord.Damaged(BookKeys.Naming, "It names no naming.");
 
-    private static async ValueTask<BookNaming> RecognizeAsync(
+    private static async ValueTask<(BookNaming Naming, bool HasJournals)> RecognizeAsync(
         ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken)
     {
         var (byPreview, byLater) = (false, false);
-        foreach (var manifest in (await LedgerAudit.ReadManifestsAsync(coordinator, cancellationToken).ConfigureAwait(false)).Values)
+        var manifests = await LedgerAudit.ReadManifestsAsync(coordinator, cancellationToken).ConfigureAwait(false);
+        foreach (var manifest in manifests.Values)
         {
             if (await RecordsPreviewNamesAsync(ledgers, manifest, cancellationToken).ConfigureAwait(false))
-                return BookNaming.Mixed; // the record was lost, and with it the choice: the existing streams decide
+                return (BookNaming.Mixed, true); // the record was lost, and with it the choice: the existing streams decide
             foreach (var (link, next) in manifest.Ledgers.Zip(manifest.Ledgers.Skip(1).Append(null)))
             {
                 // A missing ledger was truncated meanwhile, or is lost: the takeover of its partition reports that.
@@ -85,7 +87,7 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
                     break; // 0.1.0-preview cannot continue a journal that a later release has written to
             }
         }
-        return !byPreview ? BookNaming.Exact : byLater ? BookNaming.Mixed : BookNaming.Preview;
+        return (!byPreview ? BookNaming.Exact : byLater ? BookNaming.Mixed : BookNaming.Preview, manifests.Count > 0);
     }
 
     private static async ValueTask<bool> RecordsPreviewNamesAsync(

@@ -26,6 +26,9 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
     /// <summary>How it spells keys in the names of streams.</summary>
     public BookNaming Naming { get; init; } = BookNaming.Exact;
 
+    /// <summary>Whether only releases up to 0.1.0 had opened it before.</summary>
+    public bool IsAdopted { get; init; }
+
     /// <summary>Knows where the replicas of its ledgers are; null in a store that has one of each.</summary>
     public IReplicatedLedgers? Replicas { get; init; }
 
@@ -72,13 +75,15 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
                 book = book.Through(tiers(book.Ledgers, records));
             var unnamed = await book.AuditAsync(tiers is not null, cancellationToken).ConfigureAwait(false);
             await layout.EstablishAsync(records, cancellationToken).ConfigureAwait(false);
-            return book with
+            book = book with
             {
                 Unnamed = unnamed,
                 Id = await BookIdentity.EstablishAsync(records, random, cancellationToken).ConfigureAwait(false),
                 Former = await FormerPositions.ReadAsync(records, cancellationToken).ConfigureAwait(false),
-                Naming = await NamingRecord.EstablishAsync(book.Ledgers, records, choice, cancellationToken).ConfigureAwait(false),
             };
+            var (naming, isAdopted) = await NamingRecord.EstablishAsync(book.Ledgers, records, choice, cancellationToken)
+                .ConfigureAwait(false);
+            return book with { Naming = naming, IsAdopted = isAdopted };
         }
         catch
         {

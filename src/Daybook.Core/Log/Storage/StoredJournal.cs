@@ -16,4 +16,12 @@ internal sealed record StoredJournal(PartitionId Partition, JournalReader Reader
     /// <summary>Its ledgers, oldest first.</summary>
     public async ValueTask<IReadOnlyList<JournalLedger>> ReadLedgersAsync(CancellationToken cancellationToken) =>
         (await Reader.WholeAsync(cancellationToken).ConfigureAwait(false)).Ledgers;
+
+    /// <summary>Whether events were truncated or have expired, here or in the book that it was re-partitioned from.</summary>
+    public async ValueTask<bool> LacksEventsAsync(CancellationToken cancellationToken) =>
+        Start.Value > 0 || Reader.Manifest.BeganWithoutEvents || await HasExpiredAsync(cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Whether events have expired in the ledgers that it still has.</summary>
+    public async ValueTask<bool> HasExpiredAsync(CancellationToken cancellationToken) =>
+        (await ReadLedgersAsync(cancellationToken).ConfigureAwait(false)).Any(link => link.Rewritten is not null);
 }

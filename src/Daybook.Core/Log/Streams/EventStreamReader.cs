@@ -62,6 +62,24 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         }
     }
 
+    /// <summary>The error of a fold if the stream has lost its first event and its snapshot cannot replace it. Folds nothing.</summary>
+    public async ValueTask<DaybookException?> WhyUnreadableAsync(
+        string stream, StreamView view, AggregateModel model, CancellationToken cancellationToken)
+    {
+        if (await SnapshotAsync(view, view.Version, cancellationToken).ConfigureAwait(false) is not { } snapshot
+            || snapshot.Fingerprint == model.Fingerprint || ReadFaithful(stream, model, snapshot, null) is not null)
+            return null;
+        try
+        {
+            await ForwardsAsync(stream, view, 1, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.Truncated)
+        {
+            return Unreadable(stream, view, model, snapshot.Fingerprint, e);
+        }
+    }
+
     /// <summary>A state to be used, of one that is kept.</summary>
     /// <exception cref="DaybookException">It cannot be read; the message names the stream.</exception>
     public static object? Open(string stream, StateForm form, object kept, FoldWatch watch)

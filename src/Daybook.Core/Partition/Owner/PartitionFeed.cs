@@ -27,6 +27,9 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
     /// <summary>Whether the timers of an earlier release's truncation are still only in the sink.</summary>
     public bool LacksTimers => !journal.Manifest.HasAllTimers;
 
+    /// <summary>Whether re-partitioning made the journal from one with deleted events.</summary>
+    public bool BeganWithoutEvents => journal.Manifest.BeganWithoutEvents;
+
     /// <summary>Gets a writer that has just started, and its checkpoint. If it can make up for truncated events, it advances the writer
     /// past them. It returns the checkpoint to continue from. Set by a feature before any projection reads.</summary>
     public Func<IProjectionWriter, JournalOffset, CancellationToken, ValueTask<JournalOffset>>? Recover { get; set; }

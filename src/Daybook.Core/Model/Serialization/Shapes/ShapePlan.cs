@@ -40,6 +40,9 @@ internal sealed class ShapePlan
     /// <summary>The commands whose pending timers will fail.</summary>
     public List<ShapeMismatch> Timers { get; } = [];
 
+    /// <summary>The states with a new shape that may be unable to read earlier snapshots.</summary>
+    public List<TypeShape> ChangedStates { get; } = [];
+
     /// <summary>The stored names of the events and results for which a change was accepted, now or earlier.</summary>
     public HashSet<string> Accepted { get; } = new(StringComparer.Ordinal);
 
@@ -85,6 +88,9 @@ internal sealed class ShapePlan
         if (type.Kind == StoredKind.Command && _model.HasTimers && !_model.Known.IsAccepted(type)
             && ChangesOf(type, history.TakeLast(1)) is { Count: > 0 } changes)
             Timers.Add(new(type, changes));
+        if (type.Kind == StoredKind.State && !_model.Known.IsAccepted(type) && !history.Exists(shape => shape.Id == type.Id)
+            && ChangesOf(type, history).Count > 0)
+            ChangedStates.Add(type);
     }
 
     private static List<ShapeChange> ChangesOf(TypeShape type, IEnumerable<RecordedShape> history) =>
