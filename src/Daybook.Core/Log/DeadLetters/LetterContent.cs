@@ -14,12 +14,7 @@ internal static class LetterContent
     public static string[] Split(RecordedEvent recorded)
     {
         using var encoder = new RecordEncoder();
-        encoder.WriteBytes(recorded.Data.Span);
-        CommandHeader.Of(recorded.Metadata, fingerprint: 0).Write(encoder);
-        encoder.WriteText(recorded.ContentType ?? "");
-        encoder.WriteVarint(recorded.Tags?.Count ?? 0);
-        foreach (var tag in recorded.Tags ?? [])
-            encoder.WriteText(tag);
+        EventContent.Write(encoder, recorded);
         return [.. encoder.WrittenSpan.ToArray().Chunk(PartBytes).Select(part => Base64Url.EncodeToString(part))];
     }
 
@@ -29,16 +24,7 @@ internal static class LetterContent
         if (!parts.All(part => Base64Url.IsValid(part)))
             throw VersionedRecord.Damaged(key.Head, "Its event is not base64url.");
         var decoder = new RecordDecoder(parts.SelectMany(part => Base64Url.DecodeFromChars(part)).ToArray());
-        var (data, metadata) = (decoder.ReadBytes().ToArray(), RecordedCommand.Read(ref decoder).Metadata());
-        var contentType = decoder.ReadText();
-        var tags = new string[decoder.ReadCountOf(1)];
-        for (var i = 0; i < tags.Length; i++)
-            tags[i] = decoder.ReadText();
         var position = new Position(new PartitionId(letter.Partition), new JournalOffset(letter.Offset));
-        return new RecordedEvent(letter.ToStreamId(), new StreamVersion(letter.Version), position, letter.Type, data, metadata)
-        {
-            ContentType = contentType.Length > 0 ? contentType : null,
-            Tags = tags.Length > 0 ? tags : null,
-        };
+        return EventContent.Read(ref decoder, letter.ToStreamId(), new StreamVersion(letter.Version), position, letter.Type);
     }
 }
