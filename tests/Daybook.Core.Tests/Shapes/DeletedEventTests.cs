@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Operations;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Projections;
 using Daybook.Core.Tests.Reading;
@@ -76,6 +77,18 @@ public sealed class DeletedEventTests
         Assert.Equal(records.Count, (await _book.Records.ListAsync(BookKeys.Shapes)).Count);
         await using var book = await Renaming().AcceptShape("pot", shape.Id).OpenAsync(time: time);
         Assert.Equal(new RenamedPot(0), (await book.ReadAsync<RenamedPot>("a")).State);
+    }
+
+    [Fact]
+    public async Task Release_check_reads_an_aggregate_that_has_no_event_left()
+    {
+        await FillAsync();
+        await using (var old = await Application().OpenAsync())
+            await ReleasedBook.TruncateAsync(old);
+
+        var failures = await ReleaseCheck.RunAsync(Renaming(), (_, stream, _, _) => stream.Value, default);
+
+        Assert.Equal("pot/a", Assert.Single(failures));
     }
 
     [Fact]

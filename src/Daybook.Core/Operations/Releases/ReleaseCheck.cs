@@ -34,6 +34,9 @@ internal static class ReleaseCheck
             timers.Add(recorded);
         }
         await fold.ReadIncompleteAsync(book, cancellationToken).ConfigureAwait(false);
+        if (await book.Storage.Value!.ReadJournalsAsync(cancellationToken)
+            .AnyAsync((journal, token) => journal.LacksEventsAsync(token), cancellationToken).ConfigureAwait(false))
+            await fold.ReadSnapshotsAsync(book.Client.Partitions, cancellationToken).ConfigureAwait(false);
         var unique = await UniqueFailuresAsync(book, cancellationToken).ConfigureAwait(false);
         var unsendable = await timers.FailuresAsync(cancellationToken).ConfigureAwait(false);
         List<ReleaseFailure> failures = [.. fold.Failures, .. unsendable, .. shapes.WithoutEvents, .. unique];

@@ -1,5 +1,6 @@
 using Daybook.Core.Features;
 using Daybook.Core.Model;
+using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
 
@@ -14,6 +15,7 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
     // by stream, an event after or beside those that are not among all events
     private readonly Dictionary<StreamId, RecordedEvent> _incomplete = [];
     private readonly HashSet<StreamId> _unfoldable = [];
+    private readonly HashSet<StreamId> _withEvents = [];
     private readonly List<ReleaseFailure> _failures = [];
     private PartitionId _partition;
 
@@ -27,6 +29,7 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
             _states.Clear();
             _unfolded.Clear();
         }
+        _withEvents.Add(recorded.Stream);
         foreach (var tag in recorded.Tags ?? [])
             _incomplete.TryAdd(new StreamId(tag), recorded);
         TryFold(recorded);
@@ -52,6 +55,24 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
             catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
             {
                 await ReadTruncatedAsync(book.Client, aggregate, known with { Stream = stream }, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Reads the aggregates that have no event left, only a snapshot.</summary>
+    public async Task ReadSnapshotsAsync(IPartitionClient partitions, CancellationToken cancellationToken)
+    {
+        await foreach (var (stream, version, _) in partitions.StreamsAsync("", cancellationToken).ConfigureAwait(false))
+        {
+            if (_withEvents.Contains(stream) || _incomplete.ContainsKey(stream) || model.AggregateOf(stream) is not { } aggregate)
+                continue;
+            try
+            {
+                await partitions.ReadStateAsync(stream, aggregate, null, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (!e.IsTransient)
+            {
+                _failures.Add(new ReleaseFailure("", stream, version, e.Message));
             }
         }
     }
