@@ -47,6 +47,19 @@ public sealed class AdoptedTimerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Timer_whose_command_does_not_name_its_aggregate_fires_once_after_a_truncation_and_two_repartitionings()
+    {
+        await _drips.OpenAsync(sink: _sink);
+        await _drips.AwaitDueAsync();
+        await _drips.TruncateAsync();
+        await _drips.Book.RepartitionAsync(_drips.Place("five"), 5);
+        await _drips.OpenAsync(() => _drips.Place("five", 5).AddTimers());
+        await _drips.Book.RepartitionAsync(_drips.Place("three"), 3);
+        await _drips.OpenAsync(() => _drips.Place("three", 3).AddTimers());
+        Assert.Equal("pending 1011, replaced 101, cancelled 1, ended 111", await _drips.FireAsync());
+    }
+
+    [Fact]
     public async Task Loss_of_the_sink_too_is_reported_until_an_operator_has_seen_it_and_other_timers_fire()
     {
         await _drips.OpenAsync();

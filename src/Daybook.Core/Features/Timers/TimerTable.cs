@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Projections;
 
@@ -13,7 +14,7 @@ namespace Daybook.Core.Features;
 [Projection(Name)]
 internal sealed class TimerTable : IDocumentProjection<TimerRow>
 {
-    public const string Name = "daybook_timers";
+    public const string Name = TimerLedger.Table;
 
     private const char Queue = 'q';
 

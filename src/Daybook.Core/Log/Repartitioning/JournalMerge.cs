@@ -27,9 +27,11 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     {
         foreach (var source in from)
         {
+            var search = new TimerSearch(source, cancellationToken);
             await source.ReadTimersAsync(async (entry, manifest) =>
             {
-                _placement.PlaceTimers(source.Partition, entry, manifest);
+                await search.PrepareAsync(entry).ConfigureAwait(false);
+                _placement.PlaceTimers(source.Partition, entry, manifest, search);
                 foreach (var journal in to)
                     await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
             }, cancellationToken).ConfigureAwait(false);

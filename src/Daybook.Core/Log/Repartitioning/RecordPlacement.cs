@@ -39,8 +39,8 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     }
 
     /// <summary>Puts the events of a <see cref="TimerLedger"/> back at their versions, among events that count as expired.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the aggregate of a timer is unknown.</exception>
-    public void PlaceTimers(PartitionId from, JournalEntry entry, JournalManifest manifest)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a timer belongs to no stream.</exception>
+    public void PlaceTimers(PartitionId from, JournalEntry entry, JournalManifest manifest, TimerSearch search)
     {
         _routing.IsTruncated = true;
         for (var cursor = entry.Records; cursor.MoveNext();)
@@ -48,10 +48,13 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
             var record = cursor.Read();
             if (!TimerLedger.Counts(record, manifest))
                 continue;
-            if (PartitionMap.IsOwnStream(record.Groups.Next().Stream))
-                throw Refused(from, "it adopted timers from the read models without finding their aggregates. Truncate it again after " +
-                    "they have ended");
-            Commit(new TransactionId(from, epoch, ++_number), record, entry.Data.Span[1]);
+            var transaction = new TransactionId(from, epoch, ++_number);
+            if (!TimerSearch.IsNeeded(record))
+                Commit(transaction, record, entry.Data.Span[1]);
+            else if (search.StreamOf(record) is { } stream)
+                CommitTo(stream, transaction, record, entry.Data.Span[1]);
+            else
+                throw Refused(from, "the read models had a timer that none of its streams has set. Truncate it after that has ended");
         }
     }
 
@@ -197,6 +200,19 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
             journal.Complete();
             _routing.Advance(partition, journal.Resolve(transaction, at));
         }
+    }
+
+    /// <summary>Places the only group of a record at the same version of another stream.</summary>
+    private void CommitTo(StreamId stream, TransactionId transaction, in JournalRecord record, byte format)
+    {
+        var group = record.Groups.Next();
+        var head = _routing.Fill(Encoding.UTF8.GetBytes(stream.Value), group.FirstVersion - 1);
+        var journal = journals[_map.Of(stream).Value];
+        var (at, encoder) = journal.Begin(RecordKind.Prepared, format);
+        RecordBodies.WritePrepared(encoder, transaction, record.Command, groups: 1);
+        journal.WriteGroup(head, group.Count, group.Events, hasExpired: false);
+        journal.Complete();
+        head.Advance(group.LastVersion, journal.Resolve(transaction, at));
     }
 
     /// <summary>Copies a conflict to the partition of its stream. A rejection names no stream, so every heir gets it.</summary>

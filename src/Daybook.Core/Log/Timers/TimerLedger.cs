@@ -11,6 +11,9 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal static class TimerLedger
 {
+    /// <summary>The name of the timers' read model, which the ids of their commands are derived from.</summary>
+    public const string Table = "daybook_timers";
+
     private const int EntryBytes = 64 * 1024;
     private const int EntriesInFlight = 16;
 

@@ -49,7 +49,10 @@ internal sealed class TimerAdoption(PartitionOwner owner, TimerQueue queue, IRea
         var streams = await TimerStreams.ListAsync(owner, cancellationToken).ConfigureAwait(false);
         var events = queue.RowsAsync(timers.OrderBy(timer => timer.Version).ThenBy(timer => timer.Timer), cancellationToken).Select(row =>
         {
-            var metadata = new EventMetadata { CommandId = new CommandId(Guid.Parse(row.Command!.CausationId)), Time = default };
+            var metadata = new EventMetadata
+            {
+                CommandId = new CommandId(Guid.Parse(row.Command!.CausationId)), CorrelationId = $"{row.Command.Id}", Time = default,
+            };
             var body = codec.Encode(new TimerAdopted(row.Timer, row.At, row.Command));
             var recorded = new RecordedEvent(
                 owner.OwnStream, new StreamVersion(row.Version), new Position(owner.Id, default), body.Type, body.Data, metadata);

@@ -6,16 +6,14 @@ namespace Daybook.Core.Features;
 
 /// <summary>
 /// Finds the aggregate of an adopted timer, which re-partitioning needs. The timer's row does not name it, but the id of its command is a
-/// hash of the stream, so a guess can be verified. Most commands contain the key of that aggregate.
+/// hash of the stream, so a guess can be verified. Most commands contain the key of that aggregate; the others are left to
+/// <see cref="Log.TimerSearch"/>.
 /// </summary>
 /// <param name="streams">The streams of the partition.</param>
 internal sealed class TimerStreams(IReadOnlyList<StreamId> streams)
 {
     private readonly ILookup<string, StreamId> _byKey =
         streams.ToLookup(stream => stream.Value[(stream.Value.IndexOf('/', StringComparison.Ordinal) + 1)..], StringComparer.Ordinal);
-
-    /// <summary>Limits the search through all streams to a few seconds for the whole partition.</summary>
-    private long _guessesLeft = 2_000_000;
 
     public static async ValueTask<TimerStreams> ListAsync(PartitionOwner owner, CancellationToken cancellationToken)
     {
@@ -34,7 +32,7 @@ internal sealed class TimerStreams(IReadOnlyList<StreamId> streams)
     /// <param name="recorded">Has the version and the command id of the event that set the timer.</param>
     /// <param name="command">The timer's command.</param>
     public RecordedEvent Locate(RecordedEvent recorded, StoredCommand command) =>
-        ValuesIn(command.Body).SelectMany(value => _byKey[value]).Concat(streams.TakeWhile(_ => _guessesLeft-- > 0))
+        ValuesIn(command.Body).SelectMany(value => _byKey[value])
             .Select(stream => recorded with { Stream = stream })
             .FirstOrDefault(guess => TimerTable.CommandIdOf(guess) == command.Id, recorded);
 
