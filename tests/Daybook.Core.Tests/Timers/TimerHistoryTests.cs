@@ -32,7 +32,8 @@ public sealed class TimerHistoryTests
         Assert.Equal(["seat/kept 3", "seat/committed 0"], events.Select(Text));
         Assert.Equal(6, history.Next.Value);
 
-        var ledger = await TimerLedger.WriteAsync(journal, events.ToAsyncEnumerable(), s_transform, default);
+        var summary = new TimerLedgerSummary(cut, history.Next, events.Count);
+        var ledger = await TimerLedger.WriteAsync(journal, summary, events.ToAsyncEnumerable(), s_transform, default);
         await journal.TruncateAsync(cut, end, default, new CarriedTimers(ledger, history.Next));
         history = new TimerHistory(default, journal.Reader);
         Assert.Equal(["seat/committed 0", "seat/kept 3"], await history.ReadAsync(end, default).Select(Text).ToListAsync());
@@ -51,7 +52,41 @@ public sealed class TimerHistoryTests
         Assert.Equal([named, journal.Ledger], await _ledgers.ListAsync().OrderBy(id => id.Value).ToListAsync());
 
         static ValueTask<LedgerId> WriteAsync(Journal journal) =>
-            TimerLedger.WriteAsync(journal, new[] { Scheduled("{}") }.ToAsyncEnumerable(), s_transform, default);
+            TimerLedger.WriteAsync(journal, new(default, default, 1), new[] { Scheduled("{}") }.ToAsyncEnumerable(), s_transform, default);
+    }
+
+    [Theory]
+    [InlineData(2, 2, 1, true)]
+    [InlineData(3, 3, 1, true)] // a crash has left ledgers of the chain that it stands for
+    [InlineData(1, 1, 1, false)] // of an earlier truncation
+    [InlineData(2, 4, 1, false)] // beyond the end of the journal
+    [InlineData(2, 2, 2, false)] // interrupted
+    public async Task Repair_names_a_ledger_only_if_it_is_complete_and_fits_the_chain(long cut, long next, long count, bool isNamed)
+    {
+        var journal = await TakeOverAsync();
+        await AppendAsync(journal, 0, Prepared(1, "seat/a"), Resolved(1, true));
+        await journal.RollAsync(new JournalOffset(2), default);
+        await AppendAsync(journal, 2, Prepared(2, "seat/b"));
+        var summary = new TimerLedgerSummary(new JournalOffset(cut), new JournalOffset(next), count);
+        var ledger = await TimerLedger.WriteAsync(journal, summary, new[] { Scheduled("{}") }.ToAsyncEnumerable(), s_transform, default);
+        await journal.TruncateAsync(new JournalOffset(2), default, default);
+        await journal.CloseAsync(default);
+
+        var (empty, findings) = (new MemoryCoordinator(), new List<string>());
+        await new ManifestRepair(_ledgers, empty, findings.Add).RunAsync(apply: true, default);
+
+        var manifest = Assert.Single(await LedgerAudit.ReadManifestsAsync(empty, default)).Value;
+        Assert.Equal(isNamed ? new CarriedTimers(ledger, summary.Next) : null, manifest.Timers);
+        Assert.Equal(!isNamed, findings.Exists(line => line.Contains("the pending timers", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Origin_of_the_ledger_has_its_golden_summary()
+    {
+        var origin = s_journal.Origin(LedgerPurpose.Timers, default) with { Timers = new(new(1200), new(1203), 17) };
+        var json = Encoding.UTF8.GetString(origin.ToBytes());
+        Assert.Contains(""","timers":{"cut":1200,"next":1203,"count":17}""", json, StringComparison.Ordinal);
+        Assert.Equal(origin, LedgerOrigin.TryRead(origin.ToBytes()));
     }
 
     [Fact]

@@ -123,6 +123,16 @@ public sealed class CarriedTimerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Repaired_book_has_them()
+    {
+        await _drips.TruncateAsync();
+        await _drips.SendAsync(new Dry("replaced"));
+        await _drips.RepairAsync();
+        await _drips.OpenAsync();
+        Assert.Equal("pending 11, replaced 1, cancelled 1, ended 11", await _drips.FireAsync());
+    }
+
+    [Fact]
     public async Task Promoted_book_has_them()
     {
         await _drips.TruncateAsync();

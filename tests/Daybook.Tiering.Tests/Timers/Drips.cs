@@ -87,6 +87,15 @@ internal sealed class Drips : IAsyncDisposable
         }
     }
 
+    /// <summary>Closes the book, loses its coordination records, and rebuilds them from the ledgers.</summary>
+    public async Task RepairAsync()
+    {
+        await DisposeAsync();
+        var (ledgers, records) = _places["book"] = (_places["book"].Ledgers, new MemoryCoordinator());
+        var findings = new List<string>();
+        Assert.True(await new ManifestRepair(ledgers, records, findings.Add).RunAsync(apply: true, default), string.Join('\n', findings));
+    }
+
     /// <summary>Lets all timers fire, and describes the jars.</summary>
     public async Task<string> FireAsync()
     {

@@ -102,16 +102,34 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         var point = start == default ? null : await RecoveryPointAsync(own, start, cancellationToken).ConfigureAwait(false);
         if (start > default(JournalOffset) && point is null)
             LeaveOut($" in '{key}': what stands before offset {start}, for there is no recovery point.");
-        var intact = now?.Start == start ? now : null;
-        if (intact?.Timers is null && own.Find(ledger => ledger.Origin?.Purpose == LedgerPurpose.Timers) is { } timers)
-            LeaveOut($" in '{key}': the pending timers in {timers}. The book adopts them from its read models, if those have them.");
+        var known = now?.Start == start ? now.Timers : null;
+        var timers = known is { IsPartial: false } ? known
+            : await TimersAsync(key, own, start, next ?? start, cancellationToken).ConfigureAwait(false) ?? known;
         report($"'{key}': {Describe(chain, next ?? start)}.");
         var epoch = own.Select(ledger => ledger.Origin?.Epoch ?? default).Append(now?.Epoch ?? default).Max();
         var commands = await CommandsAsync(own, start, cancellationToken).ConfigureAwait(false);
         return new JournalManifest
         {
-            Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = intact?.Timers, Commands = commands,
+            Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = timers, Commands = commands,
         };
+    }
+
+    /// <summary>A complete ledger of timers that reaches from the truncated records into the chain; null if there is none.</summary>
+    private async ValueTask<CarriedTimers?> TimersAsync(
+        string key, List<FoundLedger> own, JournalOffset start, JournalOffset end, CancellationToken cancellationToken)
+    {
+        if (start == default)
+            return null;
+        var found = own.FindAll(ledger => ledger.Origin?.Purpose == LedgerPurpose.Timers);
+        foreach (var ledger in found.OrderBy(ledger => ledger.Origin!.Timers?.Cut.Value).ThenByDescending(ledger => ledger.Id.Value))
+        {
+            if (ledger is { IsEmpty: false, Origin.Timers: { } summary } && summary.Cut >= start && summary.Next <= end
+                && (await FrameAsync(ledger, ledger.Last, cancellationToken).ConfigureAwait(false)).Next.Value == summary.Count)
+                return new CarriedTimers(ledger.Id, summary.Next);
+        }
+        foreach (var ledger in found)
+            LeaveOut($" in '{key}': the pending timers in {ledger}. The book adopts them from its read models, if those have them.");
+        return null;
     }
 
     /// <summary>An index with the runs that stand for truncated records. The next owner indexes the records that are left.</summary>

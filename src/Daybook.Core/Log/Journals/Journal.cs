@@ -65,8 +65,8 @@ internal sealed class Journal(
         ledgers.CreateAsync(identity.Origin(LedgerPurpose.RecoveryPoint, Epoch).ToBytes(), cancellationToken);
 
     /// <summary>Creates a <see cref="TimerLedger"/>.</summary>
-    public ValueTask<ILedgerWriter> CreateTimerLedgerAsync(CancellationToken cancellationToken) =>
-        ledgers.CreateAsync(identity.Origin(LedgerPurpose.Timers, Epoch).ToBytes(), cancellationToken);
+    public ValueTask<ILedgerWriter> CreateTimerLedgerAsync(TimerLedgerSummary summary, CancellationToken cancellationToken) =>
+        ledgers.CreateAsync((identity.Origin(LedgerPurpose.Timers, Epoch) with { Timers = summary }).ToBytes(), cancellationToken);
 
     /// <summary>Names the timers that an earlier release left to the sink.</summary>
     /// <param name="timers">The timers.</param>

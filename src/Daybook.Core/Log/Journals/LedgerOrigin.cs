@@ -55,6 +55,10 @@ internal sealed record LedgerOrigin
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LedgerId? Rewrites { get; init; }
 
+    /// <summary>What a ledger of timers stands for.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TimerLedgerSummary? Timers { get; init; }
+
     /// <summary>Whether the book may have streams that 0.1.0-preview named. It outlives the loss of the coordination records.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PreviewNames { get; init; }

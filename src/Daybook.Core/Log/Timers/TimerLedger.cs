@@ -19,13 +19,14 @@ internal static class TimerLedger
 
     /// <summary>Writes a ledger, which counts once the manifest names it.</summary>
     /// <param name="journal">The owner's journal.</param>
+    /// <param name="summary">Describes the events.</param>
     /// <param name="events">The events, those of one stream in the order of their versions.</param>
     /// <param name="transform">Recognizes encrypted commands.</param>
     /// <param name="cancellationToken">Stops it; the ledger is deleted.</param>
-    public static async ValueTask<LedgerId> WriteAsync(
-        Journal journal, IAsyncEnumerable<RecordedEvent> events, IValueTransform transform, CancellationToken cancellationToken)
+    public static async ValueTask<LedgerId> WriteAsync(Journal journal, TimerLedgerSummary summary,
+        IAsyncEnumerable<RecordedEvent> events, IValueTransform transform, CancellationToken cancellationToken)
     {
-        var writer = await journal.CreateTimerLedgerAsync(cancellationToken).ConfigureAwait(false);
+        var writer = await journal.CreateTimerLedgerAsync(summary, cancellationToken).ConfigureAwait(false);
         await using var closing = writer.ConfigureAwait(false);
         var appending = new Queue<Task>();
         try

@@ -28,7 +28,8 @@ internal sealed class TimerAdoption(PartitionOwner owner, TimerQueue queue, IRea
             await owner.Journal.AdoptAsync(new CarriedTimers(null, history.FirstReadable), default).ConfigureAwait(false);
             return;
         }
-        LedgerId? ledger = pending.Count == 0 ? null : await WriteAsync(pending, cancellationToken).ConfigureAwait(false);
+        var summary = new TimerLedgerSummary(owner.Journal.Manifest.Start, history.FirstReadable, pending.Count);
+        LedgerId? ledger = pending.Count == 0 ? null : await WriteAsync(summary, pending, cancellationToken).ConfigureAwait(false);
         await owner.Journal.AdoptAsync(new CarriedTimers(ledger, history.FirstReadable), checkpoint).ConfigureAwait(false);
         logger.TimersAdopted(pending.Count, owner.Id);
     }
@@ -44,7 +45,8 @@ internal sealed class TimerAdoption(PartitionOwner owner, TimerQueue queue, IRea
         logger.TimersLost(owner.Id, start);
     }
 
-    private async ValueTask<LedgerId> WriteAsync(IEnumerable<EndedTimer> timers, CancellationToken cancellationToken)
+    private async ValueTask<LedgerId> WriteAsync(
+        TimerLedgerSummary summary, IEnumerable<EndedTimer> timers, CancellationToken cancellationToken)
     {
         var streams = await TimerStreams.ListAsync(owner, cancellationToken).ConfigureAwait(false);
         var events = queue.RowsAsync(timers.OrderBy(timer => timer.Version).ThenBy(timer => timer.Timer), cancellationToken).Select(row =>
@@ -58,6 +60,6 @@ internal sealed class TimerAdoption(PartitionOwner owner, TimerQueue queue, IRea
                 owner.OwnStream, new StreamVersion(row.Version), new Position(owner.Id, default), body.Type, body.Data, metadata);
             return streams.Locate(recorded, row.Command);
         });
-        return await TimerLedger.WriteAsync(owner.Journal, events, codec.Transform, cancellationToken).ConfigureAwait(false);
+        return await TimerLedger.WriteAsync(owner.Journal, summary, events, codec.Transform, cancellationToken).ConfigureAwait(false);
     }
 }

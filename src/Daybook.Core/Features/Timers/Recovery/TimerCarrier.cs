@@ -44,7 +44,8 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
             return new CarriedTimers(null, next) { IsPartial = !manifest.HasAllTimers };
         var carried = history.ReadAsync(history.Next, cancellationToken).Where(recorded =>
             TimerSetBy(recorded, Read(recorded)) is { } timer && pending.GetValueOrDefault(timer) == recorded.Version.Value);
-        var ledger = await TimerLedger.WriteAsync(owner.Journal, carried, models.Now.Codec.Transform, cancellationToken)
+        var summary = new TimerLedgerSummary(plan.Start, next, pending.Count);
+        var ledger = await TimerLedger.WriteAsync(owner.Journal, summary, carried, models.Now.Codec.Transform, cancellationToken)
             .ConfigureAwait(false);
         return new CarriedTimers(ledger, next);
     }
