@@ -24,6 +24,7 @@ internal static class SampleCatalog
         ["features-postgres"] = (folder, postgres) => new FeaturesSample(folder) { Postgres = postgres },
         ["archive"] = (folder, _) => new ArchiveSample(folder),
         ["repartitioned"] = (folder, _) => new RepartitionedSample(folder),
+        ["truncated-timers"] = (folder, _) => new TruncatedTimersSample(folder),
 #endif
     };
 
