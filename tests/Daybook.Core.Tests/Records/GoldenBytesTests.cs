@@ -30,7 +30,8 @@ public sealed class GoldenBytesTests
             while (cursor.MoveNext())
                 found.Add(cursor.Kind);
         }
-        Assert.Equal(Enum.GetValues<RecordKind>().Where(kind => kind is not RecordKind.Staged and < RecordKind.RunItems), found.Order());
+        RecordKind[] ofRuns = [RecordKind.RunItems, RecordKind.RunFilter, RecordKind.RunSummary]; // RunFormatTests pins their bytes
+        Assert.Equal(Enum.GetValues<RecordKind>().Except([RecordKind.Staged, .. ofRuns]), found.Order());
     }
 
     [Theory]
