@@ -33,7 +33,8 @@ public sealed class AgedBookTests
     public async Task Opening_opens_few_ledgers_and_reads_no_page()
     {
         var aged = await new AgedBook().AgeAsync(Tier.Size(3000, 100_000));
-        await (await aged.Builder().OpenAsync()).DisposeAsync(); // replays everything, once
+        var withoutRuns = aged.Builder().Configure(o => o.CommandRetention = TimeSpan.Zero); // their filters load in the background
+        await (await withoutRuns.OpenAsync()).DisposeAsync(); // replays everything, once
         foreach (var page in await aged.Coordinator.ListAsync(BookKeys.ChainPages))
             await DeleteAsync(aged, page);
         var counted = new CountedLedgers(aged.Ledgers);

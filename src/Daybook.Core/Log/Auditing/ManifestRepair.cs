@@ -144,7 +144,8 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         var kept = found.Where(summary => summary.Runs[0].HasOutcomes).ToList();
         return kept.Concat(found).FirstOrDefault() is not { Key: var key } ? null
             : new CommandIndex(key, start, new JournalOffset(long.MaxValue), [])
-                .Replace([], [.. kept.Where(summary => summary.Key == key).Select(summary => summary.Runs[0])]).Before(start);
+                .Replace([], [.. kept.Where(summary => summary.Key == key).Select(summary => summary.Runs[0] with { Uptime = 0 })])
+                .Before(start);
     }
 
     private static string Describe(List<JournalLedger> chain, JournalOffset next)

@@ -30,6 +30,10 @@ internal sealed record CommandIndex(long Key, JournalOffset Start, JournalOffset
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAdopting { get; init; }
 
+    /// <summary>The milliseconds of monotonic time that owners have counted up to its last change.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Uptime { get; init; }
+
     /// <summary>The time of the newest command in a run; 0 if there is none.</summary>
     internal long Newest => Runs.Count == 0 ? 0 : Runs[^1].Newest;
 

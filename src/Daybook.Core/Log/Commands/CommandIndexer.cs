@@ -108,7 +108,10 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
     }
 
     /// <summary>What may fail for good comes last, so that it holds up nothing else.</summary>
-    private Step? NextCompaction(CommandIndex index) => NextExpiry(index.Runs) ?? NextMerge([.. index.Runs]) ?? NextRepair();
+    private Step? NextCompaction(CommandIndex index) =>
+        NextExpiry(index.Runs) ?? NextUptime(index) ?? NextMerge([.. index.Runs]) ?? NextRepair();
+
+    private Step? NextUptime(CommandIndex index) => clock.ShouldStoreUptime(index) ? new Step(default, _editor.StoreUptimeAsync) : null;
 
     private Step? NextBackfill(CommandIndex index) => index.Start > journal.Manifest.Start
         ? new Step(default, async token => await _editor.BackfillAsync(index, enough: 0, token).ConfigureAwait(false))
@@ -120,7 +123,7 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
             : null;
 
     private Step? NextExpiry(IEnumerable<CommandRun> candidates) =>
-        candidates.FirstOrDefault(run => !run.IsExpired && run.Newest <= clock.Horizon && (run.Layout.Permanent == 0 || !IsDamaged(run)))
+        candidates.FirstOrDefault(run => !run.IsExpired && clock.HasOutlived(run) && (run.Layout.Permanent == 0 || !IsDamaged(run)))
             is { } expired
             ? new Step(expired.End, token => _editor.MergeAsync([expired], expires: true, token))
             : null;
@@ -129,8 +132,14 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
         ? new Step(merged.Max(run => run.End), token => _editor.MergeAsync(merged, expires: false, token))
         : null;
 
-    private CommandRun[] ChooseMerge(IEnumerable<CommandRun> candidates, long mostIds) =>
-        MergePolicy.Choose([.. candidates.Where(run => !IsDamaged(run))], clock.Retention, mostIds);
+    /// <summary>Runs that only wait for uptime are merged at any span of time, or those of short-lived owners would pile up.</summary>
+    private CommandRun[] ChooseMerge(IEnumerable<CommandRun> candidates, long mostIds)
+    {
+        CommandRun[] intact = [.. candidates.Where(run => !IsDamaged(run))];
+        return MergePolicy.Choose(intact, clock.Retention, mostIds) is [_, ..] merged ? merged
+            : MergePolicy.Choose([.. intact.TakeWhile(run => run.Newest <= clock.Horizon && (run.IsExpired || !clock.HasOutlived(run)))],
+                retention: long.MaxValue, mostIds);
+    }
 
     private bool IsDamaged(CommandRun run) => runs.Current.All.Any(open => open.Reader.IsDamaged && open.Run == run);
 

@@ -23,6 +23,10 @@ internal sealed record CommandRun(JournalOffset From, JournalOffset End, long Ol
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsExpired { get; init; }
 
+    /// <summary>The <see cref="CommandIndex.Uptime"/> by which all its commands had been recorded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Uptime { get; init; }
+
     public bool Includes(JournalOffset offset) => offset >= From && offset < End;
 
     /// <summary>Whether it must be searched for a command. No attempt of a command is older than its cause.</summary>
@@ -38,6 +42,7 @@ internal sealed record CommandRun(JournalOffset From, JournalOffset End, long Ol
         End = run.End > all.End ? run.End : all.End,
         Oldest = Math.Min(all.Oldest, run.Oldest),
         Newest = Math.Max(all.Newest, run.Newest),
+        Uptime = Math.Max(all.Uptime, run.Uptime),
         Ids = all.Ids.With(run.Ids),
     });
 }

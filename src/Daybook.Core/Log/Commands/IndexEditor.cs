@@ -21,9 +21,11 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
     /// <param name="cancellationToken">Stops it.</param>
     public async ValueTask ExtendAsync(CommandIndex index, JournalEntry last, CancellationToken cancellationToken)
     {
-        var from = Later(index.End, journal.Manifest.Start);
-        using var builder = new CommandRunBuilder(index.Key, from, clock.Horizon, clock.NotBefore(from, index.Newest));
-        var written = await BuildAsync(index, builder, last.Frame.Next, cancellationToken).ConfigureAwait(false);
+        var (from, uptime) = (Later(index.End, journal.Manifest.Start), clock.Uptime);
+        // Only a repair leaves more to index than an owner keeps in memory, and that may be a journal of years.
+        var horizon = last.Frame.Next.Value - from.Value > CommandIndex.MostInMemory ? clock.Horizon : clock.CertainHorizon;
+        using var builder = new CommandRunBuilder(index.Key, from, horizon, clock.NotBefore(from, index.Newest));
+        var written = Stamp(await BuildAsync(index, builder, last.Frame.Next, cancellationToken).ConfigureAwait(false), uptime);
         var (end, entry) = (builder.Next, builder.Next == last.Frame.Next ? new IndexedEntry(last.Ledger, last.Entry) : null);
         await CommitAsync(now => (now ?? index).Replace([], written?.Run) with { End = end, Last = entry }, written, cancellationToken)
             .ConfigureAwait(false);
@@ -39,7 +41,7 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
         var from = Later(index.Start.Plus(-Math.Min(index.Start.Value, CommandRunBuilder.MostRecords)), journal.Manifest.Start);
         using var builder = await ReadBackAsync(index, from, cancellationToken).ConfigureAwait(false);
         from = builder.Run.From;
-        var written = await Store.WriteAsync(index.Key, builder, cancellationToken).ConfigureAwait(false);
+        var written = Stamp(await Store.WriteAsync(index.Key, builder, cancellationToken).ConfigureAwait(false), clock.Uptime);
         var isAdopting = index.IsAdopting && from > journal.Manifest.Start && builder.Seen < enough && !builder.HasSeenExpired;
         await CommitAsync(now => now!.Replace([], written?.Run) with { Start = from, IsAdopting = isAdopting }, written, cancellationToken)
             .ConfigureAwait(false);
@@ -58,7 +60,8 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
         {
             HasOutcomes = withOutcomes,
         };
-        var written = await BuildAsync(index, builder, end < run.End ? end : run.End, cancellationToken).ConfigureAwait(false);
+        var written = Stamp(
+            await BuildAsync(index, builder, end < run.End ? end : run.End, cancellationToken).ConfigureAwait(false), run.Uptime);
         var rest = run with { From = builder.Next };
         await CommitAsync(now => now!.Replace([run], written?.Run, rest), written, cancellationToken).ConfigureAwait(false);
     }
@@ -72,6 +75,12 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
         await CommitAsync(now => now!.Replace(merged, written?.Run), written, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Stores the uptime, as every other change does too.</summary>
+    public ValueTask StoreUptimeAsync(CancellationToken cancellationToken) => CommitAsync(now => now!, null, cancellationToken);
+
+    private static WrittenRun? Stamp(WrittenRun? written, long uptime) =>
+        written is null ? null : written with { Run = written.Run with { Uptime = uptime } };
+
     private static JournalOffset Later(JournalOffset one, JournalOffset other) => one > other ? one : other;
 
     /// <summary>Reads up to the start of the index. Damage must not keep the older records out, nor hold up a truncation: so the range
@@ -80,7 +89,7 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
     {
         while (true)
         {
-            var builder = new CommandRunBuilder(index.Key, from, clock.Horizon, notBefore: 0);
+            var builder = new CommandRunBuilder(index.Key, from, clock.HorizonBefore(index), notBefore: 0);
             try
             {
                 await builder.ReadAsync(journal.Reader, index.Start, scheduler, cancellationToken).ConfigureAwait(false);
@@ -120,7 +129,7 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
             await journal.ChangeCommandsAsync(
                 before =>
                 {
-                    var after = change(before);
+                    var after = change(before) with { Uptime = clock.Uptime };
                     hasBegun = true;
                     replaced = [.. (before?.Ledgers ?? []).Except(after.Ledgers)];
                     return after;

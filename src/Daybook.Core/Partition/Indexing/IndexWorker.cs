@@ -24,7 +24,7 @@ internal sealed partial class IndexWorker : IDisposable
     {
         (_partition, _journal, _services, _fails) = (partition, journal, services, new ConditionLog(services.Time));
         Runs = new OpenRuns(journal.Reader, services.Filters, services.Time);
-        _clock = new RetentionClock(services.Time, services.Limits.CommandRetention);
+        _clock = new RetentionClock(services.Time, services.Limits.CommandRetention, journal.Manifest.Commands?.Uptime ?? 0);
         _indexer = new CommandIndexer(journal, Runs, _clock, services.Scheduler, Log);
         _appending = new IndexJob(AppendAsync, Failed, services, _ended.Token);
         _compacting = new IndexJob(CompactAsync, Failed, services, _ended.Token);
