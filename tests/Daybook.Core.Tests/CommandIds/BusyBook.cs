@@ -15,7 +15,7 @@ internal sealed class BusyBook : IAsyncDisposable
     private readonly List<(Func<CommandId, Task<Outcome>> Send, Outcome First)> _sent = [];
     private Book? _book;
 
-    public FaultyLedgerStore Ledgers { get; } = new(new MemoryLedgerStore());
+    public FaultyLedgerStore Ledgers { get; init; } = new(new MemoryLedgerStore());
 
     public MemoryCoordinator Coordinator { get; } = new();
 

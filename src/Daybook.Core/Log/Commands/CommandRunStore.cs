@@ -13,6 +13,9 @@ internal sealed record WrittenRun(CommandRun Run, RunFilter? Filter);
 /// <param name="scheduler">Lets other work run in between.</param>
 internal sealed class CommandRunStore(ILedgerStore ledgers, LedgerOrigin origin, Scheduler scheduler)
 {
+    /// <summary>Is told of each ledger that is created or deleted.</summary>
+    public LooseRuns? Loose { get; init; }
+
     /// <returns>Null if there is no command to remember.</returns>
     public async ValueTask<WrittenRun?> WriteAsync(long key, CommandRunBuilder builder, CancellationToken cancellationToken)
     {
@@ -39,7 +42,10 @@ internal sealed class CommandRunStore(ILedgerStore ledgers, LedgerOrigin origin,
     public async ValueTask DeleteAsync(IEnumerable<LedgerId> runs)
     {
         foreach (var ledger in runs)
+        {
             await ledgers.DeleteAsync(ledger, CancellationToken.None).ConfigureAwait(false);
+            Loose?.Deleted(ledger);
+        }
     }
 
     /// <summary>The index with only the run in a ledger, from its last entry; null if the run was not finished.</summary>
@@ -61,6 +67,8 @@ internal sealed class CommandRunStore(ILedgerStore ledgers, LedgerOrigin origin,
         try
         {
             await using var closing = ledger.ConfigureAwait(false);
+            if (Loose is not null)
+                await Loose.CreatedAsync(ledger.Id).ConfigureAwait(false);
             using var writer = new RunWriter(ledger, origin.Epoch, size, scheduler);
             await fill(writer).ConfigureAwait(false);
             run = run with { Layout = await writer.EndItemsAsync(cancellationToken).ConfigureAwait(false) };

@@ -16,6 +16,7 @@ internal sealed class Journal(
     private readonly AsyncLock _changing = new(scheduler);
     private readonly AsyncLock _removing = new(scheduler);
     private long _version = version;
+    private LooseRuns? _loose;
 
     public Epoch Epoch => Manifest.Epoch;
 
@@ -33,6 +34,10 @@ internal sealed class Journal(
     public bool OrdersAcrossLedgers => ledgers.OrdersAcrossLedgers;
 
     public int MaxEntryBytes => ledgers.MaxEntryBytes;
+
+    /// <summary>Null on a store whose unnamed ledgers are found when the book opens.</summary>
+    private LooseRuns? Loose => ledgers.ListsLocally ? null
+        : LazyInitializer.EnsureInitialized(ref _loose, () => new(edit => ChangeAsync((r, _) => new(edit(r)), CancellationToken.None)));
 
     /// <summary>Appends a sealed entry. The bytes belong to the ledger until the task completes.</summary>
     public Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry) => writer.AppendAsync(entry);
@@ -113,12 +118,29 @@ internal sealed class Journal(
         }
     }
 
+    /// <summary>Deletes the runs that earlier owners were writing or deleting.</summary>
+    public async ValueTask CollectLooseAsync(CancellationToken cancellationToken)
+    {
+        foreach (var ledger in Manifest.Loose ?? [])
+        {
+            if (await FoundLedger.FindAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false) is { } found)
+                await CollectAsync([found], cancellationToken).ConfigureAwait(false);
+            Loose?.Deleted(ledger);
+        }
+    }
+
     /// <summary>Writes the runs of the command index.</summary>
-    public CommandRunStore NewRunStore() => new(ledgers, identity.Origin(LedgerPurpose.Commands, Epoch), scheduler);
+    public CommandRunStore NewRunStore() => new(ledgers, identity.Origin(LedgerPurpose.Commands, Epoch), scheduler) { Loose = Loose };
 
     /// <summary>Changes the command index in the manifest.</summary>
     public ValueTask ChangeCommandsAsync(Func<CommandIndex?, CommandIndex> change, CancellationToken cancellationToken) =>
-        ChangeAsync((r, _) => new(r with { Commands = change(r.Commands) }), cancellationToken);
+        ChangeAsync(
+            (r, _) =>
+            {
+                var changed = r with { Commands = change(r.Commands) };
+                return new(Loose?.Track(changed, r.Runs) ?? changed);
+            },
+            cancellationToken);
 
     /// <summary>Deletes a ledger beside the chain.</summary>
     public ValueTask DeleteSideLedgerAsync(LedgerId ledger, CancellationToken cancellationToken) =>

@@ -71,6 +71,10 @@ internal sealed record JournalManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LedgerId>? Truncated { get; init; }
 
+    /// <summary>Ledgers of runs that are not in the index and may exist; null when there are none. See <see cref="LooseRuns"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LedgerId>? Loose { get; init; }
+
     /// <summary>Whether its records are about to go on in another book. An owner that finds it so settles that first
     /// (<see cref="BookSuccession"/>).</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

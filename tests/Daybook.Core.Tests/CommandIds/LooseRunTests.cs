@@ -1,0 +1,71 @@
+using Daybook.Core.Log;
+using Daybook.Ledgers;
+using Daybook.Memory;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Tests.CommandIds;
+
+/// <summary>On a cluster, whose ledgers are not listed when a book opens, a crash leaves no run behind.</summary>
+public sealed class LooseRunTests : IAsyncLifetime
+{
+    private readonly BusyBook _busy = new() { Ledgers = new(new ClusterLedgers(new MemoryLedgerStore())) };
+
+    private Journal Journal => _busy.Owner.Journal;
+
+    public async Task InitializeAsync()
+    {
+        await _busy.OpenAsync();
+        await _busy.SendSamplesAsync();
+        await _busy.PushOutAsync();
+    }
+
+    public async Task DisposeAsync() => await _busy.DisposeAsync();
+
+    [Fact]
+    public async Task Run_that_was_written_and_never_listed_is_deleted_by_the_next_owner()
+    {
+        using var builder = new CommandRunBuilder(key: 1, from: default, horizon: long.MinValue, notBefore: 0);
+        await builder.ReadAsync(Journal.Reader, new JournalOffset(4), Scheduler.ThreadPool, default);
+        var written = await Journal.NewRunStore().WriteAsync(1, builder, default);
+        await ExpectCollectedAsync(written!.Run.Layout.Ledger);
+    }
+
+    [Fact]
+    public async Task Run_that_was_replaced_and_never_deleted_is_deleted_by_the_next_owner()
+    {
+        var last = _busy.Runs[^1];
+        await Journal.ChangeCommandsAsync(index => index!.Before(last.From), default);
+        await ExpectCollectedAsync(last.Layout.Ledger);
+    }
+
+    private async Task ExpectCollectedAsync(LedgerId orphan)
+    {
+        Assert.Contains(orphan, await _busy.Ledgers.ListAsync().ToListAsync());
+        await _busy.OpenAsync();
+        Assert.DoesNotContain(orphan, await _busy.Ledgers.ListAsync().ToListAsync());
+
+        await _busy.PushOutAsync();
+        Assert.DoesNotContain(orphan, Journal.Manifest.Loose ?? []);
+        await _busy.ExpectRetriesAsync();
+    }
+
+    private sealed class ClusterLedgers(ILedgerStore inner) : ILedgerStore
+    {
+        public int MaxEntryBytes => inner.MaxEntryBytes;
+
+        public bool OrdersAcrossLedgers => inner.OrdersAcrossLedgers;
+
+        public ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+            inner.CreateAsync(metadata, cancellationToken);
+
+        public ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+            inner.OpenAsync(ledger, cancellationToken);
+
+        public ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+            inner.RecoverAsync(ledger, cancellationToken);
+
+        public ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken) => inner.DeleteAsync(ledger, cancellationToken);
+
+        public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken) => inner.ListAsync(cancellationToken);
+    }
+}
