@@ -1,9 +1,11 @@
+using System.Runtime.CompilerServices;
+
 namespace Daybook.MediatR;
 
 /// <summary>Reads what a command has recorded, for callers that ask for the decision.</summary>
 internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
 {
-    /// <summary>The refusal of a command, or the events of an accepted one.</summary>
+    /// <summary>The refusal of a command, or the events of an accepted one, except those that were deleted since.</summary>
     /// <exception cref="DaybookException">It was not decided, or nobody knows.</exception>
     internal async ValueTask<Decision> OfAsync<TCommand>(TCommand command, Outcome outcome, CancellationToken cancellationToken)
         where TCommand : notnull => outcome switch
@@ -21,7 +23,9 @@ internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
         where TCommand : notnull
     {
         var streams = catalog.TargetsOf(command).Select(target => target.Stream).Distinct().ToArray();
-        var events = await ReadAsync(streams, accepted, cancellationToken).ConfigureAwait(false);
+        var events = streams.Length == 1
+            ? await OfStreamAsync(streams[0], accepted, cancellationToken).ConfigureAwait(false)
+            : await OfStreamsAsync(streams, accepted, cancellationToken).ConfigureAwait(false);
         // A tagged event is in the stream of each tag, but was emitted once.
         events.RemoveAll(e => e.Tags?.FirstOrDefault(tag => streams.Contains(new StreamId(tag))) is { } first && first != e.Stream.Value);
         var decision = Decision.Nothing;
@@ -33,19 +37,37 @@ internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
         return decision;
     }
 
-    private async ValueTask<List<RecordedEvent>> ReadAsync(StreamId[] streams, Outcome.Accepted accepted,
-        CancellationToken cancellationToken)
+    /// <summary>Ends at the first event that was deleted.</summary>
+    private async IAsyncEnumerable<RecordedEvent> ReadBackwardsAsync(StreamId stream, StreamVersion? from,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await using var reader = book.Streams.ReadAsync(stream, from, ReadDirection.Backwards, cancellationToken).ConfigureAwait(false)
+            .GetAsyncEnumerator();
+        while (true)
+        {
+            try
+            {
+                if (!await reader.MoveNextAsync())
+                    break;
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+            {
+                break;
+            }
+            yield return reader.Current;
+        }
+    }
+
+    /// <summary>Empty if the command's records were truncated.</summary>
+    private async ValueTask<HashSet<PartitionId>> PartitionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken)
     {
         try
         {
-            return streams.Length == 1
-                ? await OfStreamAsync(streams[0], accepted, cancellationToken).ConfigureAwait(false)
-                : await OfStreamsAsync(streams, accepted, cancellationToken).ConfigureAwait(false);
+            return [.. (await book.PositionsOfAsync(accepted, cancellationToken).ConfigureAwait(false)).Select(each => each.Partition)];
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
         {
-            throw new DaybookException(ErrorCode.Truncated,
-                $"Command {accepted.CommandId} was accepted and has taken effect, but its decision cannot be returned: {e.Message}", e);
+            return [];
         }
     }
 
@@ -53,8 +75,7 @@ internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
         CancellationToken cancellationToken)
     {
         var events = new List<RecordedEvent>();
-        await foreach (var e in book.Streams.ReadAsync(stream, accepted.Version, ReadDirection.Backwards,
-            cancellationToken).ConfigureAwait(false))
+        await foreach (var e in ReadBackwardsAsync(stream, accepted.Version, cancellationToken).ConfigureAwait(false))
         {
             if (e.Metadata.CommandId != accepted.CommandId)
                 break;
@@ -69,15 +90,13 @@ internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
         CancellationToken cancellationToken)
     {
         var events = new List<RecordedEvent>();
-        var partitions = (await book.PositionsOfAsync(accepted, cancellationToken).ConfigureAwait(false)).Select(position =>
-            position.Partition).ToHashSet();
+        var partitions = await PartitionsOfAsync(accepted, cancellationToken).ConfigureAwait(false);
         var readers = new List<IAsyncEnumerator<RecordedEvent>>();
         try
         {
             foreach (var stream in streams)
             {
-                readers.Add(book.Streams.ReadAsync(stream, null, ReadDirection.Backwards, cancellationToken)
-                    .GetAsyncEnumerator(cancellationToken));
+                readers.Add(ReadBackwardsAsync(stream, null, cancellationToken).GetAsyncEnumerator(cancellationToken));
                 if (!await readers[^1].MoveNextAsync().ConfigureAwait(false)
                     || !partitions.Contains(readers[^1].Current.Position.Partition))
                     await LeaveAsync(readers, readers[^1]).ConfigureAwait(false);

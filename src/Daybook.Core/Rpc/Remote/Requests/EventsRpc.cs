@@ -34,12 +34,19 @@ internal sealed class EventsRpc(PartitionId partition, StreamId stream, StreamVe
     public override async ValueTask<List<RecordedEvent>> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         var (events, bytes) = (new List<RecordedEvent>(), 0);
-        await foreach (var recorded in owner.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
+        try
         {
-            events.Add(recorded);
-            bytes += recorded.Data.Length;
-            if (events.Count >= most || bytes >= EnoughBytes)
-                break;
+            await foreach (var recorded in owner.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
+            {
+                events.Add(recorded);
+                bytes += recorded.Data.Length;
+                if (events.Count >= most || bytes >= EnoughBytes)
+                    break;
+            }
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated && events.Count > 0)
+        {
+            // The reader gets the events that are left, and the error with its next page.
         }
         return events;
     }
