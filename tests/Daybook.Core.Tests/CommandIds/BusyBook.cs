@@ -19,6 +19,8 @@ internal sealed class BusyBook : IAsyncDisposable
 
     public MemoryCoordinator Coordinator { get; } = new();
 
+    public LogLines Log { get; } = new();
+
     public ShiftedTime Time { get; } = new();
 
     public Action<DaybookOptions> Options { get; set; } = _ => { };
@@ -42,7 +44,7 @@ internal sealed class BusyBook : IAsyncDisposable
         {
             Limits = limits => limits with { LedgerBytes = 10_000, RecoveryPointEvery = 300, MaxIndexLag = MaxIndexLag },
         });
-        _book = await Model(builder).OpenAsync(time: Time);
+        _book = await Model(builder).OpenAsync(time: Time, logging: Log);
         foreach (var wallet in new[] { "a", "b", "busy" })
             await _book.SendAsync(new Open(wallet, int.MaxValue), CommandId.From("open", wallet));
     }

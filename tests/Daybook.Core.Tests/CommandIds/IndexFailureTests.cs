@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Tests.Engine;
+using Daybook.Servers;
 
 namespace Daybook.Core.Tests.CommandIds;
 
@@ -100,6 +101,27 @@ public sealed class IndexFailureTests : IAsyncLifetime
         var index = _busy.Owner.Journal.Manifest.Commands!;
         Assert.Equal((default, false), (index.Start, index.IsAdopting));
         Assert.Contains(index.Runs, run => run.Includes(next));
+    }
+
+    [Fact]
+    public async Task First_index_waits_for_an_old_ledger_that_cannot_be_reached()
+    {
+        await _busy.PushOutAsync();
+        await _busy.PushOutAsync();
+        await _busy.Owner.PrepareToLeaveAsync(); // takes a recovery point, so that no replay needs the ledger
+        var offloaded = _busy.Owner.Journal.Manifest.Ledgers[1].Id;
+        await _busy.EditAsync(manifest => manifest with { Format = 1, Commands = null });
+        _busy.Ledgers.ThrowFromReads = ledger =>
+            ledger == offloaded ? new DaybookException(ErrorCode.Unavailable, "The under-store is down.") : null;
+
+        var opening = _busy.OpenAsync();
+        await Wait.UntilAsync(
+            () => _busy.Log.Lines.Any(line => line.Contains("must index the ids", StringComparison.Ordinal)), "the takeover has failed");
+        Assert.False(opening.IsCompleted);
+
+        _busy.Ledgers.ThrowFromReads = null;
+        await opening;
+        await _busy.ExpectRetriesAsync();
     }
 
     [Fact]

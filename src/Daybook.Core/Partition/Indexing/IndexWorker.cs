@@ -46,6 +46,10 @@ internal sealed partial class IndexWorker : IDisposable
         {
             Log(e); // a damaged journal that opened without an index still opens
         }
+        catch (DaybookException e) when (e.Code is ErrorCode.Unavailable or ErrorCode.NoSuchObject)
+        {
+            throw PartitionErrors.NotIndexed(_partition, e);
+        }
         state.Runs = _published = Runs.Current;
         state.Commands.Hold(_indexer.FirstUnindexed(state.Commands));
     }

@@ -46,6 +46,11 @@ internal static class PartitionErrors
         $"Partition {partition} cannot read its command index, so it cannot tell whether the id was used before. This attempt wrote " +
         $"nothing; send again with the same id. The read failed with: {ExceptionText.Of(why)}", why);
 
+    /// <summary>For a takeover that cannot reach the ledgers whose commands it must index.</summary>
+    public static DaybookException NotIndexed(PartitionId partition, DaybookException why) => new(why.Code,
+        $"Partition {partition} must index the ids of earlier commands before it serves, which needs their ledgers, including offloaded " +
+        $"ones. Nothing is lost; the next takeover continues where this one stopped. {why.Message}", why);
+
     /// <summary>For a request that finds no owner, while one is being sought.</summary>
     public static DaybookException NoOwner(PartitionId partition, DaybookException? why) => new(ErrorCode.NotOwner,
         $"Partition {partition} is not owned here at the moment. {(why is null ? "" : $"{Cause(why)} ")}{SendAgain}", why);
