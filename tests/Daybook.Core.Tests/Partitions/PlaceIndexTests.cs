@@ -52,6 +52,34 @@ public class PlaceIndexTests
         Assert.Equal(ids[^Capacity..].Select(id => id.Value), window.InOrder().Select(x => x.Key));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(20)]
+    [InlineData(300)]
+    public void J5_window_finds_an_id_that_comes_again_at_its_new_place(int capacity)
+    {
+        var (window, random, places) = (new CommandWindow(capacity), new Random(7), new Dictionary<CommandId, int>());
+        window.Hold(0);
+        for (var step = 0; step < 20_000; step++)
+        {
+            if (random.Next(50) == 0)
+                window.Release(window.Added - random.Next(capacity));
+            var id = new CommandId(new Guid(random.Next(1, 4 * capacity + 200), 0, 0, new byte[8]));
+            var isKept = places.TryGetValue(id, out var place) && place >= window.Oldest;
+            Assert.Equal(isKept ? At(place) : null, window.Find(id));
+            if (!isKept)
+                window.Add(id, At(places[id] = (int)window.Added));
+        }
+    }
+
+    [Fact]
+    public void Range_of_places_continues_at_zero()
+    {
+        var range = new PlaceRange(PlaceRange.Mask, 2);
+
+        Assert.Equal([false, true, true, false], new[] { PlaceRange.Mask - 1, PlaceRange.Mask, 0, 1 }.Select(range.Contains));
+    }
+
     [Fact]
     public void J6_window_leaves_out_the_commands_of_a_range_that_newer_ones_have_pushed_out()
     {

@@ -78,13 +78,11 @@ internal sealed class RecordEncoder(int initialCapacity = 16 * 1024) : IBufferWr
     public void WriteVarint(long value)
     {
         Reserve(10);
-        var rest = (ulong)value;
-        while (rest >= 0x80)
-        {
-            _buffer[Length++] = (byte)(rest | 0x80);
-            rest >>= 7;
-        }
-        _buffer[Length++] = (byte)rest;
+        var (buffer, at, rest) = (_buffer, Length, (ulong)value);
+        for (; rest >= 0x80; rest >>= 7)
+            buffer[at++] = (byte)(rest | 0x80);
+        buffer[at] = (byte)rest;
+        Length = at + 1;
     }
 
     public void WriteText(ReadOnlySpan<char> value)

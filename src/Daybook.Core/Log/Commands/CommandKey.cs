@@ -10,8 +10,9 @@ internal readonly record struct CommandKey(ulong Hash, long Time)
     public static CommandKey Of(CommandId id, long key)
     {
         Span<byte> bytes = stackalloc byte[16];
-        id.Value.TryWriteBytes(bytes, bigEndian: true, out _);
-        var (high, low) = (BinaryPrimitives.ReadUInt64BigEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[8..]));
+        id.Value.TryWriteBytes(bytes); // three little-endian fields come first; swapping them in a register is faster than in memory
+        var (fields, low) = (BinaryPrimitives.ReadUInt64LittleEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[8..]));
+        var high = fields << 32 | (fields >> 16 & 0xFFFF0000) | fields >> 48;
         return new CommandKey(Mix(Mix(high ^ (ulong)key) ^ low), (high >> 12 & 0xF) == 7 ? (long)(high >> 16) : -1);
     }
 

@@ -84,7 +84,7 @@ internal sealed class CommandRunBuilder(long key, JournalOffset from, long horiz
             if (offset < _from)
                 continue;
             if (cursor.Kind == RecordKind.Events && !HasOutcomes)
-                Add(EventsRecord.Read(cursor.Body).Command, offset);
+                Add(EventsRecord.CommandOf(cursor.Body), offset);
             else if (cursor.Read() is { HasOutcome: true } record && TryNote(record.Command, out var hash, out var isPermanent))
                 Items.Add(hash, offset, isPermanent, Keep(cursor, entry));
         }

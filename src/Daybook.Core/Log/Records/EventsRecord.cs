@@ -35,6 +35,13 @@ internal readonly ref struct EventsRecord(RecordedCommand command, long resultVe
         return Read(ref decoder);
     }
 
+    /// <summary>Reads the header alone.</summary>
+    public static RecordedCommand CommandOf(ReadOnlySpan<byte> body)
+    {
+        var decoder = new RecordDecoder(body);
+        return RecordedCommand.Read(ref decoder);
+    }
+
     /// <summary>The part that a decision shares.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     internal static EventsRecord Read(scoped ref RecordDecoder decoder) =>

@@ -12,12 +12,13 @@ internal sealed class CommandWindow(int capacity)
 {
     private const int ChunkPlaces = 128;
 
-    /// <summary>The place of a command is the low bits of its number.</summary>
-    private const int PlaceMask = (1 << 30) - 1;
+    /// <summary>A command that has left stays in the table until a sweep comes by. Such commands fill a sixteenth of it.</summary>
+    private const int SweptPerCommand = 8;
 
     private KeyValuePair<Guid, Location>[]?[] _ring = new KeyValuePair<Guid, Location>[]?[1];
     private KeyValuePair<Guid, Location>[]? _spare;
     private PlaceIndex _index = new(16);
+    private int _stale;
     private long _released = long.MaxValue;
     private bool _isFilling;
 
@@ -35,12 +36,14 @@ internal sealed class CommandWindow(int capacity)
     /// <summary>How many commands were not released yet; negative unless it holds them.</summary>
     public long Held => Added - _released;
 
+    private PlaceRange Places => new(PlaceOf(Oldest), Count);
+
     public Location? Find(CommandId id)
     {
         var hash = PlaceIndex.Hash(id.Value);
         for (var probe = _index.First(hash); probe.Place >= 0; probe = _index.Next(probe))
         {
-            if (At(probe.Place) is var found && found.Key == id.Value)
+            if (Places.Contains(probe.Place) && At(probe.Place) is var found && found.Key == id.Value)
                 return found.Value;
         }
         return null;
@@ -84,9 +87,9 @@ internal sealed class CommandWindow(int capacity)
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void EndFilling()
     {
-        (_isFilling, _index) = (false, new PlaceIndex(Math.Max(16, Count)));
+        (_isFilling, _stale, _index) = (false, 0, new PlaceIndex(Math.Max(16, Count)));
         for (var number = Oldest; number < Added; number++)
-            _index.Add(PlaceIndex.Hash(At(number).Key), (int)(number & PlaceMask));
+            _index.Add(PlaceIndex.Hash(At(number).Key), PlaceOf(number));
     }
 
     /// <summary>Oldest first.</summary>
@@ -98,6 +101,8 @@ internal sealed class CommandWindow(int capacity)
         for (var number = Math.Max(from, Oldest); number < before; number++)
             yield return At(number);
     }
+
+    private static int PlaceOf(long number) => (int)(number & PlaceRange.Mask);
 
     private static int ChunkOf(long number, int chunks) => (int)((ulong)number / ChunkPlaces) & (chunks - 1);
 
@@ -117,20 +122,17 @@ internal sealed class CommandWindow(int capacity)
 
     private void Index(long number)
     {
-        if (Count >= _index.Capacity)
+        if (_stale > 0)
+            _stale -= _index.Sweep(SweptPerCommand, Places);
+        if (Count + _stale >= _index.Capacity)
             _index = _index.Doubled();
-        _index.Add(PlaceIndex.Hash(At(number).Key), (int)(number & PlaceMask));
+        _index.Add(PlaceIndex.Hash(At(number).Key), PlaceOf(number));
     }
 
     private void DropOldest()
     {
         var dropped = Oldest++;
-        if (!_isFilling)
-        {
-            _index.Remove(PlaceIndex.Hash(At(dropped).Key), (int)(dropped & PlaceMask));
-            if (Oldest < Added)
-                _index.Prefetch(PlaceIndex.Hash(At(Oldest).Key)); // the next to be dropped
-        }
+        _stale += _isFilling ? 0 : 1;
         if (Oldest % ChunkPlaces == 0)
             (_spare, _ring[ChunkOf(dropped, _ring.Length)]) = (_ring[ChunkOf(dropped, _ring.Length)], null);
     }

@@ -6,7 +6,7 @@ using System.Runtime.Intrinsics.X86;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// Finds places of an array by the hash of what stands there: open addressing with linear probing, at most 5/8 full. A slot holds hash and
+/// Finds places of an array by the hash of what stands there: open addressing with linear probing, at most 3/4 full. A slot holds hash and
 /// place, so neither a miss nor a removal looks at the array.
 /// </summary>
 internal sealed class PlaceIndex
@@ -14,6 +14,7 @@ internal sealed class PlaceIndex
     private static readonly ulong s_seed = (ulong)HashCode.Combine(0) << 32 | 0x9E3779B1;
     private readonly ulong[] _slots; // hash << 32 | place + 1; 0 when empty
     private readonly int _shift;
+    private int _swept;
 
     public PlaceIndex(int places)
     {
@@ -23,7 +24,7 @@ internal sealed class PlaceIndex
     }
 
     /// <summary>How many places it takes. That is more than were asked for, so a window can exceed its capacity a little.</summary>
-    public int Capacity => _slots.Length / 8 * 5;
+    public int Capacity => _slots.Length / 4 * 3;
 
     /// <summary>Where a search stands.</summary>
     /// <param name="Hash">What is searched for.</param>
@@ -68,15 +69,24 @@ internal sealed class PlaceIndex
         var gap = (int)(hash >> _shift);
         while (_slots[gap] != word)
             gap = (gap + 1) & (_slots.Length - 1);
-        for (var next = (gap + 1) & (_slots.Length - 1); _slots[next] != 0; next = (next + 1) & (_slots.Length - 1))
+        Close(gap);
+    }
+
+    /// <summary>
+    /// Removes the places that are not in use from the next few slots, in a circle. That reads memory in order, whereas
+    /// <see cref="Remove"/> waits for it each time.
+    /// </summary>
+    /// <returns>How many were removed.</returns>
+    public int Sweep(int slots, PlaceRange inUse)
+    {
+        var (words, slot, removed) = (_slots, _swept, 0);
+        for (; slots > 0; slots--, slot = (slot + 1) & (words.Length - 1))
         {
-            var home = (int)((uint)(_slots[next] >> 32) >> _shift);
-            if (((next - home) & (_slots.Length - 1)) < ((next - gap) & (_slots.Length - 1)))
-                continue;
-            _slots[gap] = _slots[next];
-            gap = next;
+            for (; words[slot] is var word && (word != 0) & !inUse.Contains((int)(uint)word - 1); removed++)
+                Close(slot);
         }
-        _slots[gap] = 0;
+        _swept = slot;
+        return removed;
     }
 
     /// <summary>An index of the same places with room for twice as many.</summary>
@@ -93,6 +103,19 @@ internal sealed class PlaceIndex
 
     private static ulong Word(uint hash, int place) => ((ulong)hash << 32) | (uint)(place + 1);
 
+    private void Close(int gap)
+    {
+        for (var next = (gap + 1) & (_slots.Length - 1); _slots[next] != 0; next = (next + 1) & (_slots.Length - 1))
+        {
+            var home = (int)((uint)(_slots[next] >> 32) >> _shift);
+            if (((next - home) & (_slots.Length - 1)) < ((next - gap) & (_slots.Length - 1)))
+                continue;
+            _slots[gap] = _slots[next];
+            gap = next;
+        }
+        _slots[gap] = 0;
+    }
+
     private Probe Search(uint hash, int slot)
     {
         for (ulong word; (word = _slots[slot]) != 0; slot = (slot + 1) & (_slots.Length - 1))
@@ -102,4 +125,12 @@ internal sealed class PlaceIndex
         }
         return new Probe(hash, slot, -1);
     }
+}
+
+/// <summary>Consecutive places, which start again at zero after <see cref="Mask"/>.</summary>
+internal readonly record struct PlaceRange(int First, int Count)
+{
+    public const int Mask = (1 << 30) - 1;
+
+    public bool Contains(int place) => ((place - First) & Mask) < Count;
 }
