@@ -49,6 +49,23 @@ public sealed class PermanentIdTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task J5_command_whose_cause_was_stamped_by_a_fast_clock_is_found_after_years()
+    {
+        await _busy.OpenAsync();
+        var (cause, id) = (_busy.Time.GetUtcNow().AddDays(30), Books.NewId());
+        var first = await SendAsync();
+        await AgeAsync();
+        Assert.Equal(1, _busy.Runs.Where(run => run.IsExpired).Sum(run => run.Layout.Count));
+        Assert.Equal(first, await SendAsync());
+
+        async Task<Outcome> SendAsync()
+        {
+            using var caused = CommandCause.Enter(cause);
+            return await _busy.Book.SendAsync(new Change("a", 1), id);
+        }
+    }
+
+    [Fact]
     public async Task Permanent_ids_outlive_truncation_and_are_searched_only_for_old_causes()
     {
         await _busy.OpenAsync();

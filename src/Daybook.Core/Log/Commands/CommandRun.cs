@@ -11,7 +11,7 @@ namespace Daybook.Core.Log;
 internal sealed record CommandRun(JournalOffset From, JournalOffset End, long Oldest, long Newest, IdRange Ids)
 {
     /// <summary>By how much the clocks that stamp an event and the command that it causes may differ.</summary>
-    private const long ClockMargin = 24 * 60 * 60 * 1000;
+    internal const long ClockMargin = 24 * 60 * 60 * 1000;
 
     public RunLayout Layout { get; init; } = null!;
 

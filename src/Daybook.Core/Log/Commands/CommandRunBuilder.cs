@@ -106,6 +106,8 @@ internal sealed class CommandRunBuilder(long key, JournalOffset from, long horiz
         var time = command.Time.ToUnixTimeMilliseconds() + 1; // rounded up, so that it never expires early
         Seen++;
         (_newest, isPermanent, hash) = (Math.Max(_newest, time), command.CausedAt != 0, 0);
+        if (isPermanent) // a lookup skips the runs that are much older than its cause, which a fast clock may have stamped
+            _newest = Math.Max(_newest, command.CausedAt * 1000 - CommandRun.ClockMargin);
         HasSeenExpired |= _newest <= horizon;
         if (_newest <= horizon && !isPermanent)
             return false;
