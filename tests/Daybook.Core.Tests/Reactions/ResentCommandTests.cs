@@ -91,6 +91,44 @@ public sealed class ResentCommandTests
         Assert.Equal((5, 0), (await book.AmountOfAsync("first"), await book.AmountOfAsync("late")));
     });
 
+    [Theory, InlineData(true), InlineData(false)]
+    public void Command_that_is_being_resent_is_not_compensated(bool isOtherOwner) => ScriptedBook.Run(_script, async book =>
+    {
+        var resender = new CommandAttempts(default, book.Book);
+        var compensator = isOtherOwner ? new CommandAttempts(default, book.Book) : resender;
+        await book.OpenWalletAsync("first", 100);
+        await SendAsync(resender, resender.BeginAttempt(), "late");
+        var compensating = compensator.BeginAttempt();
+        Assert.IsType<Outcome.Rejected>(await SendAsync(compensator, compensating, "late"));
+        await book.OpenWalletAsync("late", 100);
+
+        await resender.SendAsync(resender.BeginAttempt(), "late", async id =>
+        {
+            await Assert.ThrowsAsync<InDoubtException>(() => SendAsync(compensator, compensating, "first"));
+            return await book.Book.SendAsync(new Change("late", 5), id);
+        }, default);
+
+        Assert.IsType<Outcome.Accepted>(await SendAsync(compensator, compensator.BeginAttempt(), "late"));
+        Assert.Equal((0, 5), (await book.AmountOfAsync("first"), await book.AmountOfAsync("late")));
+
+        async Task<Outcome> SendAsync(CommandAttempts commands, CommandAttempts.Attempt attempt, string wallet) =>
+            await commands.SendAsync(attempt, wallet, async id => await book.Book.SendAsync(new Change(wallet, 5), id), default);
+    });
+
+    [Fact]
+    public void Next_owner_completes_a_resend_that_was_interrupted() => ScriptedBook.Run(_script, async book =>
+    {
+        var (former, next) = (new CommandAttempts(default, book.Book), new CommandAttempts(default, book.Book));
+        await former.SendAsync(former.BeginAttempt(), "", SendAsync, default);
+        await book.OpenWalletAsync("late", 100);
+        await Assert.ThrowsAsync<IOException>(
+            () => former.SendAsync(former.BeginAttempt(), "", _ => throw new IOException(), default).AsTask());
+
+        Assert.IsType<Outcome.Accepted>(await next.SendAsync(next.BeginAttempt(), "", SendAsync, default));
+
+        async ValueTask<Outcome> SendAsync(CommandId id) => await book.Book.SendAsync(new Change("late", 5), id);
+    });
+
     [Fact]
     public void Rejection_by_a_behavior_is_not_recorded_so_the_id_stays() => ScriptedBook.Run(_script, async book =>
     {
@@ -122,8 +160,8 @@ public sealed class ResentCommandTests
     {
         Assert.Equal(default(IdempotencyId).ToCommandId("pay"), CommandAttempts.IdOf(default, "pay", 0));
         Assert.Equal(new Guid("df4904a6-f0a9-8eb6-b8f1-60ad97d3004d"), CommandAttempts.IdOf(default, "pay", 2).Value);
-        Assert.Equal(new IdempotencyId(CommandAttempts.IdOf(default, "pay", 0).Value).ToCommandId("final"),
-            CommandAttempts.MarkOf(default, "pay"));
+        Assert.Equal(new IdempotencyId(CommandAttempts.IdOf(default, "pay", 0).Value).ToCommandId("verdict"),
+            CommandAttempts.VerdictOf(CommandAttempts.IdOf(default, "pay", 0)));
     }
 
     private async Task PayAsync(ReactionContext context, CancellationToken cancellationToken)

@@ -6,47 +6,55 @@ namespace Daybook.Reactions;
 /// <summary>
 /// Chooses the ids of the commands that a reaction sends for one event, so that a retry can resend a command that was rejected as
 /// <c>not-found</c>. Each step has a sequence of ids. An id is used only after the book has recorded that rejection for the one before
-/// it, so at most one of them has an effect, whichever process sends them and whatever it remembers.
+/// it, so at most one of them has an effect, whichever process sends them and whatever it remembers. The book also records a verdict on
+/// the rejection, so that it is never both resent and compensated.
 /// </summary>
 internal sealed class CommandAttempts(IdempotencyId id, IDaybook book)
 {
-    private static readonly StreamId s_marks = new("daybook.reactions/final");
+    // The types of the two verdicts. Stored books depend on them.
+    private const string Final = "daybook.final", Resent = "daybook.resent";
+
+    private static readonly StreamId s_verdicts = new("daybook.reactions/verdicts");
 
     // Immutable, since an attempt that has missed its deadline may still be sending.
     private volatile ImmutableDictionary<string, Step> _steps = ImmutableDictionary<string, Step>.Empty;
-    private volatile string? _justRejected;
+    private volatile Attempt? _latest;
 
-    /// <summary>Whether the last command of this attempt was rejected as not found, so that the next may resend it.</summary>
-    public bool MayResend => _justRejected is not null;
+    /// <summary>Whether the last command of the latest attempt was rejected as not found, so that the next may resend it.</summary>
+    public bool MayResend => _latest?.JustRejected is not null;
 
     /// <summary>The id of a step's command, counted from 0. Stored books depend on these ids.</summary>
     public static CommandId IdOf(IdempotencyId id, string step, int number) => number == 0
         ? id.ToCommandId(step)
         : new IdempotencyId(id.ToCommandId(step).Value).ToCommandId(number.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>The id whose recorded outcome marks the rejection of a step as final.</summary>
-    public static CommandId MarkOf(IdempotencyId id, string step) => new IdempotencyId(id.ToCommandId(step).Value).ToCommandId("final");
+    /// <summary>The id under which the verdict on the rejection of a command is recorded.</summary>
+    public static CommandId VerdictOf(CommandId rejected) => new IdempotencyId(rejected.Value).ToCommandId("verdict");
 
-    public void BeginAttempt() => _justRejected = null;
+    public Attempt BeginAttempt() => _latest = new Attempt();
 
     /// <summary>Sends a step, and returns the outcome of its latest command.</summary>
+    /// <param name="attempt">The attempt that sends it.</param>
     /// <param name="step">The step.</param>
     /// <param name="send">Sends its command with an id.</param>
     /// <param name="cancellationToken">Stops looking for recorded outcomes.</param>
-    public async ValueTask<Outcome> SendAsync(string step, Func<CommandId, ValueTask<Outcome>> send, CancellationToken cancellationToken)
+    /// <exception cref="InDoubtException">The command before it was rejected, but another delivery is resending that one.</exception>
+    public async ValueTask<Outcome> SendAsync(
+        Attempt attempt, string step, Func<CommandId, ValueTask<Outcome>> send, CancellationToken cancellationToken)
     {
         // A command that follows a rejection may compensate for it, so the rejection must stand.
-        if (_justRejected is { } earlier)
-            await MarkAsFinalAsync(earlier, cancellationToken).ConfigureAwait(false);
-        _justRejected = null;
+        if (attempt.JustRejected is { } earlier && !await TryDecideAsync(earlier, Final, cancellationToken).ConfigureAwait(false))
+            throw new InDoubtException(ErrorCode.NotOwner,
+                $"Command {earlier} was rejected, but another delivery of the event has sent it again. It may have taken effect.");
+        attempt.JustRejected = null;
         var known = _steps.GetValueOrDefault(step);
         // The rejection may have come from a behavior. That is not recorded, and leaves the id usable.
         if (known.WasNotFound && IsNotFound(await RecordedAsync(known.Number).ConfigureAwait(false))
-            && await book.OutcomeOfAsync(MarkOf(id, step), s_marks, cancellationToken).ConfigureAwait(false) is null)
+            && await TryDecideAsync(IdOf(id, step, known.Number), Resent, cancellationToken).ConfigureAwait(false))
             Note(known.Number + 1, wasNotFound: false);
         var outcome = await send(IdOf(id, step, known.Number)).ConfigureAwait(false);
         // Before a restart, or in another process, the step may have been resent already.
-        while (IsNotFound(outcome) && await RecordedAsync(known.Number + 1).ConfigureAwait(false) is { } later)
+        while (IsNotFound(outcome) && await ResentAsync(known.Number).ConfigureAwait(false) is { } later)
         {
             Note(known.Number + 1, wasNotFound: false);
             outcome = later;
@@ -54,27 +62,52 @@ internal sealed class CommandAttempts(IdempotencyId id, IDaybook book)
         if (IsNotFound(outcome))
         {
             Note(known.Number, wasNotFound: true);
-            _justRejected = step;
+            attempt.JustRejected = IdOf(id, step, known.Number);
         }
         return outcome;
 
         ValueTask<Outcome?> RecordedAsync(int number) => book.OutcomeOfAsync(IdOf(id, step, number), cancellationToken: cancellationToken);
 
+        // The process that recorded the verdict may have stopped before it sent the command.
+        async ValueTask<Outcome?> ResentAsync(int number) => await RecordedAsync(number + 1).ConfigureAwait(false)
+            ?? (await IsResentAsync(IdOf(id, step, number), cancellationToken).ConfigureAwait(false)
+                ? await send(IdOf(id, step, number + 1)).ConfigureAwait(false)
+                : null);
+
         void Note(int number, bool wasNotFound) => _steps = _steps.SetItem(step, known = new Step(number, wasNotFound));
     }
 
-    /// <summary>An append that always conflicts records an outcome and no event. Copies of the book carry it, and readers do not see
-    /// it.</summary>
-    private async ValueTask MarkAsFinalAsync(string step, CancellationToken cancellationToken)
+    private async ValueTask<bool> IsResentAsync(CommandId rejected, CancellationToken cancellationToken) =>
+        await book.OutcomeOfAsync(VerdictOf(rejected), s_verdicts, cancellationToken).ConfigureAwait(false) is not null
+        && await TryDecideAsync(rejected, Resent, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>An append that always conflicts records an outcome and no event. Copies of the book carry it, and readers do not see it.
+    /// Both verdicts have the same id, so the book takes the first and refuses the other.</summary>
+    /// <returns>False if the other verdict is recorded.</returns>
+    private async ValueTask<bool> TryDecideAsync(CommandId rejected, string verdict, CancellationToken cancellationToken)
     {
-        var outcome = await book.Streams.AppendAsync(
-            s_marks, ExpectedVersion.Exactly(new StreamVersion(int.MaxValue)), new[] { new EventData("daybook.final", "{}"u8.ToArray()) },
-            MarkOf(id, step), null, cancellationToken).ConfigureAwait(false);
-        if (outcome is Outcome.InDoubt doubt)
-            throw new InDoubtException(ErrorCode.NotOwner, $"It is not known whether command {doubt.CommandId} took effect: {doubt.Cause}");
+        try
+        {
+            var outcome = await book.Streams.AppendAsync(
+                s_verdicts, ExpectedVersion.Exactly(new StreamVersion(int.MaxValue)), new[] { new EventData(verdict, "{}"u8.ToArray()) },
+                VerdictOf(rejected), null, cancellationToken).ConfigureAwait(false);
+            return outcome is not Outcome.InDoubt doubt ? true : throw new InDoubtException(ErrorCode.NotOwner,
+                $"It is not known whether command {doubt.CommandId} took effect: {doubt.Cause}");
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.CommandIdReused)
+        {
+            return false;
+        }
     }
 
     private static bool IsNotFound(Outcome? outcome) => outcome is Outcome.Rejected { Reason: "not-found" };
+
+    /// <summary>One call of the reaction. After its deadline, it may overlap the next.</summary>
+    internal sealed class Attempt
+    {
+        /// <summary>Its last command, if that was rejected as not found.</summary>
+        public CommandId? JustRejected { get; set; }
+    }
 
     /// <param name="Number">The number of the step's latest id.</param>
     /// <param name="WasNotFound">Whether the reaction was told that this command was rejected as not found.</param>

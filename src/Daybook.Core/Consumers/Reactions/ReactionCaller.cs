@@ -56,7 +56,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     {
         var id = IdempotencyId.Of(name, projected.Recorded);
         var commands = delivery.Commands ??= new CommandAttempts(id, book);
-        commands.BeginAttempt();
+        var attempt = commands.BeginAttempt();
         var context = new ReactionContext(projected, id, book)
         {
             Attempt = delivery.Attempts, IsResumed = delivery.IsResumed, SendStep = SendStepAsync,
@@ -69,7 +69,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         async ValueTask<Outcome> SendStepAsync(string step, Func<CommandId, ValueTask<Outcome>> send, CancellationToken cancellationToken)
         {
             using var cause = CommandCause.Enter(projected.Recorded.Metadata.Time);
-            return await commands.SendAsync(step, send, cancellationToken).ConfigureAwait(false);
+            return await commands.SendAsync(attempt, step, send, cancellationToken).ConfigureAwait(false);
         }
     }
 
