@@ -72,6 +72,13 @@ public sealed class FormerPositionsTests
     }
 
     [Fact]
+    public void Last_two_marks_stay_however_many_partitions_there_are()
+    {
+        var former = s_former with { Partitions = 12_000, Marks = Marks(5, 12_003) };
+        Assert.Equal([0, 3, 4], FormerPositions.FromJson(former.ToBytes()).Marks.Select(mark => mark[0]));
+    }
+
+    [Fact]
     public async Task Newer_format_is_refused_by_name()
     {
         var error = await Assert.ThrowsAsync<DaybookException>(() => StoredAsync(s_former with { Format = 3 }));

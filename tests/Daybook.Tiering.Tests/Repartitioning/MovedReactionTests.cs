@@ -3,6 +3,7 @@ using Daybook.Embedded.Tests.Truncation;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Tiering.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Tiering.Tests.Repartitioning;
 
@@ -33,6 +34,53 @@ public sealed class MovedReactionTests : IDisposable
         await Wait.UntilAsync(() => Nibble.Nibbled.Distinct().Count() >= total, "the reaction has seen all events");
         Assert.Equal(total - JarBooks.Jars, last);
         Assert.InRange(Nibble.Nibbled.Count, total, total + (total / 2)); // those since the last mark came again
+    }
+
+    [Theory, InlineData(8, 0), InlineData(3, 2)]
+    public async Task Lagging_reaction_gets_no_event_from_before_its_start(int partitions, int thenPartitions)
+    {
+        var tasted = new Tasted();
+        await using (var earlier = await _books.Book().OpenAsync())
+            await JarBooks.FillAsync(earlier, 1);
+        await using (var book = await OpenAsync(_books.Book()))
+        {
+            await JarBooks.FillAsync(book, 2);
+            await book.RepartitionAsync(_books.Book($"{partitions}"), partitions);
+        }
+        if (thenPartitions > 0)
+        {
+            await using var between = await OpenAsync(With(partitions));
+            await between.RepartitionAsync(_books.Book($"{thenPartitions}"), thenPartitions);
+        }
+        tasted.IsUp = true;
+        await using var last = await OpenAsync(With(thenPartitions > 0 ? thenPartitions : partitions));
+        foreach (var partition in last.Partitions.Where(partition => partition.Head?.Value > 0))
+            await last.Projections.WaitForAsync("reaction:taste", new Position(partition.Partition, partition.Head!.Value.Plus(-1)));
+        Assert.Equal(Enumerable.Repeat(2, JarBooks.Jars), tasted.Amounts);
+
+        DaybookBuilder With(int count) => _books.Book($"{count}").Configure(o => o.Partitions = count);
+
+        ValueTask<Book> OpenAsync(DaybookBuilder builder) =>
+            builder.AddReaction<Taste>().OpenAsync(new ServiceCollection().AddSingleton(tasted).BuildServiceProvider(), null);
+    }
+
+    private sealed class Tasted
+    {
+        public bool IsUp { get; set; }
+
+        public ConcurrentQueue<int> Amounts { get; } = new();
+    }
+
+    [Reaction("taste")]
+    private sealed class Taste(Tasted tasted) : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => projected.Body is Filled;
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
+        {
+            tasted.Amounts.Enqueue(tasted.IsUp ? ((Filled)context.Event).By : throw new IOException("The service is down."));
+            return default;
+        }
     }
 
     [Reaction("nibble")]

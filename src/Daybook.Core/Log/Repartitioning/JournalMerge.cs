@@ -22,6 +22,16 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     /// <summary>Where the positions of the book lie in the other.</summary>
     public IReadOnlyList<long[]> Marks => _marks;
 
+    /// <summary>Where the starts of its reactions lie in the other.</summary>
+    public ReactionStarts Starts { get; } = new(new PartitionMap(from.Length), to);
+
+    /// <summary>Adds a reaction's start to <see cref="Starts"/>, unless the copy has passed it.</summary>
+    public void Expect(PartitionId partition, JournalOffset start)
+    {
+        if (partition.Value < from.Length && start >= from[partition.Value].Next)
+            Starts.Add(partition, start);
+    }
+
     /// <summary>Places the timers that truncation carried. They come before all records.</summary>
     public async ValueTask PlaceTimersAsync(CancellationToken cancellationToken)
     {
@@ -61,30 +71,40 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     /// <returns>How many there were.</returns>
     public async ValueTask<long> CatchUpAsync(JournalOffset[] ends, Action<long> placed, CancellationToken cancellationToken)
     {
-        var (before, next) = (_records, new PriorityQueue<int, DateTimeOffset>());
+        var (before, next) = (_records, new PriorityQueue<(SourceJournal, EntrySlice), (DateTimeOffset Time, int Starts)>());
         Mark();
-        for (var i = 0; i < from.Length; i++)
-            await MoveAsync(i).ConfigureAwait(false);
+        foreach (var source in from)
+            await MoveAsync(source, source.Next).ConfigureAwait(false);
         while (next.TryDequeue(out var first, out _))
         {
-            _placement.Place(from[first]);
-            _records += from[first].Entry.Frame.Count;
+            var (source, slice) = first;
+            if (slice.HasEvents)
+                Starts.Reach(source.Partition, slice.First);
+            _placement.Place(source, slice);
+            _records += slice.Next.Value - slice.First.Value;
             foreach (var journal in to)
                 await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
             if (_records - _marked >= RecordsToMark)
                 Mark();
             if (_records - _reported >= RecordsToReport)
                 Report(placed);
-            await MoveAsync(first).ConfigureAwait(false);
+            await MoveAsync(source, slice.Next).ConfigureAwait(false);
         }
         Mark();
         Report(placed);
         return _records - before;
 
-        async ValueTask MoveAsync(int journal)
+        // Of records with the same time, those before the start of a reaction come first.
+        async ValueTask MoveAsync(SourceJournal source, JournalOffset placed)
         {
-            if (await from[journal].MoveAsync(ends[journal], cancellationToken).ConfigureAwait(false))
-                next.Enqueue(journal, from[journal].Time);
+            if (placed == source.Next)
+            {
+                if (!await source.MoveAsync(ends[source.Partition.Value], cancellationToken).ConfigureAwait(false))
+                    return;
+                placed = source.Entry.Frame.First;
+            }
+            var slice = EntrySlice.Of(source, placed, Starts.NextAfter(source.Partition, placed, source.Next));
+            next.Enqueue((source, slice), (slice.Time, Starts.CountUpTo(source.Partition, placed)));
         }
     }
 
@@ -101,6 +121,8 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     /// <inheritdoc cref="RecordPlacement.End"/>
     public void End()
     {
+        foreach (var journal in from)
+            Starts.Reach(journal.Partition, journal.Next);
         _placement.End();
         Mark();
     }

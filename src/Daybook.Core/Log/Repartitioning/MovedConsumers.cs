@@ -1,7 +1,7 @@
 namespace Daybook.Core.Log;
 
 /// <summary>Finds where subscriptions and reactions continue in a re-partitioned book. They may get some events again.</summary>
-internal sealed class MovedConsumers(FormerPositions former, Guid book, PartitionMap map)
+internal sealed class MovedConsumers(FormerPositions former, ReactionStarts starts, Guid book, PartitionMap map)
 {
     public SubscriptionState Move(SubscriptionState state)
     {
@@ -20,7 +20,8 @@ internal sealed class MovedConsumers(FormerPositions former, Guid book, Partitio
         Array.Fill(places, new ReadPlace(new JournalOffset(long.MaxValue)));
         foreach (var (partition, next) in reaction)
             places[partition.Value] = new ReadPlace(next);
-        return Array.ConvertAll(former.Find(new BookPosition(former.Book, places), book).Places.ToArray(), place => place.Next.Value);
+        var found = former.Find(new BookPosition(former.Book, places), book, starts.FloorOf);
+        return Array.ConvertAll(found.Places.ToArray(), place => place.Next.Value);
     }
 
     /// <summary>A parked event is searched for from its offset on.</summary>

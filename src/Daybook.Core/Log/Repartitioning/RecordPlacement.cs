@@ -29,13 +29,17 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         [.. Enumerable.Range(0, before.Count)
             .Select(i => before.Overlapping(new PartitionId(i), new PartitionMap(journals.Length)).ToArray())];
 
-    /// <summary>Places the records of the entry that a journal has come to.</summary>
-    public void Place(SourceJournal from)
+    /// <summary>Places records of the entry that a journal has come to.</summary>
+    public void Place(SourceJournal from, EntrySlice slice)
     {
         _routing.IsTruncated |= from.IsTruncated;
         var format = Math.Max(from.Entry.Data.Span[1], EntryFrame.BaseFormat); // a filled entry never states a sparse format
-        for (var record = from.Entry.Records; record.MoveNext();)
-            Place(from, record, format);
+        var offset = from.Entry.Frame.First;
+        for (var record = from.Entry.Records; offset < slice.Next && record.MoveNext(); offset = offset.Plus(1))
+        {
+            if (offset >= slice.First)
+                Place(from, record, format);
+        }
     }
 
     /// <summary>Puts the events of a <see cref="TimerLedger"/> back at their versions, among events that count as expired.</summary>

@@ -14,6 +14,7 @@ internal sealed class RepartitionAttempt(
     private const int Rounds = 20;
 
     private readonly Guid _id = scheduler.NewId();
+    private readonly HashSet<(string Reaction, PartitionId Partition)> _expected = [];
     private readonly JournalEnds _ends = new(from.Ledgers, from.Coordinator, partitions, _ => null, scheduler, TimeProvider.System);
     private readonly SourceJournal[] _sources =
         [.. Enumerable.Range(0, partitions).Select(i => new SourceJournal(from.Ledgers, from.Coordinator, new PartitionId(i)))];
@@ -45,7 +46,7 @@ internal sealed class RepartitionAttempt(
         await CopyRestAsync(merge, targets, cancellationToken).ConfigureAwait(false);
 
         var former = new FormerPositions { Book = from.Id, Partitions = partitions, Marks = merge.Marks };
-        await WriteRecordsAsync(naming, former, reactions, cancellationToken).ConfigureAwait(false);
+        await WriteRecordsAsync(naming, former, merge.Starts, reactions, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // the last chance: the next step ends the old book
         await Book.ReplaceAsync(succession).ConfigureAwait(false);
     }
@@ -99,25 +100,38 @@ internal sealed class RepartitionAttempt(
         var ends = await _ends.MeasureAsync(cancellationToken).ConfigureAwait(false);
         foreach (var source in _sources)
             await source.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        await ExpectStartsAsync(merge, cancellationToken).ConfigureAwait(false);
         var total = ends.Sum(end => end.Next.Value - end.Manifest.Start.Value);
         return await merge.CatchUpAsync(Array.ConvertAll(ends, end => end.Next), copied => progress(copied, Math.Max(total, copied)),
             cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>A start is recorded before any record after it, so this finds all that lie before the ends that were measured.</summary>
+    private async ValueTask ExpectStartsAsync(JournalMerge merge, CancellationToken cancellationToken)
+    {
+        foreach (var (reaction, partition) in await from.Progress.ListAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (_expected.Add((reaction, partition))
+                && await from.Progress.ReadAsync(reaction, partition, cancellationToken).ConfigureAwait(false) is { } state)
+                merge.Expect(partition, new JournalOffset(state.History[0][ProgressHistory.Offset]));
+        }
     }
 
     private Task WriteManifestsAsync(TargetJournal[] targets, CancellationToken cancellationToken) =>
         EachAsync(targets, target => Book.WriteManifestAsync(target.Partition, target.Manifest, cancellationToken));
 
     /// <summary>Writes the remaining coordination records, except the id.</summary>
-    private async ValueTask WriteRecordsAsync(
-        BookNaming naming, FormerPositions former, IReadOnlyList<ReactionProgress> reactions, CancellationToken cancellationToken)
+    private async ValueTask WriteRecordsAsync(BookNaming naming, FormerPositions former, ReactionStarts starts,
+        IReadOnlyList<ReactionProgress> reactions, CancellationToken cancellationToken)
     {
-        var consumers = new MovedConsumers(former, _id, new PartitionMap(options.Partitions));
+        var consumers = new MovedConsumers(former, starts, _id, new PartitionMap(options.Partitions));
         await Book.WriteAsync(BookKeys.Naming, NamingRecord.ToBytes(naming), cancellationToken).ConfigureAwait(false);
         await Book.WriteAsync(BookKeys.Partitions, new PartitionsRecord(options.Partitions).ToBytes(), cancellationToken)
             .ConfigureAwait(false);
         await former.WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
         var source = from.Adopting(reactions, TimeProvider.System);
         var found = await source.ReadCarriedAsync(CopyKind.Repartition, cancellationToken).ConfigureAwait(false);
+        await new PluginCopies(from, to with { Id = _id }).MoveAsync(found, cancellationToken).ConfigureAwait(false);
         var carried = ProgressCopies.Move(found, partitions, consumers);
         await Book.CarryAsync(LetterCopies.Move(carried, former, new PartitionMap(options.Partitions)), consumers.Move, cancellationToken)
             .ConfigureAwait(false);

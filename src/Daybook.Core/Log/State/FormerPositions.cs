@@ -17,6 +17,9 @@ internal sealed record FormerPositions
     /// <summary>The most bytes that marks may take: the rest of the record has room beside them.</summary>
     private const int MostBytes = CoordinationKey.MaxValueBytes - 1024;
 
+    /// <summary>The first mark and the last two, which <see cref="Find"/> needs however large they are.</summary>
+    private const int LeastMarks = 3;
+
     /// <summary>The format of a record that only counts the records in which the positions are.</summary>
     private const int SplitFormat = 2;
 
@@ -84,7 +87,11 @@ internal sealed record FormerPositions
     /// The latest position before which there is nothing that was not before the former one. Some events after it may have been before the
     /// former one, too: at most those between two marks, and none where the former one was at the end.
     /// </summary>
-    public BookPosition Find(BookPosition former, Guid book)
+    /// <param name="former">A position of the former book.</param>
+    /// <param name="book">The id of the present book.</param>
+    /// <param name="floor">An offset in a present partition before which it has no event from a former position on. It is used where it is
+    /// later than the mark.</param>
+    public BookPosition Find(BookPosition former, Guid book, Func<Position, PartitionId, long>? floor = null)
     {
         var present = new PartitionMap(Marks[0].Length - Partitions);
         var places = new long[present.Count];
@@ -96,7 +103,10 @@ internal sealed record FormerPositions
         {
             var mark = marks.Last(mark => mark == Marks[0] || mark[i] <= former.Places[i].Next.Value);
             foreach (var partition in new PartitionMap(Partitions).Overlapping(new PartitionId(i), present))
-                places[partition.Value] = Math.Min(places[partition.Value], mark[Partitions + partition.Value]);
+            {
+                var known = floor?.Invoke(new Position(new PartitionId(i), former.Places[i].Next), partition) ?? 0;
+                places[partition.Value] = Math.Min(places[partition.Value], Math.Max(known, mark[Partitions + partition.Value]));
+            }
         }
         return new BookPosition(book, Array.ConvertAll(places, place => new ReadPlace(new JournalOffset(place))));
     }
@@ -114,12 +124,12 @@ internal sealed record FormerPositions
     public byte[] ToBytes()
     {
         var bytes = JsonSerializer.SerializeToUtf8Bytes(this, FormerPositionsJson.Default.FormerPositions);
-        return bytes.Length <= MostBytes || Marks.Count <= 2 ? bytes : (this with { Marks = Thin(Marks) }).ToBytes();
+        return bytes.Length <= MostBytes || Marks.Count <= LeastMarks ? bytes : (this with { Marks = Thin(Marks) }).ToBytes();
     }
 
-    /// <summary>Without every other mark of the first half: most readers are near the end.</summary>
+    /// <summary>Without every other mark of the first half: most readers are near the end. The last two always stay.</summary>
     public static IReadOnlyList<long[]> Thin(IReadOnlyList<long[]> marks) =>
-        [.. marks.Where((_, i) => i % 2 == 0 || i >= marks.Count - (marks.Count / 2))];
+        [.. marks.Where((_, i) => i % 2 == 0 || i >= marks.Count - Math.Max(2, marks.Count / 2))];
 
     private static string PartKey(int number) => string.Create(CultureInfo.InvariantCulture, $"{Key}/{number}");
 

@@ -31,7 +31,8 @@ internal sealed class Orders : Feature
     /// <summary>Notes that all dead letters were replayed.</summary>
     public void Replayed() => _orders = _orders.ConvertAll(each => each.Receipt == DeadLetter ? (each.Order, Mailed) : each);
 
-    /// <summary>After a re-partitioning, a reaction may get some events from before its start. Their receipts are not compared.</summary>
+    /// <summary>Partitions are merged by the clocks of their owners, so a reaction may get events from shortly before its start. Their
+    /// receipts are not compared.</summary>
     public void Repartitioned() => _orders = _orders.ConvertAll(each => each.Receipt == NoReceipt ? (each.Order, null) : each);
 
     public override async Task CompareAsync(Inspection inspection)

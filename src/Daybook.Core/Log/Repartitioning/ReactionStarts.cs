@@ -1,0 +1,52 @@
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// Notes where the starts of reactions lie in the new journals. Marks are too coarse for that: the mark before a reaction's progress may
+/// also be before its start.
+/// </summary>
+/// <param name="before">The old partitions.</param>
+/// <param name="to">The new journals, by partition.</param>
+internal sealed class ReactionStarts(PartitionMap before, TargetJournal[] to)
+{
+    private readonly List<Start>[] _starts = [.. Enumerable.Range(0, before.Count).Select(_ => new List<Start>())];
+
+    /// <summary>Adds a start. No record from there on may have been placed yet.</summary>
+    public void Add(PartitionId partition, JournalOffset offset)
+    {
+        if (!_starts[partition.Value].Exists(start => start.Offset == offset))
+            _starts[partition.Value].Add(new Start(offset));
+    }
+
+    /// <summary>How many starts of an old partition are at or before an offset.</summary>
+    public int CountUpTo(PartitionId partition, JournalOffset offset) => _starts[partition.Value].Count(start => start.Offset <= offset);
+
+    /// <summary>The first start after an offset, or a limit if that is lower.</summary>
+    public JournalOffset NextAfter(PartitionId partition, JournalOffset offset, JournalOffset limit)
+    {
+        foreach (var start in _starts[partition.Value])
+            limit = start.Offset > offset && start.Offset < limit ? start.Offset : limit;
+        return limit;
+    }
+
+    /// <summary>Call it before events of an old partition are placed, with the offset that the copy has reached there.</summary>
+    public void Reach(PartitionId partition, JournalOffset offset)
+    {
+        foreach (var start in _starts[partition.Value])
+        {
+            if (start.Offset <= offset)
+                start.Places ??= before.Overlapping(partition, new PartitionMap(to.Length)).ToDictionary(p => p, p => to[p.Value].Next);
+        }
+    }
+
+    /// <summary>Where the last start up to an old position lies in a new partition; 0 if there is none.</summary>
+    public long FloorOf(Position former, PartitionId partition) => _starts[former.Partition.Value]
+        .Where(start => start.Offset <= former.Offset).Max(start => start.Places?[partition].Value) ?? 0;
+
+    private sealed class Start(JournalOffset offset)
+    {
+        public JournalOffset Offset => offset;
+
+        /// <summary>Where the new journals ended before the first event after it; null until then.</summary>
+        public Dictionary<PartitionId, JournalOffset>? Places { get; set; }
+    }
+}
