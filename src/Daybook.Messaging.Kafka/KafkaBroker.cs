@@ -63,13 +63,19 @@ public sealed class KafkaBroker : IBroker
             log.RequirePartitions(producer.Partitions);
             client = new ProducerBuilder<string, byte[]>(Config(producer)).SetLogHandler((_, message) => Log(message)).Build();
             client.InitTransactions(Timeout);
-            return new KafkaPublisher(client, place, log.Last(), Timeout);
+            return new KafkaPublisher(client, place, log.Last(), () => ReadLast(place), Timeout);
         }
         catch (Exception error)
         {
             client?.Dispose();
             throw error is KafkaException kafka ? KafkaErrors.Meaning(kafka, place) : error;
         }
+    }
+
+    private LastMessage? ReadLast(TopicPartition place)
+    {
+        using var log = new TopicLog(_config, place, Timeout, Log);
+        return log.Last();
     }
 
     private ProducerConfig Config(Producer producer) => new(new Dictionary<string, string>(_config))

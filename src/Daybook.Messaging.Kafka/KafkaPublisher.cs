@@ -6,8 +6,9 @@ namespace Daybook.Messaging.Kafka;
 
 /// <summary>Publishes to one partition of a topic, each batch in a transaction. The calls of the client block, so they have a thread of
 /// their own.</summary>
-internal sealed class KafkaPublisher(IProducer<string, byte[]> client, TopicPartition place, LastMessage? last, TimeSpan timeout)
-    : IPublisher
+internal sealed class KafkaPublisher(
+    IProducer<string, byte[]> client, TopicPartition place, LastMessage? last, Func<LastMessage?> readLast, TimeSpan timeout)
+    : IReadablePublisher
 {
     private volatile bool _isTooLarge;
 
@@ -15,6 +16,9 @@ internal sealed class KafkaPublisher(IProducer<string, byte[]> client, TopicPart
 
     public async ValueTask PublishAsync(IReadOnlyList<OutgoingMessage> messages, CancellationToken cancellationToken = default) =>
         await Scheduler.ThreadPool.RunAsync(() => Publish(messages), cancellationToken).ConfigureAwait(false);
+
+    public async ValueTask<LastMessage?> ReadLastAsync(CancellationToken cancellationToken = default) =>
+        await Scheduler.ThreadPool.RunAsync(readLast, cancellationToken).ConfigureAwait(false);
 
     public async ValueTask DisposeAsync() => await Scheduler.ThreadPool.RunAsync(() =>
     {

@@ -61,7 +61,7 @@ public sealed class NatsBroker : IBroker
             await SourcingStreams.RequireSafeAsync(context, Stream, cancellationToken).ConfigureAwait(false);
             var subject = $"{_subject}.{producer.Partition}";
             var last = await StoredHeaders.LastOfAsync(stream, subject, cancellationToken).ConfigureAwait(false);
-            return new NatsPublisher(connection, context, subject, last);
+            return new NatsPublisher(connection, context, stream, subject, last);
         }
         catch (Exception error)
         {

@@ -7,8 +7,8 @@ namespace Daybook.Messaging.Nats;
 /// Publishes to one subject. It waits for each answer before the next message: the server names the sequence number that the next one must
 /// state.
 /// </summary>
-internal sealed class NatsPublisher(NatsConnection connection, NatsJSContext context, string subject,
-    (ulong Sequence, LastMessage? Message) last) : IPublisher
+internal sealed class NatsPublisher(NatsConnection connection, NatsJSContext context, INatsJSStream stream, string subject,
+    (ulong Sequence, LastMessage? Message) last) : IReadablePublisher
 {
     private ulong _sequence = last.Sequence;
 
@@ -38,6 +38,9 @@ internal sealed class NatsPublisher(NatsConnection connection, NatsJSContext con
             }
         }
     }
+
+    public async ValueTask<LastMessage?> ReadLastAsync(CancellationToken cancellationToken = default) =>
+        (await StoredHeaders.LastOfAsync(stream, subject, cancellationToken).ConfigureAwait(false)).Message;
 
     public ValueTask DisposeAsync() => connection.DisposeAsync();
 

@@ -9,7 +9,7 @@ namespace Daybook.Messaging.Pulsar;
 internal sealed class PulsarPublisher(
     IPulsarClient client, IProducer<ReadOnlySequence<byte>> sender, (ulong Sequence, LastMessage? Message) last, string topic, int maxBytes,
     TimeSpan timeout)
-    : IPublisher
+    : IReadablePublisher
 {
     internal const int MaxPending = 1000;
     private const int OffsetShift = 20;
@@ -43,6 +43,13 @@ internal sealed class PulsarPublisher(
         {
             throw meaning;
         }
+    }
+
+    public async ValueTask<LastMessage?> ReadLastAsync(CancellationToken cancellationToken = default)
+    {
+        using var limit = new CancellationTokenSource(timeout, TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        return (await TopicEnd.ReadAsync(client, topic, either.Token).ConfigureAwait(false)).Message;
     }
 
     public async ValueTask DisposeAsync()

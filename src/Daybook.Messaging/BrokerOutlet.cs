@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Projections;
+using Daybook.Scheduling;
 
 namespace Daybook.Messaging;
 
@@ -7,7 +8,8 @@ namespace Daybook.Messaging;
 /// Publishes the events of each partition. The log at the broker shows what is published; the checkpoint, which moves once for
 /// each batch, bounds what is read again after a crash, and is all there is where the broker has deleted old messages.
 /// </summary>
-internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker broker, Func<ProjectedEvent, Message?> select)
+internal sealed class BrokerOutlet(
+    ProjectionId outlet, int partitions, IBroker broker, Func<ProjectedEvent, Message?> select, Scheduler scheduler, TimeProvider time)
     : Outlet(select.Method)
 {
     private readonly ConcurrentDictionary<PartitionId, Claim> _claims = new();
@@ -16,8 +18,10 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
     protected override async ValueTask ReleaseAsync(PartitionId partition, Epoch epoch)
     {
         if (_claims.TryGetValue(partition, out var claim) && claim.Producer.Epoch <= epoch && _claims.TryRemove(new(partition, claim)))
-            await claim.Publisher.DisposeAsync().ConfigureAwait(false);
+            await claim.DisposeAsync().ConfigureAwait(false);
     }
+
+    protected override CancellationToken LossIn(PartitionId partition) => _claims.GetValueOrDefault(partition)?.Watch?.Loss ?? default;
 
     protected override async ValueTask<(JournalOffset Offset, Guid Id)?> ClaimAsync(IEventFeed feed, CancellationToken cancellationToken)
     {
@@ -34,15 +38,21 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
             await publisher.DisposeAsync().ConfigureAwait(false);
             throw;
         }
-        var claim = _claims[partition] = new Claim(producer, publisher, feed) { Last = publisher.Last };
-        return claim.End = publisher.Last is { } last ? (last.Offset, last.Id) : null;
+        var watch = publisher is IReadablePublisher readable ? new TailWatch(readable, scheduler, time) : null;
+        var claim = new Claim(producer, publisher, feed, watch)
+        {
+            Last = publisher.Last, End = publisher.Last is { } last ? (last.Offset, last.Id) : null,
+        };
+        _claims[partition] = claim;
+        watch?.Start(() => claim.Published);
+        return claim.End;
     }
 
     protected override async ValueTask<(JournalOffset Offset, Guid Id)?> PublishAsync(
         ProjectionBatch batch, CancellationToken cancellationToken)
     {
-        if (_claims[batch.Partition] is { IsSpent: true } spent
-            && (await ClaimAsync(spent.Feed, cancellationToken).ConfigureAwait(false))?.Offset < spent.End?.Offset)
+        if (LossIn(batch.Partition).IsCancellationRequested || (_claims[batch.Partition] is { IsSpent: true } spent
+            && (await ClaimAsync(spent.Feed, cancellationToken).ConfigureAwait(false))?.Offset < spent.End?.Offset))
             throw new DaybookException(ErrorCode.Unavailable, $"The broker has lost the last messages of partition {batch.Partition}.");
         var claim = _claims[batch.Partition];
         var messages = Messages(claim, batch);
@@ -103,8 +113,10 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         }
     }
 
-    private sealed class Claim(Producer producer, IPublisher publisher, IEventFeed feed)
+    private sealed class Claim(Producer producer, IPublisher publisher, IEventFeed feed, TailWatch? watch) : IAsyncDisposable
     {
+        public TailWatch? Watch => watch;
+
         public Producer Producer => producer;
 
         public IPublisher Publisher => publisher;
@@ -115,9 +127,23 @@ internal sealed class BrokerOutlet(ProjectionId outlet, int partitions, IBroker 
         public LastMessage? Last { get; set; }
 
         /// <summary>The last message in the log, as far as this claim knows.</summary>
-        public (JournalOffset Offset, Guid Id)? End { get; set; }
+        public LogEnd? Published { get; private set; }
+
+        /// <inheritdoc cref="Published"/>
+        public (JournalOffset Offset, Guid Id)? End
+        {
+            get => Published is { } end ? (end.Offset, end.Id) : null;
+            set => Published = value is var (offset, id) ? new LogEnd(offset, id) : null;
+        }
 
         /// <summary>Whether an error has ended the publisher.</summary>
         public bool IsSpent { get; set; }
+
+        public async ValueTask DisposeAsync()
+        {
+            if (watch is not null)
+                await watch.DisposeAsync().ConfigureAwait(false);
+            await publisher.DisposeAsync().ConfigureAwait(false);
+        }
     }
 }

@@ -78,10 +78,9 @@ public sealed class ProcessManagerTests : IAsyncLifetime
     {
         _sink.StartFailures = 3;
         await OpenAsync<Late>();
-        Assert.Equal(0, _sink.StartFailures);
         var opened = (Outcome.Accepted)await _book!.Insist(new Open("a", 100));
         await _book!.Projections.WaitForAsync("reaction:late", opened.Position, Runs.Limit);
-        Assert.Equal(1, Late.Seen);
+        Assert.Equal((0, 1), (_sink.StartFailures, Late.Seen));
     }
 
     [Fact]

@@ -24,11 +24,12 @@ internal abstract partial class Outlet(MethodInfo selector)
     /// <param name="name">The outlet's name, without the prefix of reactions.</param>
     /// <param name="kind">The class that error messages name.</param>
     /// <param name="start">Where it starts while it has no checkpoint.</param>
-    /// <param name="create">Gets the outlet's id and the number of partitions, each time the book is opened.</param>
-    public static DaybookBuilder Add(
-        DaybookBuilder builder, string name, Type kind, ReactionStart start, Func<ProjectionId, int, Outlet> create) =>
-        builder.AddSideEffects(name, kind, start,
-            (id, checkpoints, parts) => new Writer(create(id, builder.Options.Partitions), id, start, checkpoints, parts.Scheduler));
+    /// <param name="create">Gets the outlet's id, the number of partitions, the scheduler and the clock, each time the book is
+    /// opened.</param>
+    public static DaybookBuilder Add(DaybookBuilder builder, string name, Type kind, ReactionStart start,
+        Func<ProjectionId, int, Scheduler, TimeProvider, Outlet> create) =>
+        builder.AddSideEffects(name, kind, start, (id, checkpoints, parts) =>
+            new Writer(create(id, builder.Options.Partitions, parts.Scheduler, parts.Time), id, start, checkpoints, parts.Scheduler));
 
     /// <summary>Whether an event may be published. Batches also contain the engine's own events: earlier releases published those, so the
     /// last message at a broker may be one.</summary>
@@ -41,6 +42,9 @@ internal abstract partial class Outlet(MethodInfo selector)
     /// <summary>Publishes the events of a batch that come after the last message at the destination.</summary>
     /// <returns>The last message there; null if there is none.</returns>
     protected abstract ValueTask<(JournalOffset Offset, Guid Id)?> PublishAsync(ProjectionBatch batch, CancellationToken cancellationToken);
+
+    /// <summary>Is cancelled when the destination is found to have lost messages since the partition was claimed.</summary>
+    protected abstract CancellationToken LossIn(PartitionId partition);
 
     /// <summary>Releases what this epoch or an earlier one has claimed. Never throws.</summary>
     protected abstract ValueTask ReleaseAsync(PartitionId partition, Epoch epoch);
@@ -61,6 +65,8 @@ internal abstract partial class Outlet(MethodInfo selector)
         public override int BatchRecords => 1024;
 
         internal override EventAudience Audience => outlet._published with { GetsEngineEvents = true, GetsForeignEvents = true };
+
+        public override CancellationToken LossIn(PartitionId partition) => outlet.LossIn(partition);
 
         public override ValueTask EndAsync(PartitionId partition, Epoch epoch) => outlet.ReleaseAsync(partition, epoch);
 

@@ -84,7 +84,6 @@ internal sealed class BookStart(
             (missing?.Error ?? projections.Error ?? "Its projections have not started."));
     }
 
-    /// <summary>Reactions that start now have recorded that by then: what is sent afterwards must not fall before it.</summary>
     private async Task BecomeReadyAsync(IReactingBook book, int partitions)
     {
         try

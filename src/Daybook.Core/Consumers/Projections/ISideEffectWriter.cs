@@ -16,6 +16,9 @@ internal interface ISideEffectWriter : IProjectionWriter
     /// is.</summary>
     (string Reason, TimeSpan Lasting)? TroubleIn(PartitionId partition);
 
+    /// <summary>Is cancelled when effects on a partition are found to be lost, so that its runner must start again.</summary>
+    CancellationToken LossIn(PartitionId partition);
+
     /// <summary>Closes what it holds open for a partition that this epoch no longer drives. Never throws.</summary>
     ValueTask EndAsync(PartitionId partition, Epoch epoch);
 }

@@ -39,6 +39,8 @@ internal sealed class RunnerReader(
                 ? new RunnerInput.BatchRead(Last.Next, Last.Head, Last.Poison)
                 : new RunnerInput.Paused();
         }
+        if (writer is ISideEffectWriter effects && effects.LossIn(feed.Partition) is { CanBeCanceled: true } loss && feed.Head <= from)
+            return await WaitAsync(from, loss, stop).ConfigureAwait(false);
         var pace = paceNow();
         var read = pace is not null && feed.Head > from
             ? await pace.RunAsync(() => FetchAsync(from, machine.Skips, stop), stop).ConfigureAwait(false)
@@ -56,6 +58,21 @@ internal sealed class RunnerReader(
     {
         await _ahead.EndAsync().ConfigureAwait(false);
         tail?.Dispose();
+    }
+
+    /// <summary>Waits for the next batch, unless effects are lost first.</summary>
+    private async ValueTask<RunnerInput> WaitAsync(JournalOffset from, CancellationToken loss, CancellationToken stop)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(loss, stop);
+        try
+        {
+            Last = await FetchAsync(from, machine.Skips, either.Token).ConfigureAwait(false);
+            return new RunnerInput.BatchRead(Last.Next, Last.Head, Last.Poison);
+        }
+        catch (OperationCanceledException) when (loss.IsCancellationRequested && !stop.IsCancellationRequested)
+        {
+            return new RunnerInput.Paused();
+        }
     }
 
     private async Task<DecodedBatch> FetchAsync(JournalOffset from, Func<RecordedEvent, bool> skips, CancellationToken stop)

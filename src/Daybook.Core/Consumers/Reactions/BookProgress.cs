@@ -16,6 +16,9 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
     /// <summary>How long an owner that leaves waits for its last writes.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a book that is being opened waits for a sink that does not answer.</summary>
+    private static readonly TimeSpan s_sinkPatience = TimeSpan.FromSeconds(5);
+
     private readonly Lock _lock = new();
     private readonly Dictionary<PartitionId, Dictionary<string, ProgressRecorder>> _recorders = [];
     private readonly CancellationTokenSource _closing = new();
@@ -52,6 +55,10 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
             // The reaction reports it when it starts. Commands must not fail because of it.
         }
     }));
+
+    /// <summary>Waits for the start of a reaction, unless its sink takes too long.</summary>
+    public async Task WaitForSinkAsync(Task started) =>
+        await started.WaitAsync(s_sinkPatience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Writes the progress on a partition before its lease is released, so that the next owner repeats nothing. Never
     /// throws.</summary>

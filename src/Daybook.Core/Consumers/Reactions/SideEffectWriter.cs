@@ -43,12 +43,16 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
     }
 
     /// <summary>
-    /// Waits until "now" is recorded for each partition of a book that is being opened: what is sent once it is open must not fall before
-    /// it. While the sink is away, that takes as long as it is.
+    /// Waits until it has started on each partition of a book that is being opened. If the book keeps its start, this only gives it the
+    /// chance to adopt the sink's checkpoint, so a sink that fails or does not answer ends the wait.
     /// </summary>
-    internal Task StartedAsync(int partitions, CancellationToken cancellationToken) => start == ReactionStart.Now
-        ? _changed.WaitForAsync(() => _started.Count >= partitions, cancellationToken).AsTask()
-        : Task.CompletedTask;
+    internal async Task StartedAsync(int partitions, CancellationToken cancellationToken)
+    {
+        if (start != ReactionStart.Now)
+            return;
+        var started = _changed.WaitForAsync(() => _started.Count >= partitions, cancellationToken).AsTask();
+        await (InBook?.WaitForSinkAsync(started) ?? started).ConfigureAwait(false);
+    }
 
     public ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException("Side effects are started on a feed.");
@@ -70,14 +74,16 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
                 recorder?.Advance(next);
             return next;
         }
-        catch (Exception error) when (ProjectionFailures.Of(error) != FailureKind.Retry)
+        catch (Exception error) when (recorder is not null || ProjectionFailures.Of(error) != FailureKind.Retry)
         {
-            Started(partition); // it is parked or stopped, visibly; nobody has to wait for it
+            Started(partition); // its status shows the failure; nobody has to wait for it
             throw;
         }
     }
 
     public virtual (string Reason, TimeSpan Lasting)? TroubleIn(PartitionId partition) => null;
+
+    public virtual CancellationToken LossIn(PartitionId partition) => CancellationToken.None;
 
     public virtual ValueTask EndAsync(PartitionId partition, Epoch epoch) => ValueTask.CompletedTask;
 
