@@ -116,6 +116,24 @@ public sealed class ResentCommandTests
     });
 
     [Fact]
+    public void Compensation_makes_all_rejections_of_concurrent_commands_final() => ScriptedBook.Run(_script, async book =>
+    {
+        var commands = new CommandAttempts(default, book.Book);
+        var attempt = commands.BeginAttempt();
+        await book.OpenWalletAsync("first", 100);
+        await Task.WhenAll(SendAsync("late"), SendAsync("later"));
+        await SendAsync("first");
+        await book.OpenWalletAsync("late", 100);
+        await book.OpenWalletAsync("later", 100);
+
+        attempt = commands.BeginAttempt();
+        Assert.All(await Task.WhenAll(SendAsync("late"), SendAsync("later")), outcome => Assert.IsType<Outcome.Rejected>(outcome));
+
+        async Task<Outcome> SendAsync(string wallet) =>
+            await commands.SendAsync(attempt, wallet, async id => await book.Book.SendAsync(new Change(wallet, 5), id), default);
+    });
+
+    [Fact]
     public void Next_owner_completes_a_resend_that_was_interrupted() => ScriptedBook.Run(_script, async book =>
     {
         var (former, next) = (new CommandAttempts(default, book.Book), new CommandAttempts(default, book.Book));

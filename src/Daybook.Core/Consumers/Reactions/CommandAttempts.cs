@@ -20,8 +20,8 @@ internal sealed class CommandAttempts(IdempotencyId id, IDaybook book)
     private volatile ImmutableDictionary<string, Step> _steps = ImmutableDictionary<string, Step>.Empty;
     private volatile Attempt? _latest;
 
-    /// <summary>Whether the last command of the latest attempt was rejected as not found, so that the next may resend it.</summary>
-    public bool MayResend => _latest?.JustRejected is not null;
+    /// <summary>Whether the latest attempt has a rejection that is not final, so that the next may resend that command.</summary>
+    public bool MayResend => _latest is { Undecided.IsEmpty: false };
 
     /// <summary>The id of a step's command, counted from 0. Stored books depend on these ids.</summary>
     public static CommandId IdOf(IdempotencyId id, string step, int number) => number == 0
@@ -38,15 +38,18 @@ internal sealed class CommandAttempts(IdempotencyId id, IDaybook book)
     /// <param name="step">The step.</param>
     /// <param name="send">Sends its command with an id.</param>
     /// <param name="cancellationToken">Stops looking for recorded outcomes.</param>
-    /// <exception cref="InDoubtException">The command before it was rejected, but another delivery is resending that one.</exception>
+    /// <exception cref="InDoubtException">A command before it was rejected, but another delivery is resending that one.</exception>
     public async ValueTask<Outcome> SendAsync(
         Attempt attempt, string step, Func<CommandId, ValueTask<Outcome>> send, CancellationToken cancellationToken)
     {
         // A command that follows a rejection may compensate for it, so the rejection must stand.
-        if (attempt.JustRejected is { } earlier && !await TryDecideAsync(earlier, Final, cancellationToken).ConfigureAwait(false))
-            throw new InDoubtException(ErrorCode.NotOwner,
-                $"Command {earlier} was rejected, but another delivery of the event has sent it again. It may have taken effect.");
-        attempt.JustRejected = null;
+        foreach (var earlier in attempt.Undecided)
+        {
+            if (!await TryDecideAsync(earlier, Final, cancellationToken).ConfigureAwait(false))
+                throw new InDoubtException(ErrorCode.NotOwner,
+                    $"Command {earlier} was rejected, but another delivery of the event has sent it again. It may have taken effect.");
+            attempt.Remove(earlier);
+        }
         var known = _steps.GetValueOrDefault(step);
         // The rejection may have come from a behavior. That is not recorded, and leaves the id usable.
         if (known.WasNotFound && IsNotFound(await RecordedAsync(known.Number).ConfigureAwait(false))
@@ -62,7 +65,7 @@ internal sealed class CommandAttempts(IdempotencyId id, IDaybook book)
         if (IsNotFound(outcome))
         {
             Note(known.Number, wasNotFound: true);
-            attempt.JustRejected = IdOf(id, step, known.Number);
+            attempt.Add(IdOf(id, step, known.Number));
         }
         return outcome;
 
@@ -105,8 +108,15 @@ internal sealed class CommandAttempts(IdempotencyId id, IDaybook book)
     /// <summary>One call of the reaction. After its deadline, it may overlap the next.</summary>
     internal sealed class Attempt
     {
-        /// <summary>Its last command, if that was rejected as not found.</summary>
-        public CommandId? JustRejected { get; set; }
+        private ImmutableList<CommandId> _undecided = [];
+
+        /// <summary>The commands that were rejected as not found, and that no other has followed. There are several if they were sent
+        /// concurrently.</summary>
+        public ImmutableList<CommandId> Undecided => Volatile.Read(ref _undecided);
+
+        public void Add(CommandId rejected) => ImmutableInterlocked.Update(ref _undecided, all => all.Add(rejected));
+
+        public void Remove(CommandId final) => ImmutableInterlocked.Update(ref _undecided, all => all.Remove(final));
     }
 
     /// <param name="Number">The number of the step's latest id.</param>
