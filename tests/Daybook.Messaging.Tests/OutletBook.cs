@@ -31,7 +31,7 @@ internal sealed class OutletBook(IBroker broker, Func<ProjectedEvent, Message?>?
 
     /// <summary>Opens the book, closing it first if it is open. The progress of the outlet is lost: it begins with the first
     /// event.</summary>
-    internal async Task OpenAsync()
+    internal async Task OpenAsync(TimeProvider? time = null)
     {
         await DisposeAsync();
         foreach (var key in await _coordinator.ListAsync("reactions"))
@@ -41,7 +41,7 @@ internal sealed class OutletBook(IBroker broker, Func<ProjectedEvent, Message?>?
             .Configure(o => o.Partitions = Partitions)
             .AddEvent<Noted>()
             .AddOutlet(Outlet, broker, select, ReactionStart.Beginning)
-            .OpenAsync();
+            .OpenAsync(time: time);
     }
 
     /// <summary>Appends an event with each of the numbers to the stream of a name, as one record.</summary>

@@ -84,6 +84,25 @@ public abstract class BrokerTests
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task A_publisher_reads_the_end_of_its_log_and_keeps_its_claim()
+    {
+        var book = Guid.NewGuid();
+        await using var claimed = await (await BrokerAsync("end")).ClaimAsync(Outgoing.Producer(book, epoch: 1));
+        var publisher = Assert.IsAssignableFrom<IReadablePublisher>(claimed);
+        Assert.Null(await publisher.ReadLastAsync());
+
+        foreach (var offset in new[] { 1, 3 })
+        {
+            var message = Outgoing.Message(book, epoch: 1, offset);
+            await publisher.PublishAsync([Outgoing.Message(book, epoch: 1, offset - 1), message]);
+            var last = await publisher.ReadLastAsync();
+            Assert.Equal((new JournalOffset(offset), message.Id), (last!.Offset, last.Id));
+        }
+
+        Assert.Equal([0, 1, 2, 3], (await ReadAsync("end", 0)).Select(m => m.Number));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Events_of_a_time_without_broker_arrive_once_it_is_back()
     {
         await using var book = new OutletBook(await BrokerAsync("down"));

@@ -96,6 +96,32 @@ public sealed class NatsTests(SharedNats shared) : BrokerTests, IClassFixture<Sh
             Assert.Contains("'jobs' has 'test_sourced' as a source", error?.Message, StringComparison.Ordinal);
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task An_idle_outlet_publishes_a_lost_tail_again()
+    {
+        await using var connection = new NatsConnection(new NatsOpts { Url = (await shared.StartedAsync()).Url });
+        var (context, time) = (new NatsJSContext(connection), new SkippingTime());
+        await using var book = new OutletBook(await BrokerAsync("idle"));
+        await book.OpenAsync(time);
+        var first = await book.NoteAsync("note/a", 1, 2);
+        await book.PublishedAsync(await book.NoteAsync("note/a", 3));
+
+        // Like a restore from a backup that has only the first message.
+        var kept = (await ReadAsync("idle", first.Partition.Value))[0];
+        var headers = new NatsHeaders();
+        foreach (var (name, value) in kept.Headers.Where(header => !header.Key.StartsWith("Nats-", StringComparison.Ordinal)))
+            headers[name] = value;
+        await context.PurgeStreamAsync("test_idle", new StreamPurgeRequest());
+        (await context.PublishAsync($"test.idle.{first.Partition}", kept.Body, headers: headers)).EnsureSuccess();
+        await Wait.UntilAsync(async () =>
+        {
+            time.Skip(TimeSpan.FromSeconds(30));
+            return (await context.GetStreamAsync("test_idle")).Info.State.Messages >= 3;
+        }, "the outlet published the lost messages");
+
+        await book.ExpectAllOnceAsync(partition => ReadAsync("idle", partition));
+    }
+
     protected override byte[] TooLarge => new byte[2 * 1024 * 1024];
 
     protected override async Task<IBroker> BrokerAsync(string place) =>
