@@ -99,10 +99,12 @@ internal sealed class ProgressBook
     }
 }
 
-/// <summary>Counts the updates of progress, and fails them on request.</summary>
+/// <summary>Counts requests and the updates of progress, and fails those on request.</summary>
 internal sealed class WatchedRecords(ICoordinator inner) : ICoordinator
 {
     public int ProgressUpdates { get; private set; }
+
+    public int Requests { get; private set; }
 
     public bool RejectsProgress { get; set; }
 
@@ -111,22 +113,28 @@ internal sealed class WatchedRecords(ICoordinator inner) : ICoordinator
     {
         if (key == ProgressBook.Key)
             ProgressUpdates += RejectsProgress ? throw new DaybookException(ErrorCode.Unavailable, "No connection.") : 1;
-        return inner.UpdateAsync(key, value, expectedVersion, cancellationToken);
+        return Count().UpdateAsync(key, value, expectedVersion, cancellationToken);
     }
 
     public ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default) =>
-        inner.ReadAsync(key, cancellationToken);
+        Count().ReadAsync(key, cancellationToken);
 
     public ValueTask<CoordinationRecord> CreateAsync(
         string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
-        inner.CreateAsync(key, value, cancellationToken);
+        Count().CreateAsync(key, value, cancellationToken);
 
     public ValueTask DeleteAsync(string key, long expectedVersion, CancellationToken cancellationToken = default) =>
-        inner.DeleteAsync(key, expectedVersion, cancellationToken);
+        Count().DeleteAsync(key, expectedVersion, cancellationToken);
 
     public ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default) =>
-        inner.ListAsync(prefix, cancellationToken);
+        Count().ListAsync(prefix, cancellationToken);
 
     public ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default) =>
-        inner.AcquireAsync(name, cancellationToken);
+        Count().AcquireAsync(name, cancellationToken);
+
+    private ICoordinator Count()
+    {
+        Requests++;
+        return inner;
+    }
 }

@@ -7,6 +7,22 @@ namespace Daybook.Core.Tests.Reactions;
 public sealed class ProgressTests
 {
     [Fact]
+    public void Book_without_reactions_or_timers_makes_no_request_and_stores_no_record_for_them() => ProgressBook.Run(async book =>
+    {
+        await book.OpenAsync(reacts: false);
+        await book.OrderAsync(0);
+        await book.WaitAsync(60);
+        var requests = book.Records.Requests;
+
+        await book.OrderAsync([.. Enumerable.Range(1, 100)]);
+        await book.WaitAsync(600);
+
+        Assert.Equal(requests, book.Records.Requests);
+        Assert.Empty(await book.Records.ListAsync("reactions"));
+        Assert.Empty(await book.Records.ListAsync("dead-letters"));
+    });
+
+    [Fact]
     public void Pending_events_reach_the_next_owner_without_a_sink() => ProgressBook.Run(async book =>
     {
         await book.OpenAsync();
