@@ -40,7 +40,7 @@ public sealed class KazooLockTests(RecipeServer shared)
         var server = await shared.StartedAsync();
         await using var one = new Participant(server, _root);
         var ours = new DistributedLock(one.Leases, Name);
-        await (await ours.AcquireAsync()).DisposeAsync();
+        await KeepLineAsync(one, ours);
         await using var holder = await KazooPeer.StartAsync(server.ConnectString, $"""
             lock = zk.Lock('{one.Leases.LineOf(Name)}', 'kazoo')
             lock.acquire()
@@ -63,11 +63,8 @@ public sealed class KazooLockTests(RecipeServer shared)
         var server = await shared.StartedAsync();
         await using var one = new Participant(server, _root);
         var ours = new DistributedLock(one.Leases, Name);
-        await (await ours.AcquireAsync()).DisposeAsync();
+        await KeepLineAsync(one, ours);
         var client = await one.Sessions.GetAsync();
-        // ZooKeeper deletes an empty line once a minute. Kazoo makes sure of the line only before its first attempt,
-        // so it must never be empty.
-        await client.CreateAsync($"{one.Leases.LineOf(Name)}/kept");
         var kazoo = KazooPeer.RunAsync(server.ConnectString, $"""
             for i in range({Rounds}):
                 with zk.Lock('{one.Leases.LineOf(Name)}', 'kazoo'):
@@ -83,5 +80,12 @@ public sealed class KazooLockTests(RecipeServer shared)
             await client.DeleteAsync($"{_root}/inside");
         }
         Assert.Equal("done", (await kazoo).Trim());
+    }
+
+    /// <summary>ZooKeeper deletes an empty line at any moment, and kazoo creates it only before its first attempt.</summary>
+    private static async Task KeepLineAsync(Participant one, DistributedLock ours)
+    {
+        await using var lease = await ours.AcquireAsync();
+        await (await one.Sessions.GetAsync()).CreateAsync($"{one.Leases.LineOf(Name)}/kept");
     }
 }

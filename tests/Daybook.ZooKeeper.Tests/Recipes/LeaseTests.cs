@@ -95,7 +95,7 @@ public sealed class LeaseTests(RecipeServer shared)
         var first = await one.Leases.AcquireAsync(Name);
         await first.DisposeAsync();
         var client = await one.Sessions.GetAsync();
-        await client.DeleteAsync(one.Leases.LineOf(Name));
+        await Wait.UntilAsync(async () => await client.ExistsAsync(one.Leases.LineOf(Name)) is null, "the server deletes the empty line");
         var second = await one.Leases.AcquireAsync(Name);
         await second.DisposeAsync();
         await using var third = await one.Leases.AcquireAsync(Name, above: new Epoch(1000));
