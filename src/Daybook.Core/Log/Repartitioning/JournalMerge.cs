@@ -109,14 +109,11 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     }
 
     /// <summary>Gives streams whose first events were truncated the versions that they had.</summary>
-    public async ValueTask CompleteAsync(CancellationToken cancellationToken)
-    {
-        foreach (var journal in from)
-        {
-            if (await journal.TruncatedAsync(cancellationToken).ConfigureAwait(false) is { } truncated)
-                _placement.Complete(journal, truncated);
-        }
-    }
+    /// <param name="journal">Their journal.</param>
+    /// <param name="point">A recovery point that shows only records which are placed.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async ValueTask CompleteAsync(SourceJournal journal, RecoveryPoint point, CancellationToken cancellationToken) =>
+        _placement.Complete(journal, await journal.ReadStateAsync(point, cancellationToken).ConfigureAwait(false));
 
     /// <inheritdoc cref="RecordPlacement.End"/>
     public void End()

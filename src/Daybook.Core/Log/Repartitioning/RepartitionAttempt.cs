@@ -72,11 +72,34 @@ internal sealed class RepartitionAttempt(
         await EachAsync(targets, target => target.BeginLedgerAsync(cancellationToken)).ConfigureAwait(false);
         await merge.PlaceKeptAsync(cancellationToken).ConfigureAwait(false);
         await merge.PlaceTimersAsync(cancellationToken).ConfigureAwait(false);
-        await FollowAsync(merge, cancellationToken).ConfigureAwait(false);
-        await merge.CompleteAsync(cancellationToken).ConfigureAwait(false);
+        await FollowAndCompleteAsync(merge, cancellationToken).ConfigureAwait(false);
         await EachAsync(targets, target => target.TakeRecoveryPointAsync(cancellationToken)).ConfigureAwait(false);
         await WriteManifestsAsync(targets, cancellationToken).ConfigureAwait(false);
         await FollowAsync(merge, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Each recovery point is chosen before the records are followed, so that it shows none that the copy lacks. If its owner
+    /// replaces it meanwhile, that is repeated with the next.</summary>
+    private async ValueTask FollowAndCompleteAsync(JournalMerge merge, CancellationToken cancellationToken)
+    {
+        for (var (attempt, left) = (1, _sources.ToList()); left.Count > 0; attempt++)
+        {
+            var points = left.ConvertAll(source => (source, source.PointIfTruncated));
+            await FollowAsync(merge, cancellationToken).ConfigureAwait(false);
+            foreach (var (source, point) in points)
+            {
+                try
+                {
+                    if (point is not null)
+                        await merge.CompleteAsync(source, point, cancellationToken).ConfigureAwait(false);
+                    left.Remove(source);
+                }
+                catch (DaybookException e) when (e.Code == ErrorCode.Truncated && attempt < Rounds)
+                {
+                    await source.RefreshAsync(cancellationToken).ConfigureAwait(false);
+                }
+            }
+        }
     }
 
     private async ValueTask CopyRestAsync(JournalMerge merge, TargetJournal[] targets, CancellationToken cancellationToken)

@@ -32,6 +32,9 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     /// <summary>Whether its first records were deleted.</summary>
     public bool IsTruncated => _reader?.Manifest.Start.Value > 0;
 
+    /// <summary>The newest recovery point that is known, if its first records were deleted.</summary>
+    public RecoveryPoint? PointIfTruncated => IsTruncated ? _reader!.Manifest.RecoveryPoint : null;
+
     /// <summary>Whether an earlier release truncated it, and its timers had not been adopted when the copy began.</summary>
     public bool MayLackTimers => _first is { HasAllTimers: false };
 
@@ -100,14 +103,20 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
             _remembered = first;
     }
 
-    /// <summary>What the newest recovery point shows of a journal whose first records were truncated:
-    /// they are known from nowhere else.</summary>
-    /// <returns>Null for a journal that has them all.</returns>
-    public async ValueTask<PartitionState?> TruncatedAsync(CancellationToken cancellationToken) =>
-        _reader?.Manifest is { Start.Value: > 0, RecoveryPoint: { } point }
-            ? await new RecoveryPointRestore(new PartitionState(1)).ReadAsync(_reader, point.Ledger, cancellationToken)
-                .ConfigureAwait(false)
-            : null;
+    /// <summary>What a recovery point shows. The truncated records are known from nowhere else.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: the owner has replaced it.</exception>
+    public async ValueTask<PartitionState> ReadStateAsync(RecoveryPoint point, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await new RecoveryPointRestore(new PartitionState(1)).ReadAsync(_reader!, point.Ledger, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
+        {
+            throw new DaybookException(ErrorCode.Truncated, $"The recovery point of the journal '{_key}' is gone: {e.Message}", e);
+        }
+    }
 
     /// <summary>Hands over the entries of the <see cref="TimerLedger"/>, with the manifest that names it.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: a later truncation has replaced the ledger.</exception>

@@ -19,7 +19,9 @@ internal sealed class TimerSearch(SourceJournal source, CancellationToken cancel
         if (_categories is not null || !IsNeeded(entry))
             return;
         await source.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        var state = await source.TruncatedAsync(cancellationToken).ConfigureAwait(false);
+        var state = source.PointIfTruncated is { } point
+            ? await source.ReadStateAsync(point, cancellationToken).ConfigureAwait(false)
+            : null;
         _categories = state is null ? [] : [.. state.Streams.All
             .GroupBy(head => head.Name.Split('/')[0], head => (new StreamId(head.Name), head.Version), StringComparer.Ordinal)
             .Select(category => category.ToArray())];
