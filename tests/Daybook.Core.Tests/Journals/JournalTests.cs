@@ -95,6 +95,22 @@ public sealed class JournalTests
         await AppendAsync(rival, rival.RecoveredNext, 1);
     }
 
+    [Fact]
+    public async Task J2_takeover_begins_again_while_the_earlier_owner_changes_the_manifest()
+    {
+        var old = await TakeOverAsync(1);
+        await AppendAsync(old, default, 3);
+        var coordinator = new InterruptedCoordinator(_coordinator)
+        {
+            BeforeUpdate = n => n > 3 ? Task.CompletedTask
+                : old.ChangeCommandsAsync(_ => new CommandIndex(Key: n, default, default, []), default).AsTask(),
+        };
+
+        var journal = await new JournalTakeover(_ledgers, coordinator, s_journal, Scheduler.ThreadPool).RunAsync(new Epoch(5), default);
+
+        Assert.Equal((new JournalOffset(3), 3), (journal.RecoveredNext, journal.Manifest.Commands!.Key));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

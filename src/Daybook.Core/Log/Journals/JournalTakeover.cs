@@ -56,7 +56,7 @@ internal sealed class JournalTakeover(
                 case TakeoverEffect.StepDown down:
                     if (down.Orphan is { } orphan)
                         await ledgers.DeleteAsync(orphan, cancellationToken).ConfigureAwait(false);
-                    if (known is not null)
+                    if (known is not null || await HasSameOwnerAsync(cancellationToken).ConfigureAwait(false))
                     {
                         (known, _writer, machine, effect) = (null, null, new TakeoverMachine(leaseEpoch), TakeoverMachine.Start);
                         break;
@@ -68,6 +68,11 @@ internal sealed class JournalTakeover(
             }
         }
     }
+
+    /// <summary>Whether a write was lost to the earlier owner, which changes the manifest until it is fenced.</summary>
+    private async ValueTask<bool> HasSameOwnerAsync(CancellationToken cancellationToken) =>
+        _found is not null && await coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false) is { } now
+        && JournalManifest.Parse(_key, now.Value.Span).Epoch == _found.Epoch;
 
     private async ValueTask<TakeoverEffect> StepAsync(TakeoverMachine machine, TakeoverEffect effect, CancellationToken cancellationToken)
     {
