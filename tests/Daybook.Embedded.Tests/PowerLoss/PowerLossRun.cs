@@ -110,7 +110,8 @@ internal sealed class PowerLossRun
     /// <summary>The loss itself is an inner exception somewhere, or the store and the partitions report that they have stopped for
     /// it.</summary>
     private static bool IsLossOfPower(DaybookException error) =>
-        error is InDoubtException || error.Code is ErrorCode.StoreFailed or ErrorCode.NotOwner || error.InnerException is IOException;
+        error is InDoubtException || error.Code is ErrorCode.StoreFailed or ErrorCode.NotOwner || error.InnerException is IOException
+        || error.GetBaseException() is SimulatedCrashException;
 
     private async Task<Book> OpenAsync()
     {
