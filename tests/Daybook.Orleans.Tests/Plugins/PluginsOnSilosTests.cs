@@ -18,8 +18,8 @@ public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(
         using var empty = new PluginFolder();
         folder.Write("stock", "1.0", Stock.First);
         await using var cluster = new MemoryCluster();
-        var first = await cluster.AddAsync(book => book.AddPlugins(folder.Root));
-        var second = await cluster.AddAsync(book => book.AddPlugins(empty.Root));
+        var first = await JoinAsync(cluster, folder);
+        var second = await JoinAsync(cluster, empty);
         Assert.Equal("1.0", Assert.Single(PluginsOf(second).List).Version);
         await Wait.UntilAsync(() => cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) == 4), "each silo has its share");
         using var enough = new CancellationTokenSource();
@@ -59,14 +59,14 @@ public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(
         var cluster = new MemoryCluster();
         await using (cluster)
         {
-            await cluster.AddAsync(book => book.AddPlugins(folder.Root));
-            var joined = await cluster.AddAsync(book => book.AddPlugins(newer.Root));
+            await JoinAsync(cluster, folder);
+            var joined = await JoinAsync(cluster, newer);
             Assert.Equal("1.0", Assert.Single(PluginsOf(joined).List).Version);
             Assert.Equal("2.0", (await PluginsOf(joined).LoadAsync("stock")).Version);
         }
 
         await using var again = new MemoryCluster { Ledgers = cluster.Ledgers, Coordinator = cluster.Coordinator };
-        var restarted = await again.AddAsync(book => book.AddPlugins(folder.Root));
+        var restarted = await JoinAsync(again, folder);
         Assert.Equal("2.0", Assert.Single(PluginsOf(restarted).List).Version);
         Assert.IsType<Outcome.Accepted>(await BookOf(restarted).AddAsync("nail", 2));
     }
@@ -76,7 +76,7 @@ public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(
     {
         using var folder = new PluginFolder();
         await using var cluster = new MemoryCluster();
-        var first = await cluster.AddAsync(book => book.AddPlugins(folder.Root));
+        var first = await JoinAsync(cluster, folder);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var strict = await cluster.AddAsync(
             book => book.AddPlugins(folder.Root, o => o.RequireSignature(key.ExportSubjectPublicKeyInfoPem())));
@@ -98,7 +98,7 @@ public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(
     {
         using var folder = new PluginFolder();
         await using var cluster = new MemoryCluster();
-        var silo = await cluster.AddAsync(book => book.AddPlugins(folder.Root));
+        var silo = await JoinAsync(cluster, folder);
         var record = await cluster.Coordinator.ReadAsync("plugins");
         await cluster.Coordinator.UpdateAsync(
             "plugins", """{"Serving":[],"Proposed":{"Name":"lost","Version":"1","Ledger":123456}}"""u8.ToArray(), record!.Version);
@@ -116,7 +116,7 @@ public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(
         using var folder = new PluginFolder();
         folder.Write("stock", "1.0", Stock.First);
         await using var cluster = new MemoryCluster();
-        var silo = await cluster.AddAsync(book => book.AddPlugins(folder.Root));
+        var silo = await JoinAsync(cluster, folder);
         var tried = Path.Combine(folder.Root, "tried");
         folder.Write("stock", "2.0", Stock.Second.Replace("=> book.AddHandlersFrom<Entry>();", $$"""
             {
@@ -143,4 +143,12 @@ public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(
     private static IPlugins PluginsOf(IHost silo) => silo.Services.GetRequiredService<IPlugins>();
 
     private static IDaybook BookOf(IHost silo) => silo.Services.GetRequiredService<IDaybook>();
+
+    /// <summary>The start of a host waits only briefly for its book.</summary>
+    private static async Task<IHost> JoinAsync(MemoryCluster cluster, PluginFolder folder)
+    {
+        var silo = await cluster.AddAsync(book => book.AddPlugins(folder.Root));
+        await silo.Services.GetRequiredService<IBookStatus>().ReadyAsync();
+        return silo;
+    }
 }
