@@ -35,15 +35,17 @@ internal sealed class CommandIdsScenario : IScenario
         }
     }
 
-    /// <summary>The memory is that of the whole book: its windows, and the store's own index of entries.</summary>
+    /// <summary>The memory is the whole managed heap. A difference would be too small, because the book before may still be reachable
+    /// when the next is opened.</summary>
     private static async Task<(double Seconds, long Bytes)> TakeOverAsync(string data, BenchmarkArguments arguments)
     {
-        var (before, clock) = (GC.GetTotalMemory(forceFullCollection: true), Stopwatch.StartNew());
+        GC.Collect();
+        var clock = Stopwatch.StartNew();
         await using var book = await BenchmarkBook.OpenAsync(data, arguments);
         await Filling.RunAsync(book, events: 1, Streams);
         var seconds = clock.Elapsed.TotalSeconds;
         await SettleAsync(book);
-        return (seconds, GC.GetTotalMemory(forceFullCollection: true) - before);
+        return (seconds, GC.GetTotalMemory(forceFullCollection: true));
     }
 
     private static Task SettleAsync(Book book) =>
