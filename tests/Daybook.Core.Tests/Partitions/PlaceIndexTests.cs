@@ -105,6 +105,35 @@ public class PlaceIndexTests
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8 * Commands); // an id alone has 16 bytes
     }
 
+    [Fact]
+    public void J5_window_keeps_locations_that_are_far_apart()
+    {
+        long[] ledgers = [1, 1, 1, long.MaxValue];
+        uint[] entries = [0, 1, 1022, 1023, 1024, uint.MaxValue];
+        int[] bytes = [24, (1 << 22) - 1, 1 << 22, int.MaxValue];
+        var (window, random, added) = (new CommandWindow(300), new Random(7), new List<Location>());
+        for (var i = 0; i < 5000; i++)
+        {
+            added.Add(new Location(new LedgerId(ledgers[random.Next(4)]), entries[random.Next(6)], bytes[random.Next(4)]));
+            window.Add(new CommandId(new Guid(i + 1, 0, 0, new byte[8])), added[i]);
+            Assert.Equal(added[i], window.Find(new CommandId(new Guid(i + 1, 0, 0, new byte[8]))));
+            Assert.Equal(added[(int)window.Oldest], window.LocationOf(window.Oldest));
+        }
+    }
+
+    [Fact]
+    public void Replayed_window_takes_less_than_forty_bytes_for_a_command()
+    {
+        const int Commands = 250_000 / 8; // fills its table as much as the default does
+        var window = new CommandWindow(Commands);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        window.BeginFilling();
+        for (var i = 0; i < Commands; i++)
+            window.Add(new CommandId(new Guid(i + 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0)), At(i));
+        window.EndFilling();
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 40 * Commands);
+    }
+
     private static Location At(int i) => new(new LedgerId(1), (uint)i, 24);
 
     private static IEnumerable<int> Places(PlaceIndex index, uint hash)

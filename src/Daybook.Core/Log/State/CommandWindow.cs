@@ -10,13 +10,13 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal sealed class CommandWindow(int capacity)
 {
-    private const int ChunkPlaces = 128;
+    private const int ChunkPlaces = CommandChunk.Places;
 
     /// <summary>A command that has left stays in the table until a sweep comes by. Such commands fill a sixteenth of it.</summary>
     private const int SweptPerCommand = 8;
 
-    private KeyValuePair<Guid, Location>[]?[] _ring = new KeyValuePair<Guid, Location>[]?[1];
-    private KeyValuePair<Guid, Location>[]? _spare;
+    private CommandChunk?[] _ring = new CommandChunk?[1];
+    private CommandChunk? _spare;
     private PlaceIndex _index = new(16);
     private int _stale;
     private long _released = long.MaxValue;
@@ -43,14 +43,14 @@ internal sealed class CommandWindow(int capacity)
         var hash = PlaceIndex.Hash(id.Value);
         for (var probe = _index.First(hash); probe.Place >= 0; probe = _index.Next(probe))
         {
-            if (Places.Contains(probe.Place) && At(probe.Place) is var found && found.Key == id.Value)
-                return found.Value;
+            if (Places.Contains(probe.Place) && IdOf(probe.Place) == id.Value)
+                return LocationOf(probe.Place);
         }
         return null;
     }
 
     /// <summary>The record of the command with a number, which must still be here.</summary>
-    public Location LocationOf(long number) => At(number).Value;
+    public Location LocationOf(long number) => ChunkAt(number).LocationAt(WithinChunk(number));
 
     /// <summary>A command will be looked up soon (<see cref="PlaceIndex.Prefetch"/>).</summary>
     public void Prefetch(CommandId id) => _index.Prefetch(PlaceIndex.Hash(id.Value));
@@ -62,9 +62,9 @@ internal sealed class CommandWindow(int capacity)
             DropOldest();
         if (Added % ChunkPlaces == 0)
             AddChunk();
-        At(Added) = new(id.Value, location);
+        ChunkAt(Added).Set(WithinChunk(Added), id.Value, location);
         if (!_isFilling)
-            Index(Added);
+            Index(id.Value);
         Added++;
     }
 
@@ -89,7 +89,7 @@ internal sealed class CommandWindow(int capacity)
     {
         (_isFilling, _stale, _index) = (false, 0, new PlaceIndex(Math.Max(16, Count)));
         for (var number = Oldest; number < Added; number++)
-            _index.Add(PlaceIndex.Hash(At(number).Key), PlaceOf(number));
+            _index.Add(PlaceIndex.Hash(IdOf(number)), PlaceOf(number));
     }
 
     /// <summary>Oldest first.</summary>
@@ -99,34 +99,38 @@ internal sealed class CommandWindow(int capacity)
     public IEnumerable<KeyValuePair<Guid, Location>> InOrder(long from, long before)
     {
         for (var number = Math.Max(from, Oldest); number < before; number++)
-            yield return At(number);
+            yield return new(IdOf(number), LocationOf(number));
     }
 
     private static int PlaceOf(long number) => (int)(number & PlaceRange.Mask);
 
     private static int ChunkOf(long number, int chunks) => (int)((ulong)number / ChunkPlaces) & (chunks - 1);
 
-    private ref KeyValuePair<Guid, Location> At(long number) => ref _ring[ChunkOf(number, _ring.Length)]![(ulong)number % ChunkPlaces];
+    private static int WithinChunk(long number) => (int)((ulong)number % ChunkPlaces);
+
+    private CommandChunk ChunkAt(long number) => _ring[ChunkOf(number, _ring.Length)]!;
+
+    private Guid IdOf(long number) => ChunkAt(number).IdAt(WithinChunk(number));
 
     private void AddChunk()
     {
         if (_ring[ChunkOf(Added, _ring.Length)] is not null)
         {
-            var larger = new KeyValuePair<Guid, Location>[]?[_ring.Length * 2];
+            var larger = new CommandChunk?[_ring.Length * 2];
             for (var number = Oldest - Oldest % ChunkPlaces; number < Added; number += ChunkPlaces)
                 larger[ChunkOf(number, larger.Length)] = _ring[ChunkOf(number, _ring.Length)];
             _ring = larger;
         }
-        (_ring[ChunkOf(Added, _ring.Length)], _spare) = (_spare ?? new KeyValuePair<Guid, Location>[ChunkPlaces], null);
+        (_ring[ChunkOf(Added, _ring.Length)], _spare) = (_spare ?? new CommandChunk(), null);
     }
 
-    private void Index(long number)
+    private void Index(Guid added)
     {
         if (_stale > 0)
             _stale -= _index.Sweep(SweptPerCommand, Places);
         if (Count + _stale >= _index.Capacity)
             _index = _index.Doubled();
-        _index.Add(PlaceIndex.Hash(At(number).Key), PlaceOf(number));
+        _index.Add(PlaceIndex.Hash(added), PlaceOf(Added));
     }
 
     private void DropOldest()
