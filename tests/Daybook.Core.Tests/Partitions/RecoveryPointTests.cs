@@ -101,6 +101,26 @@ public sealed class RecoveryPointTests
         Assert.Equal(550, await book.AmountOf("a"));
     }
 
+    [Theory]
+    [InlineData(400, 100, false)]
+    [InlineData(600, 100, true)]
+    [InlineData(600, 700, false)]
+    public async Task J6_book_that_is_closed_writes_a_recovery_point_that_is_half_due(int commands, int least, bool isWritten)
+    {
+        var builder = Books.Builder(_ledgers, _records, o => (o.Partitions, o.RecoveryPointEvery, o.SnapshotEvery) = (1, 1000, 0));
+        builder.Setup.UseSeams(_ => new() { Limits = limits => limits with { LeastRecordsForClosingPoint = least } });
+        JournalOffset? head;
+        await using (var book = await builder.OpenAsync())
+        {
+            await book.Insist(new Open("a", int.MaxValue));
+            await FillAsync(book, commands);
+            head = book.Partitions[0].Head;
+        }
+        Assert.Equal(isWritten, (await RecoveryPointAsync())?.Offset >= head);
+        await using var again = await OpenAsync(_records);
+        Assert.Equal(commands, await again.AmountOf("a"));
+    }
+
     private async Task<Book> OpenAsync(ICoordinator coordinator, ILedgerStore? ledgers = null)
     {
         var book = await Books.OpenAsync(ledgers ?? _ledgers, coordinator,

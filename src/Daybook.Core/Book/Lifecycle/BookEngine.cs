@@ -93,6 +93,7 @@ internal sealed class BookEngine
         Limits = Plan.Limits,
         CommandWindow = Plan.Options.CommandWindow,
         Filters = new FilterBudget(Plan.Options.CommandFilterBytes),
+        FilterLoader = new FilterLoader(Plan.Scheduler, Plan.Time),
         Time = Plan.Time,
         Scheduler = Plan.Scheduler,
         Transport = Plan.Seams.Transport(new NetworkTransport(_codec, Send, Plan.Seams.Carry)),

@@ -21,6 +21,9 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeP
     /// <summary>The runs that the manifest names at this moment.</summary>
     public CommandRuns Current => _current is var runs && ReferenceEquals(runs.Index, journal.Manifest.Commands) ? runs : Refresh();
 
+    /// <summary>The size of the filter that is loaded next, as of the last <see cref="Refresh"/>; 0 if none is missing.</summary>
+    public int NextFilterBytes => _unloaded?.Run.Layout.Filter ?? 0;
+
     /// <summary>Follows the manifest, and drops the filters that no longer fit.</summary>
     /// <param name="offered">A filter to keep if it fits.</param>
     public CommandRuns Refresh(WrittenRun? offered = null)

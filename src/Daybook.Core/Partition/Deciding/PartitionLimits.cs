@@ -29,6 +29,9 @@ internal sealed record PartitionLimits
     /// <summary>The number of records after which a recovery point is taken.</summary>
     public int RecoveryPointEvery { get; init; } = 500_000;
 
+    /// <summary>A book that is closed leaves fewer records than this to the next replay, which takes only milliseconds.</summary>
+    public int LeastRecordsForClosingPoint { get; init; } = 100_000;
+
     /// <summary>For how long command ids are remembered.</summary>
     public TimeSpan CommandRetention { get; init; } = TimeSpan.FromHours(24);
 

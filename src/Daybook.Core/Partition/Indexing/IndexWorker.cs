@@ -141,7 +141,8 @@ internal sealed partial class IndexWorker : IDisposable
 
     private async ValueTask<bool> CompactAsync()
     {
-        var hasWorked = await Runs.LoadFilterAsync(_ended.Token).ConfigureAwait(false)
+        var loader = _services.FilterLoader;
+        var hasWorked = await loader.LoadAsync(Runs.NextFilterBytes, Runs.LoadFilterAsync, _ended.Token).ConfigureAwait(false)
             || await _indexer.CompactAsync(_ended.Token).ConfigureAwait(false);
         Publish();
         return hasWorked;

@@ -191,7 +191,7 @@ internal sealed partial class PartitionHost(
         await journal.CollectAsync(book.Storage.Unnamed, stopping).ConfigureAwait(false);
         if (services.Arriving is { } arriving)
             await arriving(id, journal.Epoch, journal.RecoveredNext, stopping).ConfigureAwait(false);
-        var state = await standby.CompleteAsync(journal, stopping).ConfigureAwait(false);
+        var state = await services.FilterLoader.ReplayAsync(() => standby.CompleteAsync(journal, stopping)).ConfigureAwait(false);
         using var index = new IndexWorker(id, journal, services);
         await index.PrepareAsync(state, stopping).ConfigureAwait(false);
         taking?.Stop(); // here, since the owner's work is no part of it

@@ -114,6 +114,16 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         await Task.WhenAny(taken, _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token)).ConfigureAwait(false);
     }
 
+    /// <summary>Takes the next recovery point early if it is at least half due, so that the next opening replays less.</summary>
+    public Task PrepareToCloseAsync()
+    {
+        var (manifest, limits) = (Journal.Manifest, _services.Limits);
+        var records = Feed.Head.Value - (manifest.RecoveryPoint?.Offset ?? manifest.Start).Value;
+        return records < Math.Max(limits.RecoveryPointEvery / 2, limits.LeastRecordsForClosingPoint)
+            ? Task.CompletedTask
+            : PrepareToLeaveAsync().AsTask();
+    }
+
     /// <summary>Stops: everything pending is answered with <paramref name="why"/> or as in doubt.</summary>
     public void Stop(DaybookException why) => Post(new OwnershipEnding(why));
 

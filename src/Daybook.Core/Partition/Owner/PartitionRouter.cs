@@ -122,6 +122,7 @@ internal sealed class PartitionRouter : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Closing.Begin();
+        await Task.WhenAll(Owners.Select(owner => owner.PrepareToCloseAsync())).ConfigureAwait(false);
         await Task.WhenAll(_hosts.Select(host => host.DisposeAsync().AsTask())).ConfigureAwait(false);
     }
 

@@ -24,6 +24,8 @@ internal sealed record PartitionServices
 
     public required FilterBudget Filters { get; init; }
 
+    public required FilterLoader FilterLoader { get; init; }
+
     public required TimeProvider Time { get; init; }
 
     public required Scheduler Scheduler { get; init; }
