@@ -41,11 +41,11 @@ internal sealed class BrokerOutlet(
         var watch = publisher is IReadablePublisher readable ? new TailWatch(readable, scheduler, time) : null;
         var claim = new Claim(producer, publisher, feed, watch)
         {
-            Last = publisher.Last, End = publisher.Last is { } last ? (last.Offset, last.Id) : null,
+            Last = publisher.Last, End = publisher.Last is { } last ? new LogEnd(last.Offset, last.Id) : null,
         };
         _claims[partition] = claim;
-        watch?.Start(() => claim.Published);
-        return claim.End;
+        watch?.Start(() => claim.End);
+        return claim.End?.Pair;
     }
 
     protected override async ValueTask<(JournalOffset Offset, Guid Id)?> PublishAsync(
@@ -57,7 +57,7 @@ internal sealed class BrokerOutlet(
         var claim = _claims[batch.Partition];
         var messages = Messages(claim, batch);
         if (messages.Count == 0)
-            return claim.End;
+            return claim.End?.Pair;
         claim.IsSpent = true;
         try
         {
@@ -68,7 +68,8 @@ internal sealed class BrokerOutlet(
             throw new PoisonEventException(outlet.Name, refused.Refused.Recorded, refused);
         }
         claim.IsSpent = false;
-        return claim.End = (messages[^1].Recorded.Position.Offset, messages[^1].Id);
+        claim.End = new LogEnd(messages[^1].Recorded.Position.Offset, messages[^1].Id);
+        return claim.End.Pair;
     }
 
     /// <summary>What is to be published of a batch, without what is in the log of the broker already.</summary>
@@ -127,14 +128,7 @@ internal sealed class BrokerOutlet(
         public LastMessage? Last { get; set; }
 
         /// <summary>The last message in the log, as far as this claim knows.</summary>
-        public LogEnd? Published { get; private set; }
-
-        /// <inheritdoc cref="Published"/>
-        public (JournalOffset Offset, Guid Id)? End
-        {
-            get => Published is { } end ? (end.Offset, end.Id) : null;
-            set => Published = value is var (offset, id) ? new LogEnd(offset, id) : null;
-        }
+        public LogEnd? End { get; set; }
 
         /// <summary>Whether an error has ended the publisher.</summary>
         public bool IsSpent { get; set; }

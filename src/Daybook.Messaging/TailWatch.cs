@@ -49,4 +49,8 @@ internal sealed class TailWatch(IReadablePublisher publisher, Scheduler schedule
 /// <summary>The last message of a log. A class, so that other threads read it whole.</summary>
 /// <param name="Offset">The journal record of its event.</param>
 /// <param name="Id">Its id.</param>
-internal sealed record LogEnd(JournalOffset Offset, Guid Id);
+internal sealed record LogEnd(JournalOffset Offset, Guid Id)
+{
+    /// <summary>As an <see cref="Outlet"/> returns it.</summary>
+    public (JournalOffset Offset, Guid Id) Pair => (Offset, Id);
+}
