@@ -1,5 +1,5 @@
 using Daybook.Core.Log;
-using Daybook.Ledgers;
+using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Scheduling;
 
@@ -8,7 +8,7 @@ namespace Daybook.Core.Tests.CommandIds;
 /// <summary>On a cluster, whose ledgers are not listed when a book opens, a crash leaves no run behind.</summary>
 public sealed class LooseRunTests : IAsyncLifetime
 {
-    private readonly BusyBook _busy = new() { Ledgers = new(new ClusterLedgers(new MemoryLedgerStore())) };
+    private readonly BusyBook _busy = new() { Ledgers = new(new ForwardingLedgers(new MemoryLedgerStore())) };
 
     private Journal Journal => _busy.Owner.Journal;
 
@@ -47,25 +47,5 @@ public sealed class LooseRunTests : IAsyncLifetime
         await _busy.PushOutAsync();
         Assert.DoesNotContain(orphan, Journal.Manifest.Loose ?? []);
         await _busy.ExpectRetriesAsync();
-    }
-
-    private sealed class ClusterLedgers(ILedgerStore inner) : ILedgerStore
-    {
-        public int MaxEntryBytes => inner.MaxEntryBytes;
-
-        public bool OrdersAcrossLedgers => inner.OrdersAcrossLedgers;
-
-        public ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
-            inner.CreateAsync(metadata, cancellationToken);
-
-        public ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken) =>
-            inner.OpenAsync(ledger, cancellationToken);
-
-        public ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken) =>
-            inner.RecoverAsync(ledger, cancellationToken);
-
-        public ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken) => inner.DeleteAsync(ledger, cancellationToken);
-
-        public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken) => inner.ListAsync(cancellationToken);
     }
 }

@@ -46,23 +46,9 @@ internal sealed class ReleasedBook(Func<DaybookBuilder, DaybookBuilder> model)
         await Records.DeleteAsync(BookKeys.Naming, record.Version);
     }
 
-    private sealed class WithoutMetadata(ILedgerStore inner) : ILedgerStore
+    private sealed class WithoutMetadata(ILedgerStore inner) : ForwardingLedgers(inner)
     {
-        public int MaxEntryBytes => inner.MaxEntryBytes;
-
-        public bool OrdersAcrossLedgers => inner.OrdersAcrossLedgers;
-
-        public ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
-            inner.CreateAsync(default(ReadOnlyMemory<byte>), cancellationToken);
-
-        public ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken) =>
-            inner.OpenAsync(ledger, cancellationToken);
-
-        public ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken) =>
-            inner.RecoverAsync(ledger, cancellationToken);
-
-        public ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken) => inner.DeleteAsync(ledger, cancellationToken);
-
-        public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken) => inner.ListAsync(cancellationToken);
+        public override ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+            base.CreateAsync(default, cancellationToken);
     }
 }
