@@ -19,18 +19,6 @@ public sealed class LifeTests(ITestOutputHelper output)
     [Fact]
     public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(10, soak: 2_000), Step.OfShortLife);
 
-    [Fact]
-    public void Repartitioning_outlasts_the_replacement_of_a_recovery_point()
-    {
-        Step[] steps =
-        [
-            new(Operation.Repartition, 220), new(Operation.Takeover, 6670), new(Operation.ReplayDeadLetters, 5300),
-            new(Operation.Restart, 2614), new(Operation.Work, 6332), new(Operation.Truncate, 4872), new(Operation.Repartition, 5389),
-        ];
-
-        Assert.Null(new Campaign().Run(seed: 364, steps));
-    }
-
     [Fact, Soak]
     public void Life_of_ten_years_matches_the_model() => Explore(seeds: 1, Step.OfTenYears);
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Core.Log;
 using Daybook.Embedded;
 using Daybook.Reactions;
 using Daybook.Tiering.Tests.Books;
@@ -44,6 +45,33 @@ public sealed class ShrinkingBookTests : IDisposable
             await RepartitionAsync(book, _books.Forgetful("new"), 3, look, () => new(JarBooks.TruncateAsync(book)));
         }
         Assert.Equal(JarBooks.Jars * 500, await JarBooks.SumAsync(_books.Forgetful("new").Configure(o => o.Partitions = 3)));
+    }
+
+    [Fact, Soak]
+    public async Task Truncated_book_whose_recovery_point_is_replaced_before_it_is_read_has_all_states()
+    {
+        var (fills, isReplaced) = (0, false);
+        await using (var book = await _books.Forgetful().OpenAsync())
+        {
+            for (; fills < 500; fills++)
+                await JarBooks.FillAsync(book, 1);
+            await JarBooks.TruncateAsync(book);
+            var storage = book.Storage.Value!;
+            await RepartitionExtensions.RepartitionAsync(new CountedLedgers(storage.Ledgers) { Opening = ReplaceAsync },
+                storage.Coordinator, _books.Forgetful("new"), 3, () => Task.FromResult<IReadOnlyList<ReactionProgress>>([]), null, default);
+
+            async Task ReplaceAsync(LedgerId ledger)
+            {
+                var origin = LedgerOrigin.TryRead((await storage.Ledgers.OpenAsync(ledger)).Metadata.Span);
+                if (isReplaced || origin?.Purpose != LedgerPurpose.RecoveryPoint)
+                    return;
+                for (; await storage.Ledgers.ListAsync().ContainsAsync(ledger); fills++)
+                    await JarBooks.FillAsync(book, 1);
+                isReplaced = true;
+            }
+        }
+        Assert.True(isReplaced);
+        Assert.Equal(JarBooks.Jars * fills, await JarBooks.SumAsync(_books.Forgetful("new").Configure(o => o.Partitions = 3)));
     }
 
     public void Dispose() => _books.Dispose();

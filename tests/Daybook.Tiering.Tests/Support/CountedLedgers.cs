@@ -15,13 +15,17 @@ internal sealed class CountedLedgers(ILedgerStore inner) : ILedgerStore
 
     public int Opened => _opened;
 
+    /// <summary>Runs before a ledger is opened.</summary>
+    public Func<LedgerId, Task>? Opening { get; init; }
+
     public ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
         inner.CreateAsync(metadata, cancellationToken);
 
-    public ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default)
+    public async ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default)
     {
         Interlocked.Increment(ref _opened);
-        return inner.OpenAsync(ledger, cancellationToken);
+        await (Opening?.Invoke(ledger) ?? Task.CompletedTask);
+        return await inner.OpenAsync(ledger, cancellationToken);
     }
 
     public ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
