@@ -49,9 +49,8 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
 
     /// <summary>The <see cref="KeptOutcome"/> of each remembered command that was truncated. Call it before the first entry.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: a run was replaced meanwhile.</exception>
-    public async ValueTask ReadKeptAsync(Func<ReadOnlyMemory<byte>, ValueTask> place, CancellationToken cancellationToken)
-    {
-        try
+    public ValueTask ReadKeptAsync(Func<ReadOnlyMemory<byte>, ValueTask> place, CancellationToken cancellationToken) =>
+        ReadReplaceableAsync("A run of the command index", async () =>
         {
             foreach (var run in _reader?.Manifest.Commands?.Before(Next).Runs.Where(run => run.HasOutcomes) ?? [])
             {
@@ -64,12 +63,7 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
                     }
                 }
             }
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
-        {
-            throw new DaybookException(ErrorCode.Truncated, $"A run of the command index of '{_key}' is gone: {e.Message}", e);
-        }
-    }
+        });
 
     /// <summary>Reads the manifest again, since the chain may have grown.</summary>
     public async ValueTask RefreshAsync(CancellationToken cancellationToken)
@@ -107,33 +101,23 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: the owner has replaced it.</exception>
     public async ValueTask<PartitionState> ReadStateAsync(RecoveryPoint point, CancellationToken cancellationToken)
     {
-        try
-        {
-            return await new RecoveryPointRestore(new PartitionState(1)).ReadAsync(_reader!, point.Ledger, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
-        {
-            throw new DaybookException(ErrorCode.Truncated, $"The recovery point of the journal '{_key}' is gone: {e.Message}", e);
-        }
+        var state = new PartitionState(1);
+        await ReadReplaceableAsync("The recovery point", async () =>
+            await new RecoveryPointRestore(state).ReadAsync(_reader!, point.Ledger, cancellationToken).ConfigureAwait(false))
+            .ConfigureAwait(false);
+        return state;
     }
 
     /// <summary>Hands over the entries of the <see cref="TimerLedger"/>, with the manifest that names it.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: a later truncation has replaced the ledger.</exception>
-    public async ValueTask ReadTimersAsync(Func<JournalEntry, JournalManifest, ValueTask> place, CancellationToken cancellationToken)
-    {
-        if (_reader is null || _first is null)
-            return;
-        try
+    public ValueTask ReadTimersAsync(Func<JournalEntry, JournalManifest, ValueTask> place, CancellationToken cancellationToken) =>
+        ReadReplaceableAsync("The ledger of pending timers", async () =>
         {
+            if (_reader is null || _first is null)
+                return;
             await foreach (var entry in TimerLedger.ReadAsync(_reader, _first, cancellationToken).ConfigureAwait(false))
                 await place(entry, _first).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
-        {
-            throw new DaybookException(ErrorCode.Truncated, $"The pending timers of the journal '{_key}' cannot be read: {e.Message}", e);
-        }
-    }
+        });
 
     /// <summary>Goes to the next entry, if there is one before an offset.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: it was deleted before.</exception>
@@ -203,6 +187,19 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
             }
         }
         return null;
+    }
+
+    /// <summary>Reads a ledger beside the chain, which the owner may replace and delete at any time.</summary>
+    private async ValueTask ReadReplaceableAsync(string what, Func<ValueTask> read)
+    {
+        try
+        {
+            await read().ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
+        {
+            throw new DaybookException(ErrorCode.Truncated, $"{what} of the journal '{_key}' is gone: {e.Message}", e);
+        }
     }
 
     private static int CommandsIn(JournalEntry entry)
