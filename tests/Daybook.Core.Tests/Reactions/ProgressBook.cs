@@ -31,6 +31,9 @@ internal sealed class ProgressBook
     /// <summary>The sink of the next opening; null for one that cannot be opened.</summary>
     public MemoryProjections? Sink { get; set; } = new();
 
+    /// <summary>Registers more for the next opening.</summary>
+    public Action<DaybookBuilder>? Adding { get; set; }
+
     public bool IsServiceDown { get; set; }
 
     public List<int> Charged { get; } = [];
@@ -54,6 +57,7 @@ internal sealed class ProgressBook
         var builder = new DaybookBuilder().UseScheduler(_scheduler).UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(Records))
             .UseProjectionSink(_ => new(Sink ?? throw new DaybookException(ErrorCode.Unavailable, "The database is down.")))
             .AddHandlers(typeof(WalletHandlers)).Configure(o => o.Partitions = 1);
+        Adding?.Invoke(builder);
         Book = (reacts ? builder.AddReaction<Charge>() : builder)
             .Start(new ServiceCollection().AddSingleton(this).BuildServiceProvider(), _scheduler.Time, Log);
         await WaitAsync(0.5);

@@ -77,7 +77,7 @@ internal abstract partial class Outlet(MethodInfo selector)
             IEventFeed feed, Progress progress, CancellationToken cancellationToken)
         {
             var found = await outlet.ClaimAsync(feed, cancellationToken).ConfigureAwait(false);
-            if (progress.Recorder?.Current is not var (from, published) || progress.Next > feed.Head)
+            if (progress.Recorder?.Current is not var (from, published) || progress.Next > BoundOn(feed))
                 return progress.Next;
             if (found is not { } last)
             {

@@ -16,6 +16,8 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     /// <summary>Where the book notes read models that lack events; null outside a book.</summary>
     internal IncompleteRecord? Incomplete { get; init; }
 
+    private CheckpointBounds? Bounds => (feed as PartitionFeed)?.Bounds;
+
     /// <summary>Starts a runner for each build that has none, and ends those of builds that are not named.</summary>
     internal async ValueTask RunAsync(IReadOnlyCollection<ProjectionBuild> wanted, Func<Random> random)
     {
@@ -36,8 +38,8 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     }
 
     private ProjectionRunner RunnerOf(ProjectionBuild build, Random random) => build.Feed is { } other
-        ? new ProjectionRunner(build, other(feed), null, context, random)
-        : new ProjectionRunner(build, feed, _tail.Join(), context, random, GuardOf(build.Writer), CompletenessOf(build.Writer));
+        ? new(build, other(feed), null, context, random) { Bounds = Bounds }
+        : new(build, feed, _tail.Join(), context, random, GuardOf(build.Writer), CompletenessOf(build.Writer)) { Bounds = Bounds };
 
     private CheckpointGuard? GuardOf(IProjectionWriter writer) => context.Watch is { } watch && writer is not ISideEffectWriter
         ? new(watch.Sink, writer, feed, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to))

@@ -48,6 +48,9 @@ internal sealed class ProjectionRunner
     /// <summary>Null for anything but a read model of the application in a book.</summary>
     internal Completeness? Completeness { get; }
 
+    /// <summary>Null if the feed does not come from the owner of a partition.</summary>
+    internal CheckpointBounds? Bounds { get; init; }
+
     private ProjectionPace? PaceNow => _caughtUp ? null : _pace;
 
     internal ProjectionStatus Status => _status.Current;
@@ -109,9 +112,10 @@ internal sealed class ProjectionRunner
             case RunnerAct.Start:
                 _reader.Reset();
                 _applied = await StartAsync(stop).ConfigureAwait(false);
-                if (_feed is PartitionFeed { Recover: { } recover })
+                var lostFrom = Bounds?.Check(_writer, _applied);
+                if (lostFrom is null && _feed is PartitionFeed { Recover: { } recover })
                     _applied = await recover(_writer, _applied, stop).ConfigureAwait(false);
-                var head = _feed.Head;
+                var head = lostFrom ?? _feed.Head;
                 if (_applied > head)
                     await _writer.DisownAsync(_feed.Partition, _feed.Epoch, head, stop).ConfigureAwait(false);
                 if (Completeness is not null)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Core.Partition;
 using Daybook.Projections;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -65,12 +66,12 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
         {
             var checkpoint = recorder is null
                 ? await checkpoints.StartAsync(partition, epoch, first, cancellationToken).ConfigureAwait(false)
-                : await recorder.StartAsync(feed, start, checkpoints, cancellationToken).ConfigureAwait(false);
+                : await recorder.StartAsync(feed, start, checkpoints, BoundOn(feed), cancellationToken).ConfigureAwait(false);
             var progress = _progress[partition] = new Progress(epoch, checkpoint) { Recorder = recorder };
             await PrepareAsync(feed, cancellationToken).ConfigureAwait(false);
             Started(partition);
             var next = await ResumeAsync(feed, progress, cancellationToken).ConfigureAwait(false);
-            if (next <= feed.Head) // otherwise the runner disowns the checkpoint
+            if (next <= BoundOn(feed)) // otherwise the runner disowns the checkpoint
                 recorder?.Advance(next);
             return next;
         }
@@ -114,6 +115,9 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
         if (InBook is { } book)
             await book.FlushAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>A checkpoint beyond this counts records that the journal has lost.</summary>
+    protected JournalOffset BoundOn(IEventFeed feed) => CheckpointBounds.Of(this, feed);
 
     /// <summary>Does what must be done on a partition before the book counts as open.</summary>
     protected virtual ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken) => ValueTask.CompletedTask;

@@ -15,6 +15,7 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
     private readonly Signal _changed = new(scheduler);
     private long _head = head.Value;
     private volatile DaybookException? _stopped;
+    private CheckpointBounds? _bounds;
 
     public PartitionId Partition => partition;
 
@@ -23,6 +24,9 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
     public JournalOffset TakenOverAt => journal.RecoveredNext;
 
     public JournalOffset Head => new(Volatile.Read(ref _head));
+
+    /// <summary>Shared by all who read this feed, because a projection can get another runner under the same owner.</summary>
+    public CheckpointBounds Bounds => _bounds ?? Interlocked.CompareExchange(ref _bounds, new(this), null) ?? _bounds;
 
     /// <summary>Whether the timers of an earlier release's truncation are still only in the sink.</summary>
     public bool LacksTimers => !journal.Manifest.HasAllTimers;

@@ -15,7 +15,7 @@ namespace Daybook.Core.Features;
 internal sealed class TimerRecovery(IReactingBook book, CurrentModel models, Func<IProjectionSink> sink, ILogger logger)
 {
     public void Attach(PartitionOwner owner) => owner.Feed.Recover = (writer, checkpoint, token) =>
-        owner.Journal.Manifest.Start.Value == 0 || checkpoint > owner.Feed.Head ? new(checkpoint)
+        owner.Journal.Manifest.Start.Value == 0 ? new(checkpoint)
         : writer.Projection.Name == TimerTable.Name ? RefillAsync(owner, writer, checkpoint, token)
         : writer.Projection.Name == FailedTimers.Id.Name ? PassAsync(owner, writer, checkpoint, token)
         : new(checkpoint);
