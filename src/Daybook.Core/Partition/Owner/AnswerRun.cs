@@ -36,13 +36,14 @@ internal sealed class AnswerRun : IThreadPoolWorkItem
     {
         if (Volatile.Read(ref _next) < _count - 1)
             _scheduler.Queue(this, preferLocal: true);
-        for (var i = Interlocked.Increment(ref _next) - 1; i < _count; i = Interlocked.Increment(ref _next) - 1)
+        var taken = 0;
+        for (int i; (i = Interlocked.Increment(ref _next) - 1) < _count; taken++)
         {
             var reply = _replies[i];
             _replies[i] = default;
-            if (Interlocked.Increment(ref _done) == _count)
-                ArrayPool<Reply>.Shared.Return(_replies); // the last one: no thread reads here any more
             reply.Deliver();
         }
+        if (taken > 0 && Interlocked.Add(ref _done, taken) == _count)
+            ArrayPool<Reply>.Shared.Return(_replies); // the last one: no thread reads here any more
     }
 }

@@ -64,11 +64,15 @@ internal sealed class PartitionMachine
         _participant.QueryUnheard();
     }
 
-    /// <summary>Prefetches the memory that the next input will need.</summary>
-    public void Prefetch(PartitionInput? next)
+    /// <summary>Prefetches the memory that the first inputs of a list will need. Each prefetch waits for its address to be translated,
+    /// and those waits overlap only in a tight loop.</summary>
+    public void Prefetch(PartitionInput? inputs, int most)
     {
-        if (next is WriteRequest write)
-            _context.State.Commands.Prefetch(write.Id);
+        for (var window = _context.State.Commands; inputs is not null && most-- > 0; inputs = inputs.Next)
+        {
+            if (inputs is WriteRequest write)
+                window.Prefetch(write.Id);
+        }
     }
 
     /// <summary>Deals with one input, and with all that it releases.</summary>

@@ -170,9 +170,9 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _mailbox.Collect(); // before the time is read: a command is never older than the answer that it follows from
         if (_failure is null)
             _machine.BeginTurn(_services.Time.GetUtcNow().UtcTicks, _services.Time.GetElapsedTime(0, now), _output);
+        _machine.Prefetch(_mailbox.Next, MostInputs);
         for (var taken = 0; taken < MostInputs && _mailbox.Take() is { } input; taken++)
         {
-            _machine.Prefetch(_mailbox.Next);
             if (input is WriteRequest)
                 _sender.Progress.BeginInTurn(now);
             if (input is OwnershipEnding ending)
