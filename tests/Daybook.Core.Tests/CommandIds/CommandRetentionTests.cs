@@ -19,7 +19,8 @@ public sealed class CommandRetentionTests : IAsyncLifetime
         Func<CommandId> newId = isTimeOrdered ? () => new(Guid.CreateVersion7(_busy.Time.GetUtcNow())) : Books.NewId;
         _busy.Options = o => o.CommandFilterBytes = filterBytes;
         await _busy.OpenAsync();
-        for (var round = 0; round < 2; round++)
+        var rounds = isTimeOrdered ? 8 : 2; // runs of time-ordered ids are merged later
+        for (var round = 0; round < rounds; round++)
         {
             await _busy.SendSamplesAsync(newId);
             await _busy.PushOutAsync(newId);
@@ -30,7 +31,7 @@ public sealed class CommandRetentionTests : IAsyncLifetime
 
         await _busy.OpenAsync();
         await _busy.ExpectRetriesAsync();
-        Assert.Equal(3000, await _busy.Book.AmountOf("busy"));
+        Assert.Equal(1500 * rounds, await _busy.Book.AmountOf("busy"));
     }
 
     [Fact]

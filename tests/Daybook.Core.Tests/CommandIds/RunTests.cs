@@ -67,15 +67,16 @@ public sealed class RunTests
         Assert.True(spoiled.MayContain(new CommandKey(3, 9_000_000)));
     }
 
-    [Theory, InlineData(1), InlineData(50)]
-    public void Merges_keep_runs_few_and_write_each_id_a_few_times(int spread)
+    [Theory, InlineData(1, true, 4), InlineData(50, true, 4), InlineData(1, false, 2), InlineData(50, false, 2)]
+    public void Merges_keep_runs_few_and_write_each_id_a_few_times(int spread, bool areRandom, int times)
     {
         const int Added = 400, Retention = Added;
+        var ids = IdRange.Empty with { Random = areRandom };
         var (index, written, all) = (new CommandIndex(0, default, default, []), 0L, 0L);
         for (var i = 0; i < Added; i++)
         {
             var count = 1000 * _random.Next(1, spread + 1);
-            (index, all) = (index.Replace([], Sized(new CommandRun(new(i), new(i + 1), i, i, IdRange.Empty), count)), all + count);
+            (index, all) = (index.Replace([], Sized(new CommandRun(new(i), new(i + 1), i, i, ids), count)), all + count);
             while (MergePolicy.Choose([.. index.Runs], Retention) is [_, ..] runs)
             {
                 index = index.Replace(runs, Sized(CommandRun.Of(runs), runs.Sum(run => run.Layout.Count)));
@@ -83,7 +84,7 @@ public sealed class RunTests
             }
         }
         Assert.InRange(index.Runs.Count, 4, 40);
-        Assert.InRange(written, all, 4 * all);
+        Assert.InRange(written, all / 2, times * all);
 
         static CommandRun Sized(CommandRun run, long count) => run with { Layout = new RunLayout(default, count, 0, 0, 1, 1, 0) };
     }

@@ -14,7 +14,7 @@ namespace Daybook.Core.Log;
 /// <param name="warn">Receives damage that the backfill has skipped.</param>
 internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionClock clock, Scheduler scheduler, Action<Exception> warn)
 {
-    private const long SmallMerge = 1 << 20;
+    private const long SmallMerge = 1 << 21;
 
     private readonly IndexEditor _editor = new(journal, runs, clock, scheduler, warn);
     private readonly AsyncLock _appending = new(scheduler);

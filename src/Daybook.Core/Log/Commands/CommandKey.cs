@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace Daybook.Core.Log;
 
@@ -7,10 +9,11 @@ namespace Daybook.Core.Log;
 /// <param name="Time">The Unix time in milliseconds that a version 7 id begins with; -1 for any other id.</param>
 internal readonly record struct CommandKey(ulong Hash, long Time)
 {
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static CommandKey Of(CommandId id, long key)
     {
-        Span<byte> bytes = stackalloc byte[16];
-        id.Value.TryWriteBytes(bytes); // three little-endian fields come first; swapping them in a register is faster than in memory
+        var guid = id.Value; // three little-endian fields come first; swapping them in a register is faster than in memory
+        var bytes = BitConverter.IsLittleEndian ? MemoryMarshal.AsBytes(new ReadOnlySpan<Guid>(in guid)) : guid.ToByteArray();
         var (fields, low) = (BinaryPrimitives.ReadUInt64LittleEndian(bytes), BinaryPrimitives.ReadUInt64BigEndian(bytes[8..]));
         var high = fields << 32 | (fields >> 16 & 0xFFFF0000) | fields >> 48;
         return new CommandKey(Mix(Mix(high ^ (ulong)key) ^ low), (high >> 12 & 0xF) == 7 ? (long)(high >> 16) : -1);
@@ -37,6 +40,9 @@ internal readonly record struct IdRange(long Least, long Greatest, bool Random, 
     private const long MostAheadMilliseconds = 60_000;
 
     public static IdRange Empty => new(1L << 48, 0, false, false);
+
+    /// <summary>Whether new ids fall into it, so that only a filter or a read rules them out.</summary>
+    internal bool IsUnordered => Random || Early;
 
     public bool MayContain(CommandKey id) => id.Time < 0 ? Random : Early || (id.Time >= Least && id.Time <= Greatest);
 

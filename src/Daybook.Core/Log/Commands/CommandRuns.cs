@@ -17,6 +17,8 @@ internal sealed record FoundCommand(Outcome Outcome, CommandHeader Header);
 /// <param name="runs">Its runs, newest first.</param>
 internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
 {
+    private readonly IdRange _ids = runs.Aggregate(IdRange.Empty, (all, open) => all.With(open.Run.Ids));
+
     public static CommandRuns None { get; } = new(null, []);
 
     public CommandIndex? Index => index;
@@ -36,6 +38,8 @@ internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
         if (runs.Length == 0)
             return false;
         var key = CommandKey.Of(id, index!.Key);
+        if (!_ids.MayContain(key))
+            return false;
         foreach (var run in runs)
         {
             if (run.MayContain(key, causedAt))

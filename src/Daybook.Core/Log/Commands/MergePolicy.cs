@@ -22,21 +22,31 @@ internal static class MergePolicy
     public static CommandRun[] Choose(CommandRun[] runs, long retention, long mostIds = long.MaxValue)
     {
         mostIds = Math.Min(mostIds, Math.Max(Large, runs.Sum(run => run.Layout.Count) / Parts));
-        for (var first = runs.Length - LeastRuns; first >= 0; first--)
+        // Merging runs of time-ordered ids saves no lookup, so it waits until it can take many at once.
+        var least = runs.TakeLast(MostRuns).Count(run => run.Ids.IsUnordered) > 1 ? LeastRuns : MostRuns;
+        for (var first = runs.Length - least; first >= 0; first--)
         {
-            var (ids, largest, oldest, newest) = (0L, 0L, long.MaxValue, 0L);
-            for (var end = first + 1; end <= Math.Min(runs.Length, first + MostRuns); end++)
-            {
-                var run = runs[end - 1];
-                (ids, largest) = (ids + run.Layout.Count, Math.Max(largest, run.Layout.Count));
-                (oldest, newest) = (Math.Min(oldest, run.Newest), Math.Max(newest, run.Newest));
-                if (run.HasOutcomes != runs[first].HasOutcomes || run.IsExpired != runs[first].IsExpired || ids > mostIds
-                    || (!run.IsExpired && newest - oldest > retention / Parts))
-                    break;
-                if (end - first >= LeastRuns && largest * 3 <= ids)
-                    return runs[first..end];
-            }
+            if (LongestMerge(runs.AsSpan(first, Math.Min(MostRuns, runs.Length - first)), retention, mostIds) is var count and > 0)
+                return runs[first..(first + count)];
         }
         return [];
+    }
+
+    /// <returns>How many of the first runs can be merged; 0 if that is not worth it.</returns>
+    private static int LongestMerge(ReadOnlySpan<CommandRun> runs, long retention, long mostIds)
+    {
+        var (ids, largest, oldest, newest, longest) = (0L, 0L, long.MaxValue, 0L, 0);
+        for (var count = 1; count <= runs.Length; count++)
+        {
+            var run = runs[count - 1];
+            (ids, largest) = (ids + run.Layout.Count, Math.Max(largest, run.Layout.Count));
+            (oldest, newest) = (Math.Min(oldest, run.Newest), Math.Max(newest, run.Newest));
+            if (run.HasOutcomes != runs[0].HasOutcomes || run.IsExpired != runs[0].IsExpired || ids > mostIds
+                || (!run.IsExpired && newest - oldest > retention / Parts))
+                break;
+            if (count >= LeastRuns && largest * 3 <= ids)
+                longest = count;
+        }
+        return longest;
     }
 }
