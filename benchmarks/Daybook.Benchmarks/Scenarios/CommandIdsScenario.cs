@@ -5,7 +5,8 @@ namespace Daybook.Benchmarks.Scenarios;
 
 /// <summary>
 /// What remembered ids cost: the time from opening a book to its first command, and its memory once all filters are loaded, with a million
-/// ids and with <c>--events</c> of them. The ids are random, and every one is sent as a real command.
+/// ids and with <c>--events</c> of them. The ids are random, and every one is sent as a real command. Both books replay their last million
+/// records, as after a crash, so they differ only in what they remember.
 /// </summary>
 internal sealed class CommandIdsScenario : IScenario
 {
@@ -20,11 +21,7 @@ internal sealed class CommandIdsScenario : IScenario
         foreach (var ids in new[] { Few, arguments.Events ?? DefaultMany })
         {
             var data = Path.Combine(folder, $"book-{ids}");
-            await using (var book = await BenchmarkBook.OpenAsync(data, arguments))
-            {
-                await Filling.RunAsync(book, ids, Streams, eventBytes: 1);
-                await SettleAsync(book);
-            }
+            await FillAsync(data, ids, arguments);
             var rounds = new List<(double Seconds, long Bytes)>();
             while (rounds.Count < Rounds)
                 rounds.Add(await TakeOverAsync(data, arguments));
@@ -33,6 +30,17 @@ internal sealed class CommandIdsScenario : IScenario
                 .Add("of_one_million", seconds / (baseline ??= seconds)).Add("memory_mb", rounds.Max(round => round.Bytes) / 1e6)
                 .Add("fdatasync_p50_us", DeviceProbe.FdatasyncP50(folder)).Print();
         }
+    }
+
+    private static async Task FillAsync(string data, long ids, BenchmarkArguments arguments)
+    {
+        await using var book = await BenchmarkBook.OpenAsync(data, arguments);
+        await Filling.RunAsync(book, ids - Few, Streams, eventBytes: 1);
+        await SettleAsync(book);
+        foreach (var each in book.Partitions)
+            await book.OwnerOf(each.Partition).PrepareToLeaveAsync(); // its last recovery point
+        await Filling.RunAsync(book, Few, Streams, eventBytes: 1);
+        await SettleAsync(book);
     }
 
     /// <summary>The memory is the whole managed heap. A difference would be too small, because the book before may still be reachable
