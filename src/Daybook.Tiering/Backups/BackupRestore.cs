@@ -13,11 +13,13 @@ namespace Daybook.Tiering.Backups;
 /// <param name="scheduler">Generates ids.</param>
 internal sealed class BackupRestore(ILedgerStore ledgers, ICoordinator coordinator, IUnderStore under, Scheduler scheduler)
 {
+    private Func<ILedgerStore, ILedgerStore> Observe { get; init; } = static source => source;
+
     /// <summary>Finds the backup, and only then opens the builder's stores and restores into them.</summary>
     /// <param name="builder">The new book.</param>
     /// <param name="under">Where the backup is.</param>
     /// <param name="options">Which backup, and how much of it.</param>
-    /// <param name="observe">Wraps the new ledger store, for example to show progress.</param>
+    /// <param name="observe">Wraps the ledgers of the backup, for example to show progress.</param>
     /// <param name="cancellationToken">Stops it.</param>
     public static async ValueTask<BookPosition> IntoAsync(DaybookBuilder builder, IUnderStore under, RestoreOptions options,
         Func<ILedgerStore, ILedgerStore> observe, CancellationToken cancellationToken)
@@ -25,7 +27,7 @@ internal sealed class BackupRestore(ILedgerStore ledgers, ICoordinator coordinat
         var (_, backup) = await BackupChoice.FindAsync(new BackupObjects(under), options, cancellationToken).ConfigureAwait(false);
         var stores = await builder.Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
         await using var closing = stores.ConfigureAwait(false);
-        return await new BackupRestore(observe(stores.Ledgers), stores.Coordinator, under, builder.Scheduler)
+        return await new BackupRestore(stores.Ledgers, stores.Coordinator, under, builder.Scheduler) { Observe = observe }
             .RunAsync(backup, options, cancellationToken).ConfigureAwait(false);
     }
 
@@ -35,7 +37,7 @@ internal sealed class BackupRestore(ILedgerStore ledgers, ICoordinator coordinat
         var copies = backup.Copies().ToDictionary();
         var source = await OpenAsync(backup, cancellationToken).ConfigureAwait(false);
         await using var closing = source.ConfigureAwait(false);
-        var restore = new BookRestore(backup, source, new StoredBook(ledgers, coordinator), scheduler.NewId())
+        var restore = new BookRestore(backup, Observe(source), new StoredBook(ledgers, coordinator), scheduler.NewId())
         {
             Position = options.Position,
             Time = options.Time,

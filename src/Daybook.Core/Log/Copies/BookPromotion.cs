@@ -24,7 +24,7 @@ internal sealed class BookPromotion(StoredBook from, StoredBook to)
         var book = new NewBook(to with { Ledgers = ledgers }, from.Id, CopyKind.Promotion);
         await book.FindEarlierAsync(cancellationToken).ConfigureAwait(false);
 
-        // On a cluster an attempt removes what an earlier one has left. The lease protects one that is still running.
+        // On a server an attempt removes what an earlier one has left. The lease protects one that is still running.
         var lease = ledgers is ISharedLedgerIds
             ? await to.Coordinator.AcquireAsync(BookKeys.PromotionLease, cancellationToken).ConfigureAwait(false)
             : null;
@@ -53,6 +53,8 @@ internal sealed class BookPromotion(StoredBook from, StoredBook to)
         var succession = await BookSuccession.PrepareAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
         await using var ending = succession.ConfigureAwait(false);
         await stop().ConfigureAwait(false);
+        if (!from.Ledgers.ListsLocally)
+            await SealAsync(succession, cancellationToken).ConfigureAwait(false);
         var journals = await FinishAsync(mirror, cancellationToken).ConfigureAwait(false);
 
         // A manifest may name a deleted ledger, which its next owner deletes again: no other ledger may have that id by then.
@@ -63,10 +65,22 @@ internal sealed class BookPromotion(StoredBook from, StoredBook to)
         var carried = await from.ReadCarriedAsync(CopyKind.Promotion, cancellationToken).ConfigureAwait(false);
         await book.CarryAsync(carried, move: null, cancellationToken).ConfigureAwait(false);
         foreach (var (key, journal) in journals)
-            await book.WriteManifestAsync(BookKeys.PartitionOf(key), journal, cancellationToken).ConfigureAwait(false);
+            await book.WriteManifestAsync(BookKeys.PartitionOf(key), Unsealed(journal), cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         await book.ReplaceAsync(succession).ConfigureAwait(false);
     }
+
+    /// <summary>Other processes may own partitions, or take over those that this one has stopped.</summary>
+    private async ValueTask SealAsync(BookSuccession succession, CancellationToken cancellationToken)
+    {
+        var partitions = await from.CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(Enumerable.Range(0, partitions).Select(i =>
+                JournalSeal.ApplyAsync(from.Ledgers, from.Coordinator, new PartitionId(i), succession, cancellationToken).AsTask()))
+            .ConfigureAwait(false);
+    }
+
+    private static JournalManifest Unsealed(JournalManifest journal) =>
+        journal.IsSealed ? journal with { Format = 1, IsSealed = false } : journal;
 
     /// <summary>Copies until little is left, unless writes outpace the copy.</summary>
     private static async ValueTask FollowAsync(LedgerMirror mirror, CancellationToken cancellationToken)

@@ -25,7 +25,7 @@ internal sealed class IncomingLedgers
     public static async ValueTask<IncomingLedgers> OpenAsync(
         ILedgerStore store, ICoordinator coordinator, CancellationToken cancellationToken)
     {
-        if (store is not ISharedLedgerIds shared || await shared.PassAsync(new LedgerId(0), cancellationToken).ConfigureAwait(false))
+        if (store is not ISharedLedgerIds shared || await shared.IsUnusedAsync(cancellationToken).ConfigureAwait(false))
             return new IncomingLedgers(store, coordinator, start: 0);
         // Nobody else gets this id, so nobody else gets its range.
         var unique = await NextIdAsync(store, cancellationToken).ConfigureAwait(false);

@@ -103,7 +103,7 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
     /// <summary>Ends the source, and then replaces the marker with the id.</summary>
     public ValueTask ReplaceAsync(BookSuccession succession) => succession.RunAsync(_coordinator, id, _markerVersion);
 
-    /// <summary>A promotion keeps its ledger ids, and only a cluster can provide those a second time.</summary>
+    /// <summary>A promotion keeps its ledger ids, and only a server can provide those a second time.</summary>
     private bool MayReplace(Guid earlier) =>
         kind == CopyKind.Repartition || (kind == CopyKind.Promotion && earlier == id && stores.Ledgers is ISharedLedgerIds);
 
@@ -131,6 +131,6 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
             "changed. Choose an empty place.",
         CopyKind.Repartition => "There is a book already where the new one shall go. Nothing was changed. Choose an empty place.",
         _ => "There is a book already, a restore that is under way, or what an interrupted restore has left. Nothing was changed. " +
-            "Restore into a new folder, or move away what is there.",
+            "Restore into a new folder, schema or root, or remove what is there.",
     }, inner);
 }

@@ -129,32 +129,9 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
         return true;
     }
 
-    /// <summary>
-    /// Fences its owner: raises the epoch, so that no ledger can be added, and recovers the last one, so that nothing can be appended
-    /// (invariants J2, F1). The next owner finds the journal sealed, and does not begin before it is settled which book continues.
-    /// </summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: the lease of the succession is not valid (F5).</exception>
-    public async ValueTask SealAsync(BookSuccession succession, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            var record = await coordinator.ReadAsync(_key, cancellationToken).ConfigureAwait(false);
-            var manifest = record is null ? new JournalManifest() : JournalManifest.Parse(_key, record.Value.Span);
-            succession.ThrowIfLeaseInvalid();
-            try
-            {
-                manifest = manifest with { Epoch = manifest.Epoch.Next, IsSealed = true };
-                await _record.WriteAsync(manifest, record?.Version, cancellationToken).ConfigureAwait(false);
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-            {
-                continue;
-            }
-            if (manifest.Recent is [.., var last])
-                await ledgers.RecoverAsync(last.Stored, cancellationToken).ConfigureAwait(false);
-            return;
-        }
-    }
+    /// <inheritdoc cref="JournalSeal.ApplyAsync"/>
+    public ValueTask SealAsync(BookSuccession succession, CancellationToken cancellationToken) =>
+        JournalSeal.ApplyAsync(ledgers, coordinator, partition, succession, cancellationToken);
 
     public ValueTask DisposeAsync() => _cursor?.DisposeAsync() ?? default;
 

@@ -32,11 +32,16 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
     /// <summary>Knows where the replicas of its ledgers are; null in a store that has one of each.</summary>
     public IReplicatedLedgers? Replicas { get; init; }
 
+    /// <summary>Whether it can move to other stores as the same book.</summary>
+    public bool CanBePromoted => Ledgers.ListsLocally || CanBeMirrored;
+
     /// <summary>What is disposed of with it.</summary>
     public OwnedParts Parts { get; init; } = new();
 
     /// <summary>The progress of its reactions and outlets.</summary>
     public ProgressRecords Progress => new(Coordinator);
+
+    private bool CanBeMirrored { get; init; }
 
     private (IReadOnlyList<ReactionProgress> Reactions, DateTimeOffset Time)? SinkProgress { get; init; }
 
@@ -51,8 +56,13 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
             var store = parts.Own(await ledgers(cancellationToken).ConfigureAwait(false));
             check?.Invoke(store);
             var records = parts.Own(await coordinator(cancellationToken).ConfigureAwait(false));
-            store = await RelocatedLedgers.OfBookAsync(store, records, cancellationToken).ConfigureAwait(false);
-            return new StoredBook(store, records) { Replicas = store as IReplicatedLedgers, Parts = parts };
+            var relocated = await RelocatedLedgers.OfBookAsync(store, records, cancellationToken).ConfigureAwait(false);
+            return new StoredBook(relocated, records)
+            {
+                Replicas = store is IReplicatedLedgers ? (IReplicatedLedgers)relocated : null,
+                CanBeMirrored = store is ISharedLedgerIds { CanBeMirrored: true },
+                Parts = parts,
+            };
         }
         catch
         {
