@@ -30,9 +30,11 @@ public static class SubjectKeysExtensions
         return builder;
     }
 
-    /// <summary>Chooses the store that is used where the application chooses none.</summary>
-    internal static DaybookBuilder UseSubjectKeysByDefault(this DaybookBuilder builder, ISubjectKeyStore store)
+    /// <summary>Chooses the store that is used where the application chooses none. For storage providers.</summary>
+    public static DaybookBuilder UseSubjectKeysByDefault(this DaybookBuilder builder, ISubjectKeyStore store)
     {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(store);
         var keys = new SubjectKeyRing(store);
         return builder.Register(model => model.Feature<PersonalDataFeature>().Keys ??= keys);
     }

@@ -1,0 +1,43 @@
+using System.Text;
+using Daybook.Core.Log;
+
+namespace Daybook.Coordination;
+
+/// <summary>
+/// For storage providers: lets a book continue after its store has gone back to an earlier, consistent state. New events will reuse the
+/// offsets of lost ones, so the book needs a new id, as after a restore. No process may run the book meanwhile.
+/// </summary>
+public static class BookRollback
+{
+    /// <summary>Reads the id of a book.</summary>
+    /// <returns>Null if the coordinator has no book, or if the book was promoted to other stores.</returns>
+    public static async ValueTask<Guid?> ReadIdAsync(ICoordinator coordinator, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(coordinator);
+        return IdIn(await coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false));
+    }
+
+    /// <summary>Gives a book a new id, and moves its named subscriptions to it. After a failure, repeat the call with the same id.</summary>
+    public static async ValueTask ChangeIdAsync(ICoordinator coordinator, Guid id, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(coordinator);
+        var identity = await coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false);
+        if (IdIn(identity) is not { } former)
+            return;
+        foreach (var key in await coordinator.ListAsync(BookKeys.Subscriptions, cancellationToken).ConfigureAwait(false))
+        {
+            if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is not { } record)
+                continue;
+            var state = SubscriptionState.Parse(record);
+            if (BookPosition.Parse(state.Position) is var position && position.Book != former)
+                continue;
+            var moved = state with { Position = new BookPosition(id, [.. position.Places]).ToString(), Members = [] };
+            await coordinator.UpdateAsync(key, moved.ToBytes(), record.Version, cancellationToken).ConfigureAwait(false);
+        }
+        await coordinator.UpdateAsync(BookKeys.Id, Encoding.ASCII.GetBytes(id.ToString("D")), identity!.Version, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private static Guid? IdIn(CoordinationRecord? record) =>
+        record is not null && Guid.TryParseExact(Encoding.ASCII.GetString(record.Value.Span), "D", out var id) ? id : null;
+}
