@@ -1,11 +1,14 @@
+using System.Runtime.CompilerServices;
 using Daybook.Postgres.Raw;
 using Daybook.Postgres.Tables;
 using Daybook.Projections;
 using Daybook.Scheduling;
+using Microsoft.Extensions.Configuration;
+using Npgsql;
 
 namespace Daybook.Postgres;
 
-/// <summary>Chooses PostgreSQL for read models.</summary>
+/// <summary>Chooses PostgreSQL for a whole book, or for its read models.</summary>
 public static partial class PostgresBuilderExtensions
 {
     /// <summary>
@@ -23,6 +26,30 @@ public static partial class PostgresBuilderExtensions
         var options = new PostgresProjectionOptions { ConnectionString = connectionString };
         builder.ChooseProjectionSink(token => OpenAsync(with is null ? options : with(options), builder.Scheduler, token));
         return builder;
+    }
+
+    /// <summary>Keeps read models in the database of a named connection string.</summary>
+    /// <param name="builder">The book.</param>
+    /// <param name="configuration">The application's configuration.</param>
+    /// <param name="name">The name in the section <c>ConnectionStrings</c>.</param>
+    /// <param name="with">Sets further options; null for the defaults.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such connection string.</exception>
+    public static TBuilder UsePostgresProjections<TBuilder>(this TBuilder builder, IConfiguration configuration, string name,
+        Func<PostgresProjectionOptions, PostgresProjectionOptions>? with = null)
+        where TBuilder : IStorageBuilder => builder.UsePostgresProjections(Named(configuration, name), with);
+
+    /// <summary>Keeps read models in the database of the application's data source, which the book does not dispose of.</summary>
+    /// <param name="builder">The book.</param>
+    /// <param name="dataSource">Supplies the connections.</param>
+    /// <param name="with">Sets further options; null for the defaults.</param>
+    [OverloadResolutionPriority(-1)] // a null literal means the connection string
+    public static TBuilder UsePostgresProjections<TBuilder>(
+        this TBuilder builder, NpgsqlDataSource dataSource, Func<PostgresProjectionOptions, PostgresProjectionOptions>? with = null)
+        where TBuilder : IStorageBuilder
+    {
+        ArgumentNullException.ThrowIfNull(dataSource);
+        with ??= options => options;
+        return builder.UsePostgresProjections(dataSource.ConnectionString, options => with(options with { DataSource = dataSource }));
     }
 
     /// <summary>Adds a table projection. A container, if there is one, supplies its constructor's arguments.</summary>

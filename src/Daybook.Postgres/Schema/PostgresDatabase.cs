@@ -16,9 +16,8 @@ internal sealed class PostgresDatabase : IAsyncDisposable
 
     internal PostgresDatabase(PostgresProjectionOptions options)
     {
-        var source = options.Parse();
         (Options, Schema, _migrating) = (options, new SchemaName(options.Schema), new AsyncLock(options.Scheduler));
-        _name = $"'{source.Database ?? source.Username}' at {source.Host}:{source.Port}";
+        _name = ConnectionStrings.Describe(options.Parse());
         _source = options.Source();
     }
 
@@ -107,7 +106,8 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _closed = true;
-        await _source.DisposeAsync().ConfigureAwait(false);
+        if (Options.DataSource is null)
+            await _source.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -136,7 +136,8 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     {
         try
         {
-            return await _source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+            ObjectDisposedException.ThrowIf(_closed, this); // the application's data source stays open
+            return await _source.OpenPrimaryAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {

@@ -1,12 +1,13 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Daybook.Postgres.Schema;
 using Daybook.Scheduling;
 using Npgsql;
 
 namespace Daybook.Postgres;
 
-/// <summary>Where and how read models are kept in PostgreSQL, set by <see cref="PostgresBuilderExtensions.UsePostgresProjections"/>.
+/// <summary>Where and how read models are kept in PostgreSQL, set by <c>UsePostgresProjections</c>.
 /// Copied when the sink is made.</summary>
 public sealed record PostgresProjectionOptions
 {
@@ -22,6 +23,10 @@ public sealed record PostgresProjectionOptions
     /// <summary>The Npgsql connection string: <c>Host=…;Database=…;Username=…;Password=…</c>. Required. Not part of
     /// <see cref="ToString"/>.</summary>
     public required string ConnectionString { get; init; }
+
+    /// <summary>The application's data source. If set, it supplies the connections, and <see cref="ConnectionString"/> only describes it.
+    /// The sink does not dispose of it. Default: none.</summary>
+    public NpgsqlDataSource? DataSource { get; init; }
 
     /// <summary>
     /// The schema that holds everything, one per book. Letters a-z, digits and underscores, starting with a letter, at most
@@ -60,50 +65,25 @@ public sealed record PostgresProjectionOptions
     public void Validate()
     {
         Require(!string.IsNullOrWhiteSpace(ConnectionString), nameof(ConnectionString), "must be an Npgsql connection string");
-        Require(IsSchema(Schema), nameof(Schema),
-            $"is '{Schema}'; letters a-z, digits and underscores are allowed, starting with a letter, at most {MaxSchemaLength}");
+        Require(SchemaName.IsValid(Schema), nameof(Schema), $"is '{Schema}'; {SchemaName.Rule}");
         Require(Json is not null, nameof(Json), "is null; leave it out for the defaults");
         Require(Scheduler is not null, nameof(Scheduler), "is null; leave it out for the thread pool");
         Require(ConflictRetries >= 0, nameof(ConflictRetries), "must not be negative");
         Require(RebuildShare is > 0 and <= 1, nameof(RebuildShare), "must be more than 0 and at most 1");
-        var source = Parse();
-        Require(!string.IsNullOrEmpty(source.Host), nameof(ConnectionString), "names no Host");
-        Require(source.Port is > 0 and <= 65_535, nameof(ConnectionString), "has a Port that is not between 1 and 65535");
-        Require(!source.Pooling || source.MaxPoolSize >= MinPoolSize, nameof(ConnectionString), string.Create(
-            CultureInfo.InvariantCulture,
-            $"has Maximum Pool Size={source.MaxPoolSize}; at least {MinPoolSize} connections are required, better one per busy " +
-            $"projection"));
+        ConnectionStrings.Check(Parse(), nameof(PostgresProjectionOptions), MinPoolSize);
     }
 
     /// <summary>The connection string, with this sink's defaults for settings that it does not contain.</summary>
     internal NpgsqlConnectionStringBuilder Parse()
     {
-        try
-        {
-            var source = new NpgsqlConnectionStringBuilder(ConnectionString);
-            if (!source.ShouldSerialize("Max Auto Prepare")) // ContainsKey is true for every keyword that Npgsql knows
-                source.MaxAutoPrepare = 100;
-            source.ApplicationName ??= "daybook";
-            return source;
-        }
-        catch (Exception error) when (error is ArgumentException or FormatException)
-        {
-            throw NoConnectionString(error);
-        }
+        var source = ConnectionStrings.Parse(ConnectionString, nameof(PostgresProjectionOptions));
+        if (!source.ShouldSerialize(ConnectionStrings.MaxAutoPrepare)) // ContainsKey is true for every keyword that Npgsql knows
+            source.MaxAutoPrepare = 100;
+        return source;
     }
 
     /// <summary>Connections to the database.</summary>
-    internal NpgsqlDataSource Source()
-    {
-        try
-        {
-            return new NpgsqlDataSourceBuilder(Parse().ConnectionString).Build();
-        }
-        catch (Exception error) when (error is ArgumentException or FormatException or NotSupportedException or InvalidOperationException)
-        {
-            throw NoConnectionString(error);
-        }
-    }
+    internal NpgsqlDataSource Source() => DataSource ?? ConnectionStrings.Build(Parse(), nameof(PostgresProjectionOptions));
 
     private bool PrintMembers(StringBuilder text)
     {
@@ -113,24 +93,6 @@ public sealed record PostgresProjectionOptions
         text.Append(CultureInfo.InvariantCulture, $", {nameof(RebuildShare)} = {RebuildShare}");
         return true;
     }
-
-    // Text that Npgsql does not understand may be the rest of an unquoted password, so the message repeats neither the string nor Npgsql's
-    // error.
-    private DaybookException NoConnectionString(Exception error)
-    {
-        var hasSecret = ConnectionString.Contains("pass", StringComparison.OrdinalIgnoreCase)
-            || ConnectionString.Contains("pwd", StringComparison.OrdinalIgnoreCase)
-            || ConnectionString.Contains("://", StringComparison.Ordinal);
-        return new DaybookException(ErrorCode.InvalidArgument,
-            $"{nameof(PostgresProjectionOptions)}.{nameof(ConnectionString)} is not a valid Npgsql connection string; write " +
-            "Host=…;Database=…;Username=…;Password=…" +
-            (hasSecret ? ". Quote a password that contains ';', '=' or quotation marks." : $": {error.Message}"), hasSecret ? null : error);
-    }
-
-    private static bool IsSchema(string? name) =>
-        name?.Length is > 0 and <= MaxSchemaLength && char.IsAsciiLetterLower(name[0])
-        && name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '_')
-        && !name.StartsWith("pg_", StringComparison.Ordinal);
 
     private static void Require(bool holds, string option, string rule)
     {

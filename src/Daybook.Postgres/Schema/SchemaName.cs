@@ -4,6 +4,14 @@ namespace Daybook.Postgres.Schema;
 /// <param name="Name">The name without quotes, for messages and for names of locks and channels.</param>
 internal readonly record struct SchemaName(string Name)
 {
+    internal static string Rule =>
+        $"letters a-z, digits and underscores are allowed, starting with a letter, at most {PostgresProjectionOptions.MaxSchemaLength}";
+
+    internal static bool IsValid(string? name) =>
+        name?.Length is > 0 and <= PostgresProjectionOptions.MaxSchemaLength && char.IsAsciiLetterLower(name[0])
+        && name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '_')
+        && !name.StartsWith("pg_", StringComparison.Ordinal);
+
     /// <inheritdoc/>
     public override string ToString() => Identifier.Quoted(Name);
 }

@@ -19,7 +19,10 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
 {
     private const int Listed = 1000;
     private readonly SchemaName _schema = new(schema ?? throw new ArgumentNullException(nameof(schema)));
+    private readonly NpgsqlDataSource? _source;
     private volatile bool _exists;
+
+    private PostgresSubjectKeyStore(string schema, NpgsqlDataSource source) : this(source.ConnectionString, schema) => _source = source;
 
     /// <inheritdoc/>
     public bool IsShared => true;
@@ -31,6 +34,15 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     private string Table => $"{_schema}.subject_keys";
 
     private string Select => $"select subject, key, forgotten_at from {Table}";
+
+    /// <summary>Keeps the keys in the database of the application's data source, which the store does not dispose of.</summary>
+    /// <param name="dataSource">Supplies the connections.</param>
+    /// <param name="schema">The schema; one per book.</param>
+    public static PostgresSubjectKeyStore Create(NpgsqlDataSource dataSource, string schema = "daybook_keys")
+    {
+        ArgumentNullException.ThrowIfNull(dataSource);
+        return new(schema, dataSource);
+    }
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<SubjectKey>> FindAsync(IReadOnlyCollection<string> subjects,
@@ -128,7 +140,12 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     {
         try
         {
-            var connection = new NpgsqlConnection(connectionString);
+            var connection = _source switch
+            {
+                null => new NpgsqlConnection(connectionString),
+                NpgsqlMultiHostDataSource hosts => hosts.CreateConnection(TargetSessionAttributes.Primary),
+                _ => _source.CreateConnection(),
+            };
             await using var closing = connection.ConfigureAwait(false);
             await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
             if (!_exists)

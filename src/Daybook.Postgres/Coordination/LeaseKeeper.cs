@@ -1,0 +1,156 @@
+using Daybook.Coordination;
+using Daybook.Diagnostics;
+using Daybook.Postgres.Store;
+using Daybook.Scheduling;
+
+namespace Daybook.Postgres.Coordination;
+
+/// <summary>
+/// Renews, acquires and releases all leases of a coordinator, with one statement per round. Each round states what the session holds and
+/// wants, so the next one repairs a round that failed or is in doubt. Without leases and waiters it sends nothing.
+/// </summary>
+internal sealed class LeaseKeeper : IAsyncDisposable
+{
+    private static readonly Backoff s_polling = new(TimeSpan.FromMilliseconds(25), TimeSpan.FromMilliseconds(500));
+
+    private readonly StoreDatabase _database;
+    private readonly PostgresOptions _options;
+    private readonly LeaseTable _table;
+    private readonly LocalLeases _leases;
+    private readonly SessionWatch _watch;
+    private readonly ConditionLog _failing;
+    private readonly Signal _roundEnded;
+    private readonly Task _running;
+    private Promise<bool> _wake;
+    private long _started;
+    private long _ended;
+    private long _polls;
+    private bool _hasSession;
+    private volatile bool _closed;
+
+    internal LeaseKeeper(StoreDatabase database)
+    {
+        (_database, _options, _table) = (database, database.Options, new LeaseTable(database));
+        _leases = new LocalLeases(row => new PostgresLease(row.Name, row.Epoch, _options, ReleaseAsync));
+        (_watch, _failing) = (new SessionWatch(_options.Time), new ConditionLog(_options.Time));
+        (_roundEnded, _wake) = (new Signal(_options.Scheduler), new Promise<bool>(_options.Scheduler));
+        _running = RunAsync();
+    }
+
+    private DaybookException Closed => new(ErrorCode.Closed, $"The coordinator in the {_database} was closed.");
+
+    /// <exception cref="DaybookException">The server has been unavailable for a lease time, or cannot be used.</exception>
+    internal async Task<ILease> AcquireAsync(string name, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var grant = new Promise<ILease>(_options.Scheduler);
+        _leases.Enqueue(name, grant);
+        if (_closed)
+            grant.TrySetException(Closed);
+        Volatile.Write(ref _polls, 0); // a lease that is being handed over is free within moments
+        Wake();
+        using var cancelling = cancellationToken.UnsafeRegister(
+            static (grant, token) => ((Promise<ILease>)grant!).TrySetException(new OperationCanceledException(token)), grant);
+        return await grant.Task.ConfigureAwait(false);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _closed = true;
+        _leases.FailWaiters(Closed);
+        _leases.LoseAll();
+        Wake();
+        await _running.ConfigureAwait(false);
+    }
+
+    /// <summary>Waits for one attempt to release. If that fails, a later round releases the lease, or it expires.</summary>
+    private async Task ReleaseAsync(PostgresLease lease)
+    {
+        if (!_leases.Remove(lease))
+            return;
+        var before = Interlocked.Read(ref _started);
+        Wake();
+        await _roundEnded.WaitForAsync(() => Interlocked.Read(ref _ended) > before || _failing.IsActive).ConfigureAwait(false);
+    }
+
+    private void Wake() => Volatile.Read(ref _wake).TrySetResult(true);
+
+    private async Task RunAsync()
+    {
+        await _options.Scheduler.YieldAsync().ConfigureAwait(false);
+        while (!_closed)
+        {
+            var wake = new Promise<bool>(_options.Scheduler);
+            Interlocked.Exchange(ref _wake, wake);
+            var round = Interlocked.Increment(ref _started);
+            var pause = await RoundAsync().ConfigureAwait(false);
+            EndRound(round);
+            using var timer = _options.Time.CreateTimer(
+                static wake => ((Promise<bool>)wake!).TrySetResult(true), wake, _closed ? TimeSpan.Zero : pause, Timeout.InfiniteTimeSpan);
+            await wake.Task.ConfigureAwait(false);
+        }
+        _leases.LoseAll();
+        if (!_failing.IsActive)
+            await RoundAsync().ConfigureAwait(false); // ends the session
+        EndRound(long.MaxValue);
+    }
+
+    private void EndRound(long round)
+    {
+        Interlocked.Exchange(ref _ended, round);
+        _roundEnded.Raise();
+    }
+
+    /// <returns>The time until the next round.</returns>
+    private async Task<TimeSpan> RoundAsync()
+    {
+        var (held, wanted) = _leases.Plan();
+        var needsSession = held.Length + wanted.Length > 0;
+        if (!needsSession && !_hasSession)
+            return Timeout.InfiniteTimeSpan;
+        _hasSession = true;
+        var (renewal, poll) = (_options.LeaseTime / 5, s_polling.After((int)Math.Min(Interlocked.Increment(ref _polls), 64)));
+        try
+        {
+            var isSettled = await RenewAsync(held, wanted).ConfigureAwait(false);
+            _hasSession = needsSession;
+            if (_failing.End(out var outage))
+                _database.Logger.LeasesAvailable(outage.Duration);
+            if (!isSettled)
+                return TimeSpan.Zero;
+        }
+        catch (Exception error)
+        {
+            Failed(error as DaybookException ?? new DaybookException(ErrorCode.Unavailable,
+                $"The {_database} did not renew leases within {_options.LeaseTime}: {error.Message}", error));
+        }
+        return (wanted.Length > 0 || _failing.IsActive) && poll < renewal ? poll : renewal;
+    }
+
+    /// <returns>False if the session has acquired a lease that nobody waits for any more.</returns>
+    private async Task<bool> RenewAsync(string[] held, string[] wanted)
+    {
+        using var limit = new CancellationTokenSource(_options.LeaseTime, _options.Time); // a later response would be of no use
+        var sentAt = _options.Time.GetTimestamp();
+        var rows = await _table.RenewAsync(held, wanted, _watch.Expired, limit.Token).ConfigureAwait(false);
+        var own = Array.FindAll(rows, row => row.Holder.Id == _table.Session);
+        _watch.Observe(rows.Except(own).Select(row => row.Holder));
+        if (_leases.Confirm(own, sentAt) is > 0 and var lost)
+            _database.Logger.LeasesLost(lost, _options.LeaseTime);
+        var isSettled = true;
+        foreach (var row in own.Where(row => wanted.Contains(row.Name)))
+            isSettled &= _leases.Grant(row, sentAt);
+        return isSettled;
+    }
+
+    private void Failed(DaybookException error)
+    {
+        _watch.Reset();
+        if (_failing.Observe(out var outage))
+            _database.Logger.LeasesUnavailable(error.Message);
+        if (!error.IsTransient)
+            _leases.LoseAll();
+        if (!error.IsTransient || outage.Duration >= _options.LeaseTime)
+            _leases.FailWaiters(new DaybookException(error.Code, error.Message, error.InnerException));
+    }
+}

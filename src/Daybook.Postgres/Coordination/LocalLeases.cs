@@ -1,0 +1,79 @@
+using Daybook.Coordination;
+using Daybook.Scheduling;
+
+namespace Daybook.Postgres.Coordination;
+
+/// <summary>The leases that a session holds, and the callers that wait for one, in order of arrival. Safe for concurrent use.</summary>
+/// <param name="create">Makes the lease for a row that the session has acquired.</param>
+internal sealed class LocalLeases(Func<LeaseRow, PostgresLease> create)
+{
+    private readonly Lock _mutex = new();
+    private readonly Dictionary<string, PostgresLease> _held = [];
+    private readonly List<(string Name, Promise<ILease> Grant)> _waiting = [];
+
+    internal void Enqueue(string name, Promise<ILease> grant)
+    {
+        lock (_mutex)
+            _waiting.Add((name, grant));
+    }
+
+    /// <returns>False if the lease was released or lost before.</returns>
+    internal bool Remove(PostgresLease lease)
+    {
+        lock (_mutex)
+            return _held.GetValueOrDefault(lease.Name) == lease && _held.Remove(lease.Name);
+    }
+
+    /// <summary>What the next renewal keeps, and what it asks for.</summary>
+    internal (string[] Held, string[] Wanted) Plan()
+    {
+        lock (_mutex)
+        {
+            _waiting.RemoveAll(waiter => waiter.Grant.IsSettled);
+            return ([.. _held.Keys], [.. _waiting.Select(waiter => waiter.Name).Except(_held.Keys)]);
+        }
+    }
+
+    /// <summary>Extends the leases that a renewal confirmed, and ends the others.</summary>
+    /// <returns>How many were lost.</returns>
+    internal int Confirm(LeaseRow[] own, long sentAt)
+    {
+        List<PostgresLease> lost = [];
+        lock (_mutex)
+        {
+            foreach (var lease in _held.Values)
+            {
+                if (own.Any(row => row.Name == lease.Name && row.Epoch == lease.Epoch))
+                    lease.Renewed(sentAt);
+                else
+                    lost.Add(lease);
+            }
+            lost.ForEach(lease => _held.Remove(lease.Name));
+        }
+        lost.ForEach(lease => lease.Lose());
+        return lost.Count;
+    }
+
+    /// <summary>Gives a lease that a renewal has acquired to the first caller that still waits for it.</summary>
+    /// <returns>False if there is none.</returns>
+    internal bool Grant(LeaseRow row, long sentAt)
+    {
+        var lease = create(row);
+        lease.Renewed(sentAt);
+        lock (_mutex)
+        {
+            var isGranted = _waiting.Exists(waiter => waiter.Name == row.Name && waiter.Grant.TrySetResult(lease));
+            if (isGranted)
+                _held.Add(row.Name, lease);
+            return isGranted;
+        }
+    }
+
+    internal void FailWaiters(DaybookException error)
+    {
+        lock (_mutex)
+            _waiting.ForEach(waiter => waiter.Grant.TrySetException(error));
+    }
+
+    internal void LoseAll() => Confirm([], 0);
+}

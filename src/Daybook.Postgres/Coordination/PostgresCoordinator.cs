@@ -1,0 +1,87 @@
+using Daybook.Coordination;
+using Daybook.Postgres.Store;
+
+namespace Daybook.Postgres.Coordination;
+
+/// <summary>Coordination records and leases in PostgreSQL. It uses no session state, so it works through PgBouncer.</summary>
+public sealed class PostgresCoordinator : ICoordinator, IAsyncDisposable
+{
+    private readonly StoreDatabase _database;
+    private readonly RecordTable _records;
+    private readonly LeaseKeeper _leases;
+
+    private PostgresCoordinator(StoreDatabase database) =>
+        (_database, _records, _leases) = (database, new RecordTable(database), new LeaseKeeper(database));
+
+    /// <summary>Connects, creates or migrates the schema, and checks the server.</summary>
+    /// <exception cref="DaybookException">The message names the cause. <see cref="ErrorCode.Unavailable"/> may pass by itself.</exception>
+    public static async ValueTask<PostgresCoordinator> OpenAsync(PostgresOptions options, CancellationToken cancellationToken = default) =>
+        new(await StoreDatabase.OpenAsync(options, cancellationToken).ConfigureAwait(false));
+
+    /// <inheritdoc/>
+    public async ValueTask<CoordinationRecord?> ReadAsync(string key, CancellationToken cancellationToken = default)
+    {
+        CoordinationKey.Check(key);
+        return await _records.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<CoordinationRecord> CreateAsync(
+        string key, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default) =>
+        PutAsync(key, value, null, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<CoordinationRecord> UpdateAsync(
+        string key, ReadOnlyMemory<byte> value, long expectedVersion, CancellationToken cancellationToken = default) =>
+        PutAsync(key, value, expectedVersion, cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask DeleteAsync(string key, long expectedVersion, CancellationToken cancellationToken = default)
+    {
+        CoordinationKey.Check(key);
+        if (!await _records.DeleteAsync(key, expectedVersion, cancellationToken).ConfigureAwait(false)
+            && await _records.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } found)
+            throw CoordinationErrors.VersionMismatch(key, expectedVersion, found.Version);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<string>> ListAsync(string prefix, CancellationToken cancellationToken = default)
+    {
+        if (prefix is not "")
+            CoordinationKey.Check(prefix);
+        return await _records.ListAsync(prefix, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<ILease> AcquireAsync(string name, CancellationToken cancellationToken = default)
+    {
+        CoordinationKey.Check(name);
+        return await _leases.AcquireAsync(name, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<string?> HolderOfAsync(string name, CancellationToken cancellationToken = default)
+    {
+        CoordinationKey.Check(name);
+        return await LeaseTable.HolderOfAsync(_database, name, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Releases all leases and closes the connections. Later calls fail with <see cref="ErrorCode.Closed"/>.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _leases.DisposeAsync().ConfigureAwait(false);
+        await _database.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async ValueTask<CoordinationRecord> PutAsync(
+        string key, ReadOnlyMemory<byte> value, long? expected, CancellationToken cancellationToken)
+    {
+        CoordinationKey.Check(key);
+        CoordinationKey.CheckValue(key, value);
+        var bytes = value.ToArray();
+        if (await _records.PutAsync(key, bytes, expected, cancellationToken).ConfigureAwait(false) is { } version)
+            return new CoordinationRecord(key, bytes, version);
+        var found = await _records.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        throw CoordinationErrors.VersionMismatch(key, expected, found?.Version);
+    }
+}

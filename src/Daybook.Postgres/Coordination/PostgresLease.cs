@@ -1,0 +1,37 @@
+using Daybook.Coordination;
+
+namespace Daybook.Postgres.Coordination;
+
+/// <summary>
+/// A lease that is valid for a time after each acknowledged renewal was sent (invariant F4). Past that time it is suspended, until a
+/// renewal shows whether another process has taken it.
+/// </summary>
+internal sealed class PostgresLease(string name, Epoch epoch, PostgresOptions options, Func<PostgresLease, Task> release) : ILease
+{
+    // A tenth is left for clocks that run at different rates.
+    private readonly long _validFor = (long)(options.LeaseTime.TotalSeconds * 0.9 * options.Time.TimestampFrequency);
+    private readonly CancellationTokenSource _lost = new();
+    private long _validUntil = long.MinValue;
+
+    public string Name => name;
+
+    public Epoch Epoch => epoch;
+
+    public bool IsValid => options.Time.GetTimestamp() < Volatile.Read(ref _validUntil) && !_lost.IsCancellationRequested;
+
+    public CancellationToken Lost => _lost.Token;
+
+    /// <param name="sentAt">The timestamp at which the renewal was sent.</param>
+    internal void Renewed(long sentAt) => Volatile.Write(ref _validUntil, sentAt + _validFor);
+
+    /// <summary>The lease is invalid when this returns. The callbacks of <see cref="Lost"/> run in the background.</summary>
+    internal void Lose() => _ = LoseAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        Lose();
+        await release(this).ConfigureAwait(false);
+    }
+
+    private async Task LoseAsync() => await options.Scheduler.CancelAsync(_lost).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+}

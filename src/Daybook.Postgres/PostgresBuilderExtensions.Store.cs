@@ -1,0 +1,94 @@
+using Daybook.Postgres.Coordination;
+using Daybook.Postgres.Store;
+using Daybook.Postgres.Subjects;
+using Microsoft.Extensions.Configuration;
+using Npgsql;
+
+namespace Daybook.Postgres;
+
+public static partial class PostgresBuilderExtensions
+{
+    /// <summary>
+    /// Stores the whole book in one PostgreSQL database: ledgers, coordination, read models and the keys of personal data. Opening the book
+    /// creates or migrates its schemas. Call <c>UsePostgresProjections</c> or <c>UseSubjectKeys</c> afterwards to store those elsewhere.
+    /// </summary>
+    /// <param name="builder">The book.</param>
+    /// <param name="connectionString">The Npgsql connection string.</param>
+    /// <param name="with">Sets further options; null for the defaults.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
+    public static DaybookBuilder UsePostgres(
+        this DaybookBuilder builder, string connectionString, Func<PostgresOptions, PostgresOptions>? with = null) =>
+        builder.UsePostgres(Apply(with, new PostgresOptions { ConnectionString = connectionString }));
+
+    /// <summary>Stores the whole book in the database of a named connection string.</summary>
+    /// <param name="builder">The book.</param>
+    /// <param name="configuration">The application's configuration.</param>
+    /// <param name="name">The name in the section <c>ConnectionStrings</c>.</param>
+    /// <param name="with">Sets further options; null for the defaults.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such connection string, or an option is
+    /// wrong.</exception>
+    public static DaybookBuilder UsePostgres(
+        this DaybookBuilder builder, IConfiguration configuration, string name, Func<PostgresOptions, PostgresOptions>? with = null) =>
+        builder.UsePostgres(Named(configuration, name), with);
+
+    /// <summary>Stores the whole book in the database of the application's data source, which the book does not dispose of.</summary>
+    /// <param name="builder">The book.</param>
+    /// <param name="dataSource">Supplies the connections.</param>
+    /// <param name="with">Sets further options; null for the defaults.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
+    public static DaybookBuilder UsePostgres(
+        this DaybookBuilder builder, NpgsqlDataSource dataSource, Func<PostgresOptions, PostgresOptions>? with = null)
+    {
+        ArgumentNullException.ThrowIfNull(dataSource);
+        return builder.UsePostgres(Apply(with, new PostgresOptions { DataSource = dataSource }));
+    }
+
+    /// <summary>Stores the whole book in the database that the options name.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
+    public static DaybookBuilder UsePostgres(this DaybookBuilder builder, PostgresOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(options);
+        options.Validate();
+        return builder
+            .UseCoordinator(async token => await PostgresCoordinator.OpenAsync(OfBook(), token).ConfigureAwait(false))
+            .UseSubjectKeysByDefault(KeysOf(options))
+            .UseProjectionSink(async token => await OpenAsync(
+                await ReadModelsOfAsync(options, token).ConfigureAwait(false), builder.Scheduler, token).ConfigureAwait(false));
+
+        PostgresOptions OfBook() =>
+            options with { Scheduler = builder.Scheduler, Logging = ((IStorageBuilder)builder).Logging ?? options.Logging };
+    }
+
+    private static PostgresOptions Apply(Func<PostgresOptions, PostgresOptions>? with, PostgresOptions options) =>
+        with is null ? options : with(options);
+
+    private static string Named(IConfiguration configuration, string name)
+    {
+        ArgumentNullException.ThrowIfNull(configuration);
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return configuration.GetConnectionString(name) is { Length: > 0 } found ? found
+            : throw new DaybookException(ErrorCode.InvalidArgument, name.Contains('=', StringComparison.Ordinal)
+                ? "The name of a connection string was expected, but this is a connection string. Pass it without the configuration."
+                : $"The configuration has no connection string '{name}'. Set ConnectionStrings:{name}, or the environment variable " +
+                    $"ConnectionStrings__{name}.");
+    }
+
+    private static PostgresSubjectKeyStore KeysOf(PostgresOptions options)
+    {
+        if (options.DataSource is { } source)
+            return PostgresSubjectKeyStore.Create(source, options.KeysSchema);
+        var settings = StoreSource.SettingsOf(options);
+        if (settings.Host!.Contains(',', StringComparison.Ordinal))
+            settings.TargetSessionAttributes = "primary";
+        return new(settings.ConnectionString, options.KeysSchema);
+    }
+
+    private static async ValueTask<PostgresProjectionOptions> ReadModelsOfAsync(PostgresOptions options, CancellationToken token) => new()
+    {
+        ConnectionString = options.DataSource?.ConnectionString
+            ?? (await StoreSource.TunedSettingsOfAsync(options, token).ConfigureAwait(false)).ConnectionString,
+        DataSource = options.DataSource,
+        Schema = options.Schema,
+    };
+}

@@ -1,0 +1,104 @@
+using System.Globalization;
+using System.Text;
+using Daybook.Postgres.Schema;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using Npgsql;
+
+namespace Daybook.Postgres;
+
+/// <summary>Where and how a book is stored in PostgreSQL, set by <c>UsePostgres</c>.</summary>
+public sealed record PostgresOptions
+{
+    /// <summary>The Npgsql connection string: <c>Host=…;Database=…;Username=…;Password=…</c>. Required unless <see cref="DataSource"/> is
+    /// set. Not part of <see cref="ToString"/>.</summary>
+    public string? ConnectionString { get; init; }
+
+    /// <summary>The application's data source, used instead of <see cref="ConnectionString"/>. The book does not dispose of it. Default:
+    /// none.</summary>
+    public NpgsqlDataSource? DataSource { get; init; }
+
+    /// <summary>The schema of the read models, one per book. Ledgers and coordination are stored in <c>NAME_store</c>, and the keys of
+    /// personal data in <c>NAME_keys</c>. Letters a-z, digits and underscores, starting with a letter, at most 40. Default
+    /// <c>daybook</c>.</summary>
+    public string Schema { get; init; } = "daybook";
+
+    /// <summary>Whether opening creates or migrates the store's schema. If false, run the output of <c>daybook schema</c> first.
+    /// Default true.</summary>
+    public bool MigratesSchema { get; init; } = true;
+
+    /// <summary>How long a lease outlives a process that has crashed or lost its connection; from 1 second to 10 minutes. Default 5
+    /// seconds.</summary>
+    public TimeSpan LeaseTime { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long a statement may take. A write that takes longer is in doubt. From 100 milliseconds to 1 hour. Default 15
+    /// seconds.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>Declares that every standby that can be promoted has all acknowledged commits, so that the book continues after a failover
+    /// even if none of its processes can confirm that. Default false.</summary>
+    public bool SynchronousFailover { get; init; }
+
+    /// <summary>Whether a server with <c>fsync=off</c> is rejected. Set it to false only for disposable test servers. Default
+    /// true.</summary>
+    public bool RequiresFsync { get; init; } = true;
+
+    /// <summary>Runs background work. Default: the thread pool; a book gives its own.</summary>
+    public Scheduler Scheduler { get; init; } = Scheduler.ThreadPool;
+
+    /// <summary>The clock of leases and timeouts. Default: the system's.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Where to log. Default: nowhere; a book gives its own.</summary>
+    public ILoggerFactory Logging { get; init; } = NullLoggerFactory.Instance;
+
+    /// <summary>For the tool. Opening writes nothing and needs only the right to read, and reads work on a server where writes are unsafe,
+    /// such as after a failover that nobody has accepted.</summary>
+    internal bool MustExist { get; init; }
+
+    /// <summary>For accepting a loss, which writes to a book that is stopped.</summary>
+    internal bool SkipsServerChecks { get; init; }
+
+    internal SchemaName StoreSchema => new($"{Schema}_store");
+
+    internal string KeysSchema => $"{Schema}_keys";
+
+    /// <summary>Checks the values.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
+    public void Validate()
+    {
+        Require(DataSource is not null || !string.IsNullOrWhiteSpace(ConnectionString), nameof(ConnectionString),
+            $"must be an Npgsql connection string, unless {nameof(DataSource)} is set");
+        Require(DataSource is null || ConnectionString is null, nameof(ConnectionString), $"cannot be combined with {nameof(DataSource)}");
+        Require(SchemaName.IsValid(Schema), nameof(Schema), $"is '{Schema}'; {SchemaName.Rule}");
+        Require(LeaseTime >= TimeSpan.FromSeconds(1) && LeaseTime <= TimeSpan.FromMinutes(10), nameof(LeaseTime),
+            "must be between 1 second and 10 minutes");
+        Require(Timeout >= TimeSpan.FromMilliseconds(100) && Timeout <= TimeSpan.FromHours(1), nameof(Timeout),
+            "must be between 100 milliseconds and 1 hour");
+        Require(Scheduler is not null, nameof(Scheduler), "is null; leave it out for the thread pool");
+        Require(Time is not null, nameof(Time), "is null; leave it out for the system's clock");
+        Require(Logging is not null, nameof(Logging), "is null; leave it out to log nowhere");
+
+        // A data source shares its pool: the ledgers, the leases and the supervisor of read models each keep connections open.
+        ConnectionStrings.Check(Parse(), nameof(PostgresOptions), minPoolSize: DataSource is null ? 4 : 10);
+    }
+
+    internal NpgsqlConnectionStringBuilder Parse() =>
+        ConnectionStrings.Parse(DataSource?.ConnectionString ?? ConnectionString!, nameof(PostgresOptions));
+
+    private bool PrintMembers(StringBuilder text)
+    {
+        text.Append(CultureInfo.InvariantCulture, $"{nameof(ConnectionString)} = (not shown), {nameof(Schema)} = {Schema}");
+        text.Append(CultureInfo.InvariantCulture, $", {nameof(MigratesSchema)} = {MigratesSchema}, {nameof(LeaseTime)} = {LeaseTime}");
+        text.Append(CultureInfo.InvariantCulture, $", {nameof(Timeout)} = {Timeout}, {nameof(RequiresFsync)} = {RequiresFsync}");
+        text.Append(CultureInfo.InvariantCulture, $", {nameof(SynchronousFailover)} = {SynchronousFailover}");
+        return true;
+    }
+
+    private static void Require(bool holds, string option, string rule)
+    {
+        if (!holds)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"{nameof(PostgresOptions)}.{option} {rule}.");
+    }
+}

@@ -1,0 +1,74 @@
+using Npgsql;
+
+namespace Daybook.Postgres.Schema;
+
+/// <summary>Parses and checks the connection string of an options class. No message repeats a password.</summary>
+internal static class ConnectionStrings
+{
+    internal const string MaxAutoPrepare = "Max Auto Prepare";
+
+    /// <param name="text">The connection string.</param>
+    /// <param name="options">The name of the options class, for messages.</param>
+    internal static NpgsqlConnectionStringBuilder Parse(string text, string options)
+    {
+        try
+        {
+            var settings = new NpgsqlConnectionStringBuilder(text);
+            settings.ApplicationName ??= "daybook";
+            return settings;
+        }
+        catch (Exception error) when (error is ArgumentException or FormatException)
+        {
+            throw Invalid(text, options, error);
+        }
+    }
+
+    internal static void Check(NpgsqlConnectionStringBuilder settings, string options, int minPoolSize)
+    {
+        var fault = settings switch
+        {
+            { Host: null or "" } => "names no Host",
+            { Port: <= 0 or > 65_535 } => "has a Port that is not between 1 and 65535",
+            { Pooling: true } when settings.MaxPoolSize < minPoolSize =>
+                $"has Maximum Pool Size={settings.MaxPoolSize}; at least {minPoolSize} connections are required, better one per busy " +
+                "projection",
+            _ => null,
+        };
+        if (fault is not null)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"{options}.ConnectionString {fault}.");
+    }
+
+    internal static NpgsqlDataSource Build(NpgsqlConnectionStringBuilder settings, string options)
+    {
+        try
+        {
+            return new NpgsqlDataSourceBuilder(settings.ConnectionString).Build();
+        }
+        catch (Exception error) when (error is ArgumentException or FormatException or NotSupportedException or InvalidOperationException)
+        {
+            throw Invalid(settings.ConnectionString, options, error);
+        }
+    }
+
+    /// <summary>Opens a connection. Of several hosts it picks the primary.</summary>
+    internal static ValueTask<NpgsqlConnection> OpenPrimaryAsync(this NpgsqlDataSource source, CancellationToken cancellationToken) =>
+        source is NpgsqlMultiHostDataSource hosts
+            ? hosts.OpenConnectionAsync(TargetSessionAttributes.Primary, cancellationToken)
+            : source.OpenConnectionAsync(cancellationToken);
+
+    /// <summary>The database and its server, for messages.</summary>
+    internal static string Describe(NpgsqlConnectionStringBuilder settings) =>
+        $"'{settings.Database ?? settings.Username}' at {settings.Host}:{settings.Port}";
+
+    // Text that Npgsql does not understand may be the rest of an unquoted password, so the message repeats neither the string nor Npgsql's
+    // error.
+    private static DaybookException Invalid(string text, string options, Exception error)
+    {
+        var hasSecret = text.Contains("pass", StringComparison.OrdinalIgnoreCase)
+            || text.Contains("pwd", StringComparison.OrdinalIgnoreCase)
+            || text.Contains("://", StringComparison.Ordinal);
+        return new DaybookException(ErrorCode.InvalidArgument,
+            $"{options}.ConnectionString is not a valid Npgsql connection string; write Host=…;Database=…;Username=…;Password=…" +
+            (hasSecret ? ". Quote a password that contains ';', '=' or quotation marks." : $": {error.Message}"), hasSecret ? null : error);
+    }
+}

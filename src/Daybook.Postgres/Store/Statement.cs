@@ -1,0 +1,71 @@
+using Npgsql;
+
+namespace Daybook.Postgres.Store;
+
+/// <summary>One SQL statement, which runs as a transaction in one round trip.</summary>
+/// <param name="Sql">The statement, with positional parameters.</param>
+/// <param name="Read">Converts a row of the result.</param>
+/// <param name="Parameters">Values, or <see cref="NpgsqlParameter"/> objects.</param>
+internal sealed record Statement<T>(string Sql, Func<NpgsqlDataReader, T> Read, params object[] Parameters)
+{
+    private const string GuardColumn = "daybook_guard";
+
+    /// <summary>Whether an unknown outcome is an <see cref="InDoubtException"/>.</summary>
+    internal bool Writes { get; init; }
+
+    /// <summary>The server state that the function <c>guard</c> must find before the commit. Empty to only make the commit synchronous;
+    /// null for no guard.</summary>
+    internal string? Guard { get; init; }
+
+    /// <summary>Whether the statement calls <c>guard</c> itself, with one more parameter, as the last column of its only row. That saves a
+    /// statement.</summary>
+    internal bool CallsGuard { get; init; }
+
+    internal async Task<StatementResult<T>> ExecuteAsync(NpgsqlConnection connection, StoreServer server)
+    {
+        await using var batch = BatchOn(connection, server);
+        await using var reader = await batch.ExecuteReaderAsync().ConfigureAwait(false);
+        var (rows, position) = (new List<T>(), 0L);
+        do
+        {
+            var isGuard = reader.FieldCount > 0 && reader.GetName(reader.FieldCount - 1) == GuardColumn;
+            while (await reader.ReadAsync().ConfigureAwait(false))
+            {
+                if (!isGuard || CallsGuard)
+                    rows.Add(Read(reader));
+                if (isGuard)
+                    position = reader.GetFieldValue<long?>(reader.FieldCount - 1) ?? 0;
+            }
+        }
+        while (await reader.NextResultAsync().ConfigureAwait(false));
+        await reader.CloseAsync().ConfigureAwait(false); // the commit is known only at the end of the response
+        return new(rows, position);
+    }
+
+    private NpgsqlBatch BatchOn(NpgsqlConnection connection, StoreServer server)
+    {
+        // Callers stop waiting long before this timeout. It only reclaims the connections that they have abandoned.
+        var batch = new NpgsqlBatch(connection) { Timeout = (int)Math.Max(60, 4 * server.Options.Timeout.TotalSeconds) };
+        var isExplicit = Writes && server.NeedsIsolationLevel;
+        if (isExplicit)
+            batch.BatchCommands.Add(Command("begin isolation level read committed"));
+        batch.BatchCommands.Add(Command(Sql, CallsGuard ? [.. Parameters, Guard ?? ""] : Parameters));
+        if (Guard is not null && !CallsGuard)
+            batch.BatchCommands.Add(Command($"select {server.Schema}.guard($1) as {GuardColumn}", Guard));
+        if (isExplicit)
+            batch.BatchCommands.Add(Command("commit"));
+        return batch;
+    }
+
+    private static NpgsqlBatchCommand Command(string sql, params object[] parameters)
+    {
+        var command = new NpgsqlBatchCommand(sql);
+        foreach (var value in parameters) // a parameter object belongs to one command, and a statement may be retried
+            command.Parameters.Add(value is NpgsqlParameter typed ? typed.Clone() : new NpgsqlParameter { Value = value });
+        return command;
+    }
+}
+
+/// <param name="Rows">The rows of the result.</param>
+/// <param name="Position">A WAL position just before the commit record; 0 if the statement wrote nothing, or none is reported.</param>
+internal readonly record struct StatementResult<T>(List<T> Rows, long Position);

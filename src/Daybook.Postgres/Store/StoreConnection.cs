@@ -1,0 +1,63 @@
+using Npgsql;
+
+namespace Daybook.Postgres.Store;
+
+/// <summary>Reads and writes a store on a server that <see cref="ServerGuard"/> has verified. Safe for concurrent use.</summary>
+internal sealed class StoreConnection(StoreServer server, ServerGuard guard) : IAsyncDisposable
+{
+    private readonly StatementRunner _runner = new(server);
+
+    /// <summary>Runs a query. It is retried once if its connection turns out to be broken.</summary>
+    /// <exception cref="DaybookException">The message names the cause.</exception>
+    internal async Task<List<T>> ReadAsync<T>(
+        string sql, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken, params object[] parameters)
+    {
+        var statement = new Statement<T>(sql, read, parameters);
+        try
+        {
+            return await RunAsync(statement, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException error) when (StoreErrors.IsBrokenConnection(error))
+        {
+            return await RunAsync(statement, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Runs a statement as one transaction at READ COMMITTED, and returns once it is durable, on synchronous standbys too. After a timeout
+    /// or a cancellation it may still be running, so its parameters must never change.
+    /// </summary>
+    /// <exception cref="InDoubtException">It may have been committed.</exception>
+    /// <exception cref="DaybookException">Nothing was written. The inner exception is the server's error, if there is one.</exception>
+    internal Task<List<T>> WriteAsync<T>(
+        string sql, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken, params object[] parameters) =>
+        RunAsync(new Statement<T>(sql, read, parameters) { Writes = true }, cancellationToken);
+
+    public ValueTask DisposeAsync() => _runner.DisposeAsync();
+
+    internal async Task<List<T>> RunAsync<T>(Statement<T> statement, CancellationToken cancellationToken)
+    {
+        if (server.IsClosed)
+            throw StoreErrors.Closed(server);
+
+        // An open connection cannot have moved to another server, so a query on it needs no guard.
+        if (!statement.Writes && (server.Options.MustExist || (_runner.HasConnection && guard.IsVerified)))
+            return (await _runner.RunAsync(statement, cancellationToken).ConfigureAwait(false)).Rows;
+        if (server.Options.SkipsServerChecks)
+            return (await _runner.RunAsync(statement with { Guard = "" }, cancellationToken).ConfigureAwait(false)).Rows;
+        for (var attempt = 1; ; attempt++)
+        {
+            var verified = await guard.VerifyAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                var result = await _runner.RunAsync(statement with { Guard = verified.State }, cancellationToken).ConfigureAwait(false);
+                verified.Acknowledged(result.Position);
+                return result.Rows;
+            }
+            catch (DaybookException error) when (attempt < 3 && StoreErrors.IsServerChanged(error))
+            {
+                guard.Doubt(verified);
+            }
+        }
+    }
+}

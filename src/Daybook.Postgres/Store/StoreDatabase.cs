@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using Daybook.Postgres.Schema;
+using Microsoft.Extensions.Logging;
+using Npgsql;
+
+namespace Daybook.Postgres.Store;
+
+/// <summary>The schema of a book's ledgers and coordination records, migrated and on a server that is safe to write to.</summary>
+internal sealed class StoreDatabase : IAsyncDisposable
+{
+    private readonly StoreServer _server;
+    private readonly ServerGuard _guard;
+    private readonly StoreConnection _shared;
+    private readonly ConcurrentQueue<StoreConnection> _connections = new();
+
+    private StoreDatabase(StoreServer server)
+    {
+        (_server, _guard) = (server, new ServerGuard(server));
+        _shared = NewConnection();
+    }
+
+    internal PostgresOptions Options => _server.Options;
+
+    internal SchemaName Schema => _server.Schema;
+
+    internal ILogger Logger => _server.Logger;
+
+    /// <summary>Connects, creates or migrates the schema, and checks the server.</summary>
+    /// <exception cref="DaybookException">The message names the cause. <see cref="ErrorCode.Unavailable"/> may pass by itself.</exception>
+    internal static async ValueTask<StoreDatabase> OpenAsync(PostgresOptions options, CancellationToken cancellationToken)
+    {
+        var database = new StoreDatabase(await StoreServer.CreateAsync(options, cancellationToken).ConfigureAwait(false));
+        try
+        {
+            await StoreMigrator.PrepareAsync(database._server, cancellationToken).ConfigureAwait(false);
+            if (!options.MustExist)
+                await database.VerifyAsync(cancellationToken).ConfigureAwait(false);
+            return database;
+        }
+        catch
+        {
+            await database.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Checks that the server is safe to write to, as the first write would.</summary>
+    internal async ValueTask VerifyAsync(CancellationToken cancellationToken) =>
+        await _guard.VerifyAsync(cancellationToken).ConfigureAwait(false);
+
+    /// <summary>A dedicated connection, for work that must not wait for the pool. It is closed with the database.</summary>
+    internal StoreConnection NewConnection()
+    {
+        var connection = new StoreConnection(_server, _guard);
+        _connections.Enqueue(connection);
+        return connection;
+    }
+
+    /// <inheritdoc cref="StoreConnection.ReadAsync"/>
+    internal Task<List<T>> ReadAsync<T>(
+        string sql, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken, params object[] parameters) =>
+        _shared.ReadAsync(sql, read, cancellationToken, parameters);
+
+    /// <inheritdoc cref="StoreConnection.WriteAsync"/>
+    internal Task<List<T>> WriteAsync<T>(
+        string sql, Func<NpgsqlDataReader, T> read, CancellationToken cancellationToken, params object[] parameters) =>
+        _shared.WriteAsync(sql, read, cancellationToken, parameters);
+
+    /// <summary>Waits until everything that has been visible so far is durable, on synchronous standbys too.</summary>
+    internal Task FlushAsync(CancellationToken cancellationToken) =>
+        WriteAsync($"update {Schema}.server set flushes = flushes + 1", _ => 0, cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        while (_connections.TryDequeue(out var connection))
+            await connection.DisposeAsync().ConfigureAwait(false);
+        await _server.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public override string ToString() => _server.ToString();
+}

@@ -1,0 +1,29 @@
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Postgres.Store;
+
+/// <summary>The log events of the store's server and of the coordinator.</summary>
+internal static partial class StoreLog
+{
+    [LoggerMessage(1420, LogLevel.Information, "The schema {Schema} of the {Database} is migrated to format {Format}")]
+    internal static partial void Migrated(this ILogger logger, string schema, string database, int format);
+
+    [LoggerMessage(1421, LogLevel.Warning, "The {Database} failed over synchronously to timeline {Timeline}; the book continues")]
+    internal static partial void FailedOver(this ILogger logger, string database, long? timeline);
+
+    [LoggerMessage(1422, LogLevel.Critical, "The book is stopped: {Reason}")]
+    internal static partial void Stopped(this ILogger logger, string reason);
+
+    [LoggerMessage(1423, LogLevel.Warning,
+        "The {Database} does not report its WAL position, so a failover that loses commits goes undetected")]
+    internal static partial void NoFailoverDetection(this ILogger logger, string database);
+
+    [LoggerMessage(1424, LogLevel.Warning, "Leases cannot be renewed or acquired: {Reason}")]
+    internal static partial void LeasesUnavailable(this ILogger logger, string reason);
+
+    [LoggerMessage(1425, LogLevel.Information, "Leases can be renewed again after {Duration}")]
+    internal static partial void LeasesAvailable(this ILogger logger, TimeSpan duration);
+
+    [LoggerMessage(1426, LogLevel.Warning, "This process has lost {Count} leases, because it could not renew them within {LeaseTime}")]
+    internal static partial void LeasesLost(this ILogger logger, int count, TimeSpan leaseTime);
+}
