@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
@@ -19,6 +20,15 @@ internal sealed class BookNode(
 
     /// <inheritdoc cref="IBookHost.Network"/>
     public required IPartitionNetwork? Network { get; init; }
+
+    /// <summary>Decides which process may own partitions.</summary>
+    public required IBookOwnership Ownership { private get; init; }
+
+    /// <summary>Waits until the book's coordinator is open. Throws an error that waiting does not cure.</summary>
+    public required Func<CancellationToken, Task<ICoordinator>> CoordinatorAsync { get; init; }
+
+    /// <summary>Whether this process has the lease of a book with one owner.</summary>
+    public bool OwnsBook => Ownership is { IsWhole: true, IsHeld: true };
 
     /// <inheritdoc cref="MovedPartitions.Now"/>
     public IReadOnlyDictionary<int, string> Moved => moved.Now;
@@ -49,6 +59,18 @@ internal sealed class BookNode(
 
     /// <inheritdoc cref="PartitionRouter.StopAsync"/>
     public ValueTask StopAsync(PartitionId partition) => router.StopAsync(partition);
+
+    /// <summary>Has this process own a book with one owner as soon as no other does.</summary>
+    public void StartAll() => router.Start();
+
+    /// <summary>Hands a book with one owner over: writes recovery points, stops all partitions, and releases the book's lease.</summary>
+    public async Task StopAllAsync()
+    {
+        var partitions = Enumerable.Range(0, router.Map.Count).Select(number => new PartitionId(number)).ToList();
+        await Task.WhenAll(partitions.Select(partition => PrepareToStopAsync(partition).AsTask())).ConfigureAwait(false);
+        await Task.WhenAll(partitions.Select(partition => StopAsync(partition).AsTask())).ConfigureAwait(false);
+        await Ownership.DisposeAsync().ConfigureAwait(false);
+    }
 
     /// <summary>Handles a request from another process. Never throws: an error is encoded in the response.</summary>
     public ValueTask<byte[]> AnswerAsync(byte[] request) => server.AnswerAsync(request);

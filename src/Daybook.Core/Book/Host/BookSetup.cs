@@ -79,6 +79,10 @@ internal sealed class BookSetup(DaybookBuilder builder)
             Limits = static limits => limits with { LeastPipelinedRecords = LeastPipelinedRecordsInCluster },
         });
 
+    /// <summary>Joins a cluster in which one process owns all partitions (<see cref="IPartitionNetwork.HasOneOwner"/>).</summary>
+    public void JoinCluster(Func<IServiceProvider?, IPartitionNetwork> network) =>
+        UseSeams(services => new BookSeams { Network = network(services) });
+
     /// <summary>Adds services to the container of the host that the book is added to.</summary>
     /// <param name="add">Gets the services and the key of the book, if it has one.</param>
     public void AddServices(Action<IServiceCollection, string?> add) => _services.Add(add);

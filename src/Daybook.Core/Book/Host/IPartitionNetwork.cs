@@ -3,6 +3,12 @@ namespace Daybook;
 /// <summary>What a book needs from a cluster: sending bytes to the owners of partitions. They arrive at a <see cref="BookNode"/>.</summary>
 internal interface IPartitionNetwork
 {
+    /// <summary>Whether one process owns all partitions. No message between partitions leaves that process.</summary>
+    bool HasOneOwner => false;
+
+    /// <summary>Whether that process has responded recently.</summary>
+    bool ReachesOwner => false;
+
     /// <summary>Sends a request to the process that owns a partition, and returns its response.</summary>
     /// <exception cref="DaybookException">No response came within the timeout. The request may still have been received.</exception>
     ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout);

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Consumers;
 using Daybook.Core.Features;
 using Daybook.Core.Log;
@@ -71,7 +72,7 @@ internal sealed class BookEngine
 
     private IPartitionNetwork? Network => Plan.Seams.Network;
 
-    private Action<PartitionId, byte[]>? Send => Network is null ? null : Network.Send;
+    private Action<PartitionId, byte[]>? Send => Network is { HasOneOwner: false } ? Network.Send : null;
 
     /// <summary>Makes projections that are added while the book runs.</summary>
     public ProjectionSet NewProjections(ReadModelPlan added) =>
@@ -79,13 +80,11 @@ internal sealed class BookEngine
 
     /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
     public BookStart NewStart(Func<Task> checkedAsync) =>
-        new(Storage, Projections.Models.Opening, Router, Services.Ownership, Projections, _readiness, _agreement, checkedAsync);
+        new(Storage, Projections.Models.Opening, Router, Network is null, Projections, _readiness, _agreement, checkedAsync);
 
     private PartitionServices NewServices() => new()
     {
-        Ownership = Parts.Own<IBookOwnership>(Network is null
-            ? new BookOwnership(Storage, _readiness, Plan.Scheduler, Plan.Time)
-            : new SpreadOwnership(Storage, _agreement)),
+        Ownership = Parts.Own(NewOwnership()),
         Readiness = _readiness,
         Closing = _closing,
         Models = Plan.Models,
@@ -100,6 +99,15 @@ internal sealed class BookEngine
         Logging = Plan.Logging,
         Arriving = (partition, epoch, end, token) => Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
         Leaving = Progress.LeaveAsync,
+    };
+
+    private IBookOwnership NewOwnership() => Network switch
+    {
+        null => new BookOwnership(Storage, _readiness, Plan.Scheduler, Plan.Time),
+        { HasOneOwner: true } network => new ElectedOwnership(
+            new BookOwnership(Storage, _readiness, Plan.Scheduler, Plan.Time), new SpreadOwnership(Storage, _agreement),
+            () => network.ReachesOwner),
+        _ => new SpreadOwnership(Storage, _agreement),
     };
 
     private LocalDeadLetters NewDeadLetters() => new(
@@ -119,7 +127,20 @@ internal sealed class BookEngine
         var server = new PartitionServer(Plan.Models, BookId, Local, Router.ArrivedAsync, Plan.Time, log);
         var inbox = new MessageInbox(Router, _codec, log, Send, remote?.Folds);
         var moved = new MovedPartitions(() => Storage.Value?.Coordinator);
-        return new BookNode(Router, server, inbox, moved, Plan.Models, BookId) { Network = Network };
+        return new BookNode(Router, server, inbox, moved, Plan.Models, BookId)
+        {
+            Network = Network,
+            Ownership = Services.Ownership,
+            CoordinatorAsync = CoordinatorAsync,
+        };
+    }
+
+    private async Task<ICoordinator> CoordinatorAsync(CancellationToken cancellationToken)
+    {
+        var opening = Storage.OpenedAsync(cancellationToken).AsTask();
+        if (await Task.WhenAny(opening, _readiness.Failed).ConfigureAwait(false) != opening)
+            throw await _readiness.Failed.ConfigureAwait(false);
+        return (await opening.ConfigureAwait(false)).Coordinator;
     }
 
     private Guid BookId() => Storage.Value?.Id

@@ -7,11 +7,11 @@ namespace Daybook;
 
 /// <summary>The start of a book: everything begins at the same time, nothing waits for what lies outside of the process.</summary>
 internal sealed class BookStart(
-    Opening<StoredBook> storage, Opening<OpenProjections> sink, PartitionRouter router, IBookOwnership ownership,
+    Opening<StoredBook> storage, Opening<OpenProjections> sink, PartitionRouter router, bool isWhole,
     BookProjections projections, BookReadiness readiness, BookAgreement agreement, Func<Task> checkedAsync)
 {
     /// <summary>Whether this process is to own all partitions, as opposed to those that a cluster gives it.</summary>
-    public bool IsWhole => ownership.IsWhole;
+    public bool IsWhole => isWhole;
 
     /// <summary>Completes when the store and the read models are open, and in a book that is owned as a whole every partition has been
     /// owned here.</summary>
@@ -31,7 +31,7 @@ internal sealed class BookStart(
     {
         storage.Start();
         sink.Start();
-        if (ownership.IsWhole)
+        if (isWhole)
             router.Start();
         Ready = BecomeReadyAsync(book, partitions);
         StandingBy = Task.WhenAll(readiness.StandingBy, sink.TriedAsync().AsTask());
@@ -91,7 +91,7 @@ internal sealed class BookStart(
             var opened = await sink.OpenedAsync().ConfigureAwait(false);
             opened.Bind(book);
             await storage.OpenedAsync().ConfigureAwait(false);
-            if (!ownership.IsWhole)
+            if (!isWhole)
             {
                 await agreement.ReachAsync(considers: false, CancellationToken.None).ConfigureAwait(false);
                 return;

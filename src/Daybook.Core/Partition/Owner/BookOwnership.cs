@@ -20,6 +20,9 @@ internal interface IBookOwnership : IAsyncDisposable
     /// <summary>False while no partition may be owned here.</summary>
     bool IsHeld { get; }
 
+    /// <summary>Whether another process owns the book and takes the requests of this one.</summary>
+    bool IsForwarded => false;
+
     /// <summary>Waits until partitions may be owned here.</summary>
     ValueTask<OwnedBook> AcquireAsync(CancellationToken cancellationToken);
 

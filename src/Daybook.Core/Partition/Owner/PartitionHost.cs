@@ -90,7 +90,7 @@ internal sealed partial class PartitionHost(
         : services.Ownership.Why is null && _permanentFailure is { } why ? PartitionErrors.Stopped(id, why)
         : PartitionErrors.NoOwner(id, Why);
 
-    public PartitionStatus StatusWithoutOwner() => !IsStarted
+    public PartitionStatus StatusWithoutOwner() => !IsStarted || services.Ownership.IsForwarded
         ? new(id, null, null, TimeSpan.Zero, null)
         : new(id, null, null, TimeSpan.Zero, Why?.Message ?? "It is being taken over.") { OwnedBy = services.Ownership.Owner };
 
