@@ -24,16 +24,23 @@ public static class SiloExtensions
     public static DaybookBuilder OnSilos(this DaybookBuilder book)
     {
         ArgumentNullException.ThrowIfNull(book);
-        book.Setup.JoinCluster(ServiceOf<SiloNetwork>, ServiceOf<SiloCache>);
         book.Setup.AddServices((services, key) =>
         {
             if (key is not null)
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"The book '{key}' cannot be spread over silos: a cluster has one book. Add it without a key, or keep it on one " +
                     "machine.");
-            AddTo(services, book);
+            StartBookFirst(services);
         });
+        Spread(book);
         return book;
+    }
+
+    /// <summary>Makes the partitions of a book grains.</summary>
+    internal static void Spread(DaybookBuilder book)
+    {
+        book.Setup.JoinCluster(ServiceOf<SiloNetwork>, ServiceOf<SiloCache>);
+        book.Setup.AddServices((services, _) => AddTo(services, book));
     }
 
     private static void AddTo(IServiceCollection services, DaybookBuilder book)
@@ -59,7 +66,6 @@ public static class SiloExtensions
         services.AddPlacementDirector<AggregatePlacement, AggregateDirector>(ServiceLifetime.Transient);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<ILifecycleParticipant<ISiloLifecycle>, PartitionKeeper>(
             provider => Create<PartitionKeeper>(provider, book.Scheduler)));
-        StartBookFirst(services);
     }
 
     /// <summary>
@@ -83,7 +89,7 @@ public static class SiloExtensions
     }
 
     /// <summary>A host stops its services in reverse order: the silo gives its partitions away before the book is closed.</summary>
-    private static void StartBookFirst(IServiceCollection services)
+    internal static void StartBookFirst(IServiceCollection services)
     {
         var book = services.Last(service => service.ServiceType == typeof(IHostedService));
         services.Remove(book);
@@ -92,11 +98,12 @@ public static class SiloExtensions
 
     private static T Create<T>(IServiceProvider services, params object[] more) => ActivatorUtilities.CreateInstance<T>(services, more);
 
-    private static T ServiceOf<T>(IServiceProvider? services)
+    internal static T ServiceOf<T>(IServiceProvider? services)
         where T : class =>
         services?.GetService<IGrainFactory>() is not null ? services.GetRequiredService<T>()
             : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"{nameof(OnSilos)} needs a host that is a silo: call builder.UseOrleans(…), and add the book with builder.AddDaybook(…).");
+            $"{nameof(OnSilos)} needs a host that is a silo: call builder.UseOrleans(…), and add the book with builder.AddDaybook(…). " +
+            $"{nameof(ReplicaExtensions.OnReplicas)} needs only the latter.");
 
     /// <summary>The services of a silo, for extensions that ask for its builder.</summary>
     private sealed class SiloServices(IServiceCollection services) : ISiloBuilder

@@ -30,6 +30,11 @@ internal sealed class OpenQuestions(Scheduler scheduler, TimeProvider time)
     private long _last;
     private long _usualTicks = Usual.Ticks / Late;
 
+    public bool IsEmpty => _open.IsEmpty;
+
+    /// <summary>The numbers of all open questions.</summary>
+    public long[] Numbers() => [.. _open.Keys];
+
     /// <summary>Notes a question that is about to be sent.</summary>
     /// <param name="partition">Whom it is for.</param>
     /// <param name="bytes">The question.</param>

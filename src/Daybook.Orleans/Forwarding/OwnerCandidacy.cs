@@ -1,0 +1,27 @@
+namespace Daybook.Orleans.Forwarding;
+
+/// <summary>
+/// Has a replica compete for the book only while it is an active member, so that the others can reach the owner. A replica that stops hands
+/// the book over first, and keeps forwarding until its silo has stopped.
+/// </summary>
+internal sealed class OwnerCandidacy(IBookHost host, OwnerNetwork network) : ILifecycleParticipant<ISiloLifecycle>
+{
+    private BookNode? _node;
+
+    public void Participate(ISiloLifecycle lifecycle) =>
+        lifecycle.Subscribe(nameof(OwnerCandidacy), ServiceLifecycleStage.Active, StartAsync, StopAsync);
+
+    private Task StartAsync(CancellationToken cancellationToken)
+    {
+        _node = host.Node;
+        _node.StartAll();
+        network.Start();
+        return Task.CompletedTask;
+    }
+
+    private async Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (_node is { } node)
+            await node.StopAllAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+}

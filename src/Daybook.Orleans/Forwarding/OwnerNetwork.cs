@@ -1,0 +1,78 @@
+using Daybook.Orleans.Partitions;
+using Daybook.Orleans.Replicas;
+using Daybook.Scheduling;
+
+namespace Daybook.Orleans.Forwarding;
+
+/// <summary>
+/// Forwards requests to the one owner of the book. Those for all partitions travel together. A new owner is asked about every open request,
+/// knows none of them, and so gets them all again.
+/// </summary>
+internal sealed class OwnerNetwork : IPartitionNetwork, IDisposable
+{
+    private readonly OwnerLocator _locator;
+    private readonly OpenQuestions _open;
+    private readonly Outbox<Letter> _outbox;
+    private readonly ITimer _timer;
+    private volatile bool _hasSent;
+
+    public OwnerNetwork(OwnerLocator locator, SiloServices<IOwnerService> silos, ILocalSiloDetails self, SendLog log, Scheduler scheduler,
+        TimeProvider time)
+    {
+        (_locator, _open) = (locator, new OpenQuestions(scheduler, time));
+        _outbox = new Outbox<Letter>(log.Watching<Letter>(SendAsync), scheduler);
+        _timer = time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        locator.Changed += () => AskAbout(_open.Numbers());
+
+        Task SendAsync(Letter[] requests) =>
+            locator.Owner is { } owner ? silos.Of(owner).AskAsync(self.SiloAddress, requests) : Task.CompletedTask;
+    }
+
+    public bool HasOneOwner => true;
+
+    public bool ReachesOwner => _locator.WasFoundRecently;
+
+    /// <summary>Starts looking for the owner. The silo must be able to send.</summary>
+    public void Start() => _timer.Change(TimeSpan.Zero, OpenQuestions.Soonest);
+
+    public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
+    {
+        if (_locator.Owner is null)
+            return ValueTask.FromException<byte[]>(new DaybookException(ErrorCode.NotOwner,
+                "No replica owns the book: a failover is in progress, the store is down, or the owner cannot be reached."));
+        _hasSent = true;
+        var (letter, answer) = _open.Add(partition, request, timeout);
+        _outbox.Add(letter);
+        return new ValueTask<byte[]>(answer);
+    }
+
+    public void Send(PartitionId to, byte[] message) =>
+        throw new InvalidOperationException("Messages between partitions do not leave the owner of the book.");
+
+    /// <summary>Takes responses, and sends again what the owner does not know.</summary>
+    public void Take(Letter[] answers)
+    {
+        foreach (var answer in answers)
+        {
+            if (_open.Answer(answer) is var (_, request))
+                _outbox.Add(request);
+        }
+    }
+
+    public void Dispose() => _timer.Dispose();
+
+    private void Tick()
+    {
+        var isWaiting = !_open.IsEmpty;
+        _locator.Refresh(isBusy: isWaiting || _hasSent);
+        _hasSent = false;
+        if (isWaiting)
+            AskAbout([.. _open.TakeLate().Values.SelectMany(late => late)]);
+    }
+
+    private void AskAbout(long[] requests)
+    {
+        if (requests.Length > 0)
+            _outbox.Add(Letter.AskingAfter(requests));
+    }
+}

@@ -1,0 +1,93 @@
+using Daybook.Orleans.Forwarding;
+using Daybook.Orleans.Partitions;
+using Daybook.Orleans.Replicas;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
+
+namespace Daybook.Orleans;
+
+/// <summary>Runs a book on several replicas of an application.</summary>
+public static class ReplicaExtensions
+{
+    /// <summary>Gossip brings changes at once, so reading the table is only a fallback.</summary>
+    private static readonly TimeSpan s_tableRefresh = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// Lets every replica of the application accept every command. One replica owns the book and the others forward to it; when it stops or
+    /// fails, another one takes over. The replicas find each other through the book's store, such as that of <c>UsePostgres</c>.
+    /// </summary>
+    /// <remarks>The host becomes an Orleans silo, without a call to <c>UseOrleans</c>. It finishes starting once the store is open.
+    /// Replicas trust each other: keep their port on a private network.</remarks>
+    public static DaybookBuilder OnReplicas(this DaybookBuilder book) => book.OnReplicas(static _ => { });
+
+    /// <inheritdoc cref="OnReplicas(DaybookBuilder)"/>
+    /// <param name="book">The book.</param>
+    /// <param name="configure">Sets the options.</param>
+    public static DaybookBuilder OnReplicas(this DaybookBuilder book, Action<ReplicaOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(book);
+        ArgumentNullException.ThrowIfNull(configure);
+        var options = new ReplicaOptions();
+        configure(options);
+        book.Setup.AddServices((services, key) =>
+        {
+            if (key is not null || services.Any(service => service.ServiceType == typeof(ReplicaOptions)))
+                throw new DaybookException(ErrorCode.InvalidArgument,
+                    $"{nameof(OnReplicas)} can be called once in a host, for the book that is added without a key.");
+            SiloExtensions.StartBookFirst(services);
+            AddSilo(services, options);
+            AddMembership(services, book);
+        });
+        if (options.SpreadPartitions)
+            SiloExtensions.Spread(book);
+        else
+            ForwardToOwner(book);
+        return book;
+    }
+
+    /// <summary>The defaults come first in the container, so that the application's own Orleans options override them.</summary>
+    private static void AddSilo(IServiceCollection services, ReplicaOptions options)
+    {
+        services.AddSingleton(options);
+        services.AddOrleans(static _ => { });
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<EndpointOptions>>(provider =>
+            new ConfigureOptions<EndpointOptions>(new ReplicaEndpoint(options, provider.GetRequiredService<IConfiguration>()).Configure)));
+        services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<ClusterMembershipOptions>>(
+            new ConfigureOptions<ClusterMembershipOptions>(members => members.TableRefreshTimeout = s_tableRefresh)));
+    }
+
+    private static void AddMembership(IServiceCollection services, DaybookBuilder book)
+    {
+        services.AddSingleton(provider => new MemberStore(
+            token => provider.GetRequiredService<IBookHost>().Node.CoordinatorAsync(token)));
+        services.AddSingleton<IMembershipTable, CoordinatorMembershipTable>();
+        services.AddGrainService<PingService>();
+        services.AddSingleton<SiloServices<IPingService>>();
+        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ReplicaAdmission>(provider, book.Scheduler));
+        AddParticipant<ReplicaPresence>(services, book);
+        AddParticipant<ReplicaWatch>(services, book);
+    }
+
+    private static void ForwardToOwner(DaybookBuilder book)
+    {
+        book.Setup.JoinCluster(SiloExtensions.ServiceOf<OwnerNetwork>);
+        book.Setup.AddServices((services, _) =>
+        {
+            services.AddSingleton<SendLog>();
+            services.AddSingleton<SiloServices<IOwnerService>>();
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<OwnerLocator>(provider, book.Setup.Options.RequestTimeout));
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<OwnerNetwork>(provider, book.Scheduler));
+            services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ForwardedRequests>(provider, book.Scheduler));
+            services.AddGrainService<OwnerService>();
+            services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, OwnerCandidacy>();
+        });
+    }
+
+    private static void AddParticipant<T>(IServiceCollection services, DaybookBuilder book)
+        where T : ILifecycleParticipant<ISiloLifecycle> =>
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(
+            provider => ActivatorUtilities.CreateInstance<T>(provider, book.Scheduler));
+}

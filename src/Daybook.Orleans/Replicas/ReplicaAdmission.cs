@@ -1,0 +1,60 @@
+using System.Net;
+using Daybook.Scheduling;
+
+namespace Daybook.Orleans.Replicas;
+
+/// <summary>
+/// Checks the listed replicas before this one sends anything to them. Those without a lease are declared dead: they have all crashed, or
+/// the database is a copy and they belong to the original. Those with a lease must be able to work with this one.
+/// </summary>
+internal sealed class ReplicaAdmission(
+    MemberStore store, ReplicaOptions options, ILocalSiloDetails self, Scheduler scheduler, TimeProvider time)
+{
+    /// <summary>After an outage of the coordinator, a running replica has its lease back within this time.</summary>
+    public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>Call it while this replica holds its own lease.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>, naming the option.</exception>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        if (!await store.HasLeaseAsync(self.SiloAddress, cancellationToken).ConfigureAwait(false))
+            return; // this coordinator does not know the holders of leases
+        var list = await store.ReadAsync(cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(list.Members.Where(member => member.Status != SiloStatus.Dead)
+            .Select(member => CheckAsync(member, cancellationToken))).ConfigureAwait(false);
+    }
+
+    private async Task CheckAsync(Member member, CancellationToken cancellationToken)
+    {
+        if (await IsRunningAsync(member.Address, cancellationToken).ConfigureAwait(false))
+        {
+            if (ConflictWith(member) is { } conflict)
+                throw new DaybookException(ErrorCode.InvalidArgument, conflict);
+            return;
+        }
+        await store.ChangeAsync(Evict, cancellationToken).ConfigureAwait(false);
+
+        MemberList? Evict(MemberList list) =>
+            list.Find(member.Address) is { Status: not SiloStatus.Dead } row ? list.With(row with { Status = SiloStatus.Dead }) : null;
+    }
+
+    private async Task<bool> IsRunningAsync(SiloAddress silo, CancellationToken cancellationToken)
+    {
+        if (await store.HasLeaseAsync(silo, cancellationToken).ConfigureAwait(false))
+            return true;
+        await scheduler.DelayAsync(Grace, time, cancellationToken).ConfigureAwait(false);
+        return await store.HasLeaseAsync(silo, cancellationToken).ConfigureAwait(false);
+    }
+
+    private string? ConflictWith(Member member)
+    {
+        var (here, there) = (self.SiloAddress.Endpoint, member.Address.Endpoint);
+        if (member.Spreads != options.SpreadPartitions)
+            return $"The replica at {there} has another value for the option {nameof(ReplicaOptions.SpreadPartitions)}. To change it, " +
+                "stop all replicas first.";
+        if (member.HostName != self.DnsHostName && (IPAddress.IsLoopback(here.Address) || IPAddress.IsLoopback(there.Address)))
+            return $"This replica listens at {here} on {self.DnsHostName} and another one at {there} on {member.HostName}, so they " +
+                $"cannot reach each other. Set {ReplicaEndpoint.AddressSetting} on each machine to its address in their private network.";
+        return null;
+    }
+}
