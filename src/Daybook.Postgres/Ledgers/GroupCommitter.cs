@@ -1,0 +1,86 @@
+using Daybook.Postgres.Store;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+using Npgsql;
+
+namespace Daybook.Postgres.Ledgers;
+
+/// <summary>Commits groups on a dedicated connection, one at a time. The statement is idempotent, so after a lost connection or an
+/// unconfirmed commit it is repeated until the timeout. A repetition that succeeds proves the group durable, whichever attempt stored
+/// it.</summary>
+internal sealed partial class GroupCommitter(StoreDatabase database, KnownLedgers known, CancellationToken closing)
+{
+    private static readonly Backoff s_pause = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(250));
+
+    private readonly StoreConnection _connection = database.NewConnection();
+    private readonly string _sql = $"select {database.Schema}.guard($11) as daybook_guard " +
+        $"from {database.Schema}.append_entries($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)";
+    private volatile DaybookException? _loss;
+
+    /// <summary>Set when the database turned out to lack acknowledged entries. Nothing may be written after that.</summary>
+    public DaybookException? Loss => _loss;
+
+    /// <summary>Never throws.</summary>
+    /// <returns>Null if the group is durable. Otherwise the error, which is an <see cref="InDoubtException"/> if it may be.</returns>
+    public async ValueTask<DaybookException?> CommitAsync(AppendGroup group)
+    {
+        var (time, isInDoubt) = (database.Options.Time, false);
+        var started = time.GetTimestamp();
+        for (var failures = 1; ; failures++)
+        {
+            DaybookException error;
+            try
+            {
+                var statement = new Statement<bool>(_sql, static _ => true, group.ToArguments()) { Writes = true, CallsGuard = true };
+                await _connection.RunAsync(statement, closing).ConfigureAwait(false);
+                return null;
+            }
+            catch (Exception e)
+            {
+                error = LedgerFailures.From(e, closing);
+                isInDoubt |= e is InDoubtException or not DaybookException;
+            }
+            group.AbandonCopy();
+            if (!error.IsTransient || time.GetElapsedTime(started) >= database.Options.Timeout)
+                return await GiveUpAsync(error, isInDoubt).ConfigureAwait(false);
+            if (failures == 1)
+                LogRetrying(database.Logger, error);
+            await database.Options.Scheduler.DelayAsync(s_pause.After(failures), time, closing)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async ValueTask<DaybookException> GiveUpAsync(DaybookException error, bool isInDoubt)
+    {
+        var cause = (error.InnerException as PostgresException)?.SqlState switch
+        {
+            LedgerTables.Ended => await FindEndedLedgersAsync().ConfigureAwait(false),
+            LedgerTables.Regressed => _loss = LedgerFailures.EntriesLost(database, error),
+            _ => error,
+        };
+        if (!closing.IsCancellationRequested)
+            LogFailed(database.Logger, cause);
+        return isInDoubt && cause is not InDoubtException ? LedgerFailures.InDoubt(cause) : cause;
+    }
+
+    /// <summary>Reads which ledgers have ended, so that their writers report it.</summary>
+    /// <returns>The error for the other writers.</returns>
+    private async ValueTask<DaybookException> FindEndedLedgersAsync()
+    {
+        try
+        {
+            await known.RefreshAsync(closing).ConfigureAwait(false);
+            return LedgerFailures.OrderBroken(database, null);
+        }
+        catch (Exception e)
+        {
+            return LedgerFailures.OrderBroken(database, e);
+        }
+    }
+
+    [LoggerMessage(1400, LogLevel.Warning, "A commit of ledger entries failed and is being retried")]
+    private static partial void LogRetrying(ILogger logger, Exception failure);
+
+    [LoggerMessage(1401, LogLevel.Error, "A commit of ledger entries failed; all open writers of this process have ended")]
+    private static partial void LogFailed(ILogger logger, Exception failure);
+}

@@ -1,0 +1,59 @@
+using Daybook.Postgres.Store;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Postgres.Ledgers;
+
+/// <summary>Removes the entries of deleted ledgers in the background, in short transactions. The database lists what is left, so the next
+/// deletion in any process finishes what a failure or an exit interrupted.</summary>
+internal sealed partial class LedgerPurge(StoreDatabase database, CancellationToken closing)
+{
+    private const int SliceEntries = 2000;
+    private const int SliceBytes = 8 * 1024 * 1024;
+
+    private readonly Lock _lock = new();
+    private readonly string _sql = $"select {database.Schema}.purge_entries({SliceEntries}, {SliceBytes})";
+    private bool _isRequested;
+    private bool _isRunning;
+
+    public void Request()
+    {
+        lock (_lock)
+        {
+            _isRequested = true;
+            if (_isRunning)
+                return;
+            _isRunning = true;
+        }
+        _ = RunAsync();
+    }
+
+    private bool TakeRequest()
+    {
+        lock (_lock)
+        {
+            (_isRunning, _isRequested) = (_isRequested, false);
+            return _isRunning;
+        }
+    }
+
+    private async Task RunAsync()
+    {
+        await database.Options.Scheduler.YieldAsync().ConfigureAwait(false);
+        while (TakeRequest())
+        {
+            try
+            {
+                while (await database.WriteAsync(_sql, row => row.GetBoolean(0), closing).ConfigureAwait(false) is [true])
+                    closing.ThrowIfCancellationRequested();
+            }
+            catch (Exception e)
+            {
+                if (!closing.IsCancellationRequested)
+                    LogFailed(database.Logger, e);
+            }
+        }
+    }
+
+    [LoggerMessage(1402, LogLevel.Warning, "The entries of deleted ledgers could not be removed; the next deletion tries again")]
+    private static partial void LogFailed(ILogger logger, Exception failure);
+}

@@ -1,0 +1,81 @@
+using Daybook.Postgres.Store;
+using Npgsql;
+
+namespace Daybook.Postgres.Ledgers;
+
+/// <summary>A row of the table <c>entries</c>.</summary>
+internal readonly record struct StoredEntry(EntryId Id, uint Checksum, byte[] Data);
+
+/// <summary>The statements that read ledgers.</summary>
+internal sealed class LedgerQueries(StoreDatabase database)
+{
+    internal const string Columns = "id, token, metadata, closed, last";
+
+    private const int BlockEntries = 1024;
+    private const int BlockBytes = 2 * 1024 * 1024;
+    private const int PageLedgers = 10_000;
+
+    private readonly string _ledgers = $"""
+        select {Columns}, current_setting('synchronous_standby_names') <> '' and has_table_privilege(tableoid, 'update')
+        from {database.Schema}.ledgers where id = any($1)
+        """;
+
+    private readonly string _entries = $"""
+        select e.entry, e.checksum, e.data
+        from {database.Schema}.ledgers l left join (
+            select entry, checksum, data, sum(octet_length(data)) over (order by entry) - octet_length(data) as before
+            from {database.Schema}.entries where ledger = $1 and entry between $3 and $4) e on e.before < {BlockBytes}
+        where l.id = $1 and l.token = $2 order by e.entry
+        """;
+
+    internal static LedgerRow RowOf(NpgsqlDataReader row) => new(
+        new LedgerId(row.GetInt64(0)), row.GetGuid(1), row.GetFieldValue<byte[]>(2), row.GetBoolean(3), new EntryId(row.GetInt64(4)));
+
+    /// <returns>The ledgers that exist, and whether to call <see cref="AwaitStandbyAsync"/> before their rows are trusted.</returns>
+    public async Task<(List<LedgerRow> Rows, bool MayBeUnreplicated)> ReadAsync(
+        IEnumerable<LedgerId> ledgers, CancellationToken cancellationToken)
+    {
+        long[] ids = [.. ledgers.Select(ledger => ledger.Value)];
+        var rows = await database.ReadAsync(_ledgers, row => (Row: RowOf(row), HasStandby: row.GetBoolean(5)), cancellationToken, ids)
+            .ConfigureAwait(false);
+        return (rows.ConvertAll(row => row.Row), rows.Exists(row => row.HasStandby));
+    }
+
+    /// <summary>Waits until the synchronous standby has all that is visible. A commit whose wait for the standby was interrupted is
+    /// visible at once, and a failover would take it back. A later commit proves that the standby has it.</summary>
+    public async Task AwaitStandbyAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await database.FlushAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (InDoubtException e)
+        {
+            throw new DaybookException(ErrorCode.Unavailable,
+                $"New entries in {database} cannot be read, because its synchronous standby has not confirmed them.", e);
+        }
+    }
+
+    /// <summary>Reads the beginning of a range of entries, bounded by count and by size.</summary>
+    /// <returns>No row if the ledger does not exist; one null if it has none of the entries.</returns>
+    public Task<List<StoredEntry?>> ReadEntriesAsync(
+        LedgerState ledger, EntryId first, EntryId last, CancellationToken cancellationToken) =>
+        database.ReadAsync(_entries, EntryOf, cancellationToken,
+            ledger.Id.Value, ledger.Token, first.Value, Math.Min(last.Value, first.Value + BlockEntries - 1));
+
+    /// <summary>The next ids in ascending order; none at the end.</summary>
+    public Task<List<LedgerId>> ListAsync(long after, CancellationToken cancellationToken) => database.ReadAsync(
+        $"select id from {database.Schema}.ledgers where id > $1 order by id limit {PageLedgers}",
+        row => new LedgerId(row.GetInt64(0)), cancellationToken, after);
+
+    public async Task<long> NextIdAsync(CancellationToken cancellationToken) =>
+        (await database.ReadAsync($"select next from {database.Schema}.ledger_ids", row => row.GetInt64(0), cancellationToken)
+            .ConfigureAwait(false)).Single();
+
+    public DaybookException Damaged(LedgerId ledger, EntryId entry, string how) =>
+        new(ErrorCode.Corrupted, $"Entry {entry} of ledger {ledger} in {database} {how}. Restore the book from a backup.");
+
+    private static StoredEntry? EntryOf(NpgsqlDataReader row) => row.IsDBNull(0)
+        ? null
+        : new StoredEntry(new EntryId(row.GetInt64(0)), (uint)row.GetInt32(1), row.GetFieldValue<byte[]>(2));
+}
