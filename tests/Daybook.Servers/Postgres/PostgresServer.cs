@@ -36,27 +36,21 @@ public sealed class PostgresServer : IAsyncDisposable
     /// <summary>The process id of the postmaster; fails when it does not run.</summary>
     public int Id => Running().Id;
 
+    private string[] ClientArguments => ["-h", "127.0.0.1", "-p", $"{Port}", "-U", "postgres"];
+
     /// <summary>Makes sure that PostgreSQL is on this machine.</summary>
     /// <exception cref="Debian.MissingToolException">It is not, and cannot be installed.</exception>
     public static Task RequireAsync() => PostgresBinaries.RequireAsync("initdb");
 
     /// <summary>Makes a new cluster, starts the server on it and waits until it takes connections.</summary>
     /// <exception cref="Debian.MissingToolException">PostgreSQL is not on this machine and cannot be installed.</exception>
-    public static async Task<PostgresServer> StartAsync(PostgresServerOptions? options = null)
-    {
-        var server = new PostgresServer(options ?? new PostgresServerOptions());
-        try
-        {
-            await server.InitializeAsync();
-            await server.RestartAsync();
-            return server;
-        }
-        catch
-        {
-            await server.DisposeAsync();
-            throw;
-        }
-    }
+    public static Task<PostgresServer> StartAsync(PostgresServerOptions? options = null) => StartAsync(options ?? new(), "initdb",
+        ["-U", "postgres", "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8", "--no-sync"]);
+
+    /// <summary>Runs a statement as the superuser, in the database <c>postgres</c>.</summary>
+    /// <returns>The rows, one a line, with <c>|</c> between columns.</returns>
+    public async Task<string> QueryAsync(string sql) => (await Tool.RunAsync(
+        await PostgresBinaries.RequireAsync("psql", _options.Version), ["-XAtq", .. ClientArguments, "-c", sql])).Succeeded().Trim();
 
     /// <summary>What clients connect with, to one database of the server.</summary>
     /// <param name="database">The database.</param>
@@ -101,15 +95,29 @@ public sealed class PostgresServer : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private async Task InitializeAsync()
+    /// <summary>Starts a standby of this server.</summary>
+    internal Task<PostgresServer> StartCopyAsync() =>
+        StartAsync(_options, "pg_basebackup", [.. ClientArguments, "--write-recovery-conf", "--checkpoint=fast", "--no-sync"]);
+
+    /// <summary>Has a program fill the data folder, and starts a server on it.</summary>
+    private static async Task<PostgresServer> StartAsync(PostgresServerOptions options, string creator, string[] arguments)
     {
-        var initdb = await PostgresBinaries.RequireAsync("initdb");
-        _postgres = await PostgresBinaries.RequireAsync("postgres");
-        await Unprivileged.GiveAsync(_folder.Path);
-        var (program, args) = Unprivileged.Command(initdb,
-            ["-D", _folder["data"], "-U", "postgres", "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8", "--no-sync",
-                "--no-instructions"]);
-        (await Tool.RunAsync(program, args)).Succeeded();
+        var server = new PostgresServer(options);
+        try
+        {
+            server._postgres = await PostgresBinaries.RequireAsync("postgres", options.Version);
+            await Unprivileged.GiveAsync(server._folder.Path);
+            var (program, args) = Unprivileged.Command(
+                await PostgresBinaries.RequireAsync(creator, options.Version), ["-D", server._folder["data"], .. arguments]);
+            (await Tool.RunAsync(program, args)).Succeeded();
+            await server.RestartAsync();
+            return server;
+        }
+        catch
+        {
+            await server.DisposeAsync();
+            throw;
+        }
     }
 
     // A postmaster answers an SSL request with one byte once it takes connections at all; while it recovers it answers too, so what

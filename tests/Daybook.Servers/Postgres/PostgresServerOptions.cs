@@ -3,6 +3,9 @@ namespace Daybook.Servers.Postgres;
 /// <summary>How a server is started.</summary>
 public sealed record PostgresServerOptions
 {
+    /// <summary>The major version. Default 15, which is Debian's; others come from conda-forge and belong to the soak tier.</summary>
+    public int Version { get; init; } = PostgresBinaries.DebianVersion;
+
     /// <summary>Whether commits reach the device, as they must where the server is killed. Default false: quicker tests.</summary>
     public bool Fsync { get; init; }
 
@@ -15,6 +18,7 @@ public sealed record PostgresServerOptions
         {
             ["listen_addresses"] = "127.0.0.1",
             ["port"] = port.ToString(System.Globalization.CultureInfo.InvariantCulture),
+            ["cluster_name"] = $"standby{port}", // the name under which a standby streams
             ["unix_socket_directories"] = "",
             ["fsync"] = Fsync ? "on" : "off",
             ["full_page_writes"] = Fsync ? "on" : "off",
