@@ -11,7 +11,8 @@ namespace Daybook.Postgres;
 
 /// <summary>
 /// Makes a node's host run the builds listed in the schema, shows a new one when it has caught up, carries out orders and publishes
-/// progress. It listens for notifications, and polls every second. While the server is unreachable, running builds continue.
+/// progress. It listens for notifications, and polls: every second while something happens, otherwise with one statement every
+/// two seconds. While the server is unreachable, running builds continue.
 /// </summary>
 internal sealed class BuildSupervisor : IAsyncDisposable
 {
@@ -30,6 +31,8 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     private readonly ConditionLog _unsupervised;
     private readonly ConditionLog<string> _notShown;
     private readonly CancellationTokenSource _stop = new();
+    private List<BuildRow> _builds = [];
+    private string? _mark;
     private Task _running = Task.CompletedTask;
 
     internal BuildSupervisor(PostgresProjections sink, ProjectionHost host, TimeProvider time, ILogger logger)
@@ -73,6 +76,7 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     {
         foreach (var writer in _sink.Writers)
             await MakeAsync(writer, cancellationToken).ConfigureAwait(false);
+        await ReadBuildsAsync(connection, cancellationToken).ConfigureAwait(false);
         await RunBuildsAsync(connection, cancellationToken).ConfigureAwait(false);
         _database.AreBuildsKnown = true;
     }
@@ -120,39 +124,48 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     private async Task WatchAsync(CancellationToken stop)
     {
         await using var connection = await _database.OpenAsync(stop).ConfigureAwait(false);
-        var notified = false;
-        connection.Notification += (_, _) => Volatile.Write(ref notified, true);
+        var notified = 1;
+        connection.Notification += (_, _) => Volatile.Write(ref notified, 1);
         await Wakeups.ListenAsync(connection, _database.Schema, stop).ConfigureAwait(false);
-        while (true)
+        for (var isBusy = false; ;)
         {
-            Volatile.Write(ref notified, false);
-            await RoundAsync(connection, stop).ConfigureAwait(false);
+            var (mark, rereads) = (_mark, Interlocked.Exchange(ref notified, 0) == 1 || isBusy);
+            isBusy = await RoundAsync(connection, rereads, stop).ConfigureAwait(false);
+            if (_mark != mark)
+                Volatile.Write(ref notified, 1);
             if (_unsupervised.End(out var episode))
                 _logger.SupervisedAgain(episode.Duration);
-            if (!Volatile.Read(ref notified))
+            if (Volatile.Read(ref notified) == 0)
                 await connection.WaitAsync(s_interval, stop).ConfigureAwait(false);
         }
     }
 
     /// <summary>Always ends after a timeout: no notification arrives over a connection that the network has lost.</summary>
-    private async Task RoundAsync(NpgsqlConnection connection, CancellationToken stop)
+    /// <returns>Whether builds or orders are in progress.</returns>
+    private async Task<bool> RoundAsync(NpgsqlConnection connection, bool rereads, CancellationToken stop)
     {
         using var round = new TimeLimit(s_longestRound, _time, stop);
-        if (_database.AreBuildsKnown)
-            await RunBuildsAsync(connection, round.Token).ConfigureAwait(false);
-        else
+        if (!_database.AreBuildsKnown)
             await PrepareAsync(connection, round.Token).ConfigureAwait(false);
-        await _orders.CarryOutAsync(connection, round.Token).ConfigureAwait(false);
-        await _board.PublishAsync(connection, _host.Status, round.Token).ConfigureAwait(false);
+        else if (rereads)
+            await ReadBuildsAsync(connection, round.Token).ConfigureAwait(false);
+        await RunBuildsAsync(connection, round.Token).ConfigureAwait(false);
+        var hasOrders = rereads && await _orders.CarryOutAsync(connection, round.Token).ConfigureAwait(false);
+        _mark = await _board.PublishAsync(connection, _host.Status, isForced: rereads, round.Token).ConfigureAwait(false) ?? _mark;
+        return hasOrders || _builds.Exists(build => build.State != BuildState.Live);
+    }
+
+    private async Task ReadBuildsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        await _limits.ReadAsync(connection, _database.Schema, cancellationToken).ConfigureAwait(false);
+        _builds = await BuildRow.ReadAsync(connection, _database.Schema, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task RunBuildsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        await _limits.ReadAsync(connection, _database.Schema, cancellationToken).ConfigureAwait(false);
-        var rows = await BuildRow.ReadAsync(connection, _database.Schema, cancellationToken).ConfigureAwait(false);
         foreach (var writer in _sink.Writers)
         {
-            var mine = rows.FindAll(r => r.Key.Projection == writer.Projection);
+            var mine = _builds.FindAll(r => r.Key.Projection == writer.Projection);
             if (mine.Count > 0)
                 await _host.RunAsync(writer.Projection, mine.ConvertAll(r => BuildOf(writer, r)), cancellationToken).ConfigureAwait(false);
             foreach (var row in mine.Where(r => r is { State: BuildState.Filling, SwitchesAlone: true }))

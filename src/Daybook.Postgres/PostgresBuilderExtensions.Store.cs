@@ -74,15 +74,9 @@ public static partial class PostgresBuilderExtensions
                     $"ConnectionStrings__{name}.");
     }
 
-    private static PostgresSubjectKeyStore KeysOf(PostgresOptions options)
-    {
-        if (options.DataSource is { } source)
-            return PostgresSubjectKeyStore.Create(source, options.KeysSchema);
-        var settings = StoreSource.SettingsOf(options);
-        if (settings.Host!.Contains(',', StringComparison.Ordinal))
-            settings.TargetSessionAttributes = "primary";
-        return new(settings.ConnectionString, options.KeysSchema);
-    }
+    private static PostgresSubjectKeyStore KeysOf(PostgresOptions options) => options.DataSource is { } source
+        ? PostgresSubjectKeyStore.Create(source, options.KeysSchema)
+        : new(StoreSource.SettingsOf(options).ConnectionString, options.KeysSchema);
 
     private static async ValueTask<PostgresProjectionOptions> ReadModelsOfAsync(PostgresOptions options, CancellationToken token) => new()
     {

@@ -11,12 +11,12 @@ namespace Daybook.Postgres;
 /// <summary>Where and how a book is stored in PostgreSQL, set by <c>UsePostgres</c>.</summary>
 public sealed record PostgresOptions
 {
-    /// <summary>The Npgsql connection string: <c>Host=…;Database=…;Username=…;Password=…</c>. Required unless <see cref="DataSource"/> is
-    /// set. Not part of <see cref="ToString"/>.</summary>
+    /// <summary>The Npgsql connection string: <c>Host=…;Database=…;Username=…;Password=…</c>. Set either this or
+    /// <see cref="DataSource"/>. Not part of <see cref="ToString"/>. Default null.</summary>
     public string? ConnectionString { get; init; }
 
-    /// <summary>The application's data source, used instead of <see cref="ConnectionString"/>. The book does not dispose of it. Default:
-    /// none.</summary>
+    /// <summary>The application's data source, used instead of <see cref="ConnectionString"/>. The book does not dispose of it. Default
+    /// null.</summary>
     public NpgsqlDataSource? DataSource { get; init; }
 
     /// <summary>The schema of the read models, one per book. Ledgers and coordination are stored in <c>NAME_store</c>, and the keys of
@@ -28,12 +28,12 @@ public sealed record PostgresOptions
     /// Default true.</summary>
     public bool MigratesSchema { get; init; } = true;
 
-    /// <summary>How long a lease outlives a process that has crashed or lost its connection; from 1 second to 10 minutes. Default 5
-    /// seconds.</summary>
+    /// <summary>How long a lease outlives a process that has crashed or lost its connection; from 1 second to 10 minutes. Default
+    /// 5 s.</summary>
     public TimeSpan LeaseTime { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a statement may take. A write that takes longer is in doubt. From 100 milliseconds to 1 hour. Default 15
-    /// seconds.</summary>
+    /// <summary>How long a statement may take. A write that takes longer is in doubt. From 100 milliseconds to 1 hour. Default
+    /// 15 s.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>Declares that every standby that can be promoted has all acknowledged commits, so that the book continues after a failover

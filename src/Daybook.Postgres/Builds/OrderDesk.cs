@@ -16,9 +16,11 @@ internal sealed class OrderDesk(SchemaName schema, ProjectionHost host)
             run.Projection == Projection && run.Build == Build && run.Partition == Partition && run.State != ProjectionState.Stopped;
     }
 
-    internal async Task CarryOutAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    /// <returns>Whether there were pending orders.</returns>
+    internal async Task<bool> CarryOutAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        foreach (var order in await PendingAsync(connection, cancellationToken).ConfigureAwait(false))
+        var pending = await PendingAsync(connection, cancellationToken).ConfigureAwait(false);
+        foreach (var order in pending)
         {
             if (!host.Status.Any(order.IsFor))
                 continue;
@@ -41,6 +43,7 @@ internal sealed class OrderDesk(SchemaName schema, ProjectionHost host)
                     order.Partition.Value).ConfigureAwait(false);
             await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
         }
+        return pending.Count > 0;
     }
 
     private string? CarryOut(Order order)

@@ -11,7 +11,10 @@ namespace Daybook.Postgres.Coordination;
 /// </summary>
 internal sealed class LeaseKeeper : IAsyncDisposable
 {
-    private static readonly Backoff s_polling = new(TimeSpan.FromMilliseconds(25), TimeSpan.FromMilliseconds(500));
+    private static readonly Backoff s_polling = new(TimeSpan.FromMilliseconds(25), TimeSpan.FromSeconds(1));
+
+    /// <summary>Timers are rounded, and a round that comes just before an expiry would be wasted.</summary>
+    private static readonly TimeSpan s_timerSlack = TimeSpan.FromMilliseconds(10);
 
     private readonly StoreDatabase _database;
     private readonly PostgresOptions _options;
@@ -36,6 +39,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         (_roundEnded, _wake) = (new Signal(_options.Scheduler), new Promise<bool>(_options.Scheduler));
         _running = RunAsync();
     }
+
+    private TimeSpan RenewalInterval => _options.LeaseTime / 5;
 
     private DaybookException Closed => new(ErrorCode.Closed, $"The coordinator in the {_database} was closed.");
 
@@ -109,7 +114,6 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         if (!needsSession && !_hasSession)
             return Timeout.InfiniteTimeSpan;
         _hasSession = true;
-        var (renewal, poll) = (_options.LeaseTime / 5, s_polling.After((int)Math.Min(Interlocked.Increment(ref _polls), 64)));
         try
         {
             var isSettled = await RenewAsync(held, wanted).ConfigureAwait(false);
@@ -124,7 +128,14 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             Failed(error as DaybookException ?? new DaybookException(ErrorCode.Unavailable,
                 $"The {_database} did not renew leases within {_options.LeaseTime}: {error.Message}", error));
         }
-        return (wanted.Length > 0 || _failing.IsActive) && poll < renewal ? poll : renewal;
+        return wanted.Length > 0 || _failing.IsActive ? NextPoll() : RenewalInterval;
+    }
+
+    private TimeSpan NextPoll()
+    {
+        var poll = s_polling.After((int)Math.Min(Interlocked.Increment(ref _polls), 64));
+        TimeSpan[] limits = [poll, RenewalInterval, _watch.NextExpiry];
+        return limits.Min() + s_timerSlack;
     }
 
     /// <returns>False if the session has acquired a lease that nobody waits for any more.</returns>

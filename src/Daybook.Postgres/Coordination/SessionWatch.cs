@@ -11,6 +11,10 @@ internal sealed class SessionWatch(TimeProvider time)
     internal SessionBeat[] Expired =>
         [.. _firstSeen.Where(seen => time.GetElapsedTime(seen.Value) >= seen.Key.LeaseTime).Select(seen => seen.Key)];
 
+    /// <summary>The time until the next session expires unless it is renewed; <see cref="TimeSpan.MaxValue"/> if none will.</summary>
+    internal TimeSpan NextExpiry => _firstSeen.Select(seen => seen.Key.LeaseTime - time.GetElapsedTime(seen.Value))
+        .Where(left => left > TimeSpan.Zero).DefaultIfEmpty(TimeSpan.MaxValue).Min();
+
     /// <summary>Records the sessions that hold the leases which this process waits for.</summary>
     internal void Observe(IEnumerable<SessionBeat> holders)
     {

@@ -137,7 +137,8 @@ internal sealed class PostgresDatabase : IAsyncDisposable
         try
         {
             ObjectDisposedException.ThrowIf(_closed, this); // the application's data source stays open
-            return await _source.OpenPrimaryAsync(cancellationToken).ConfigureAwait(false);
+            var opening = Options.DataSource?.OpenPrimaryAsync(cancellationToken) ?? _source.OpenConnectionAsync(cancellationToken);
+            return await opening.ConfigureAwait(false);
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {

@@ -25,7 +25,7 @@ public sealed record PostgresProjectionOptions
     public required string ConnectionString { get; init; }
 
     /// <summary>The application's data source. If set, it supplies the connections, and <see cref="ConnectionString"/> only describes it.
-    /// The sink does not dispose of it. Default: none.</summary>
+    /// The sink does not dispose of it. Default null.</summary>
     public NpgsqlDataSource? DataSource { get; init; }
 
     /// <summary>

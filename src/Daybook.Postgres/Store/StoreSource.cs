@@ -13,6 +13,8 @@ internal static class StoreSource
         var settings = options.Parse();
         if (!settings.ShouldSerialize("No Reset On Close"))
             settings.NoResetOnClose = true;
+        if (settings.Host!.Contains(',', StringComparison.Ordinal))
+            settings.TargetSessionAttributes = "primary";
         return settings;
     }
 
