@@ -17,7 +17,7 @@ internal static class InstalledPackage
         return Path.Combine(installed, "node_modules", name);
     }
 
-    /// <summary>Makes sure that a program of conda-forge is there, in a package that works wherever its files lie.</summary>
+    /// <summary>Makes sure that a program of conda-forge is there.</summary>
     /// <returns>The path of the program.</returns>
     /// <exception cref="MissingToolException">It is not there and cannot be installed.</exception>
     internal static async Task<string> FromCondaAsync(string name, string version, string program)
@@ -43,6 +43,7 @@ internal static class InstalledPackage
         if (run.ExitCode != 0)
             throw MissingToolException.Create($"The package '{package}' cannot be installed here: {run.Error.Trim()}");
         Directory.Move(begun, folder);
+        Directory.CreateSymbolicLink(begun, folder); // some programs, such as PostgreSQL, remember where they were installed
         return folder;
     }
 }
