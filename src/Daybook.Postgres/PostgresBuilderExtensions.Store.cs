@@ -1,4 +1,5 @@
 using Daybook.Postgres.Coordination;
+using Daybook.Postgres.Ledgers;
 using Daybook.Postgres.Store;
 using Daybook.Postgres.Subjects;
 using Microsoft.Extensions.Configuration;
@@ -51,6 +52,7 @@ public static partial class PostgresBuilderExtensions
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
         return builder
+            .UseLedgers(async token => await PostgresLedgerStore.OpenAsync(OfBook(), token).ConfigureAwait(false))
             .UseCoordinator(async token => await PostgresCoordinator.OpenAsync(OfBook(), token).ConfigureAwait(false))
             .UseSubjectKeysByDefault(KeysOf(options))
             .UseProjectionSink(async token => await OpenAsync(
