@@ -3,7 +3,9 @@ using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using Daybook.Cli.Aggregates;
 using Daybook.Cli.Backups;
+using Daybook.Cli.Books;
 using Daybook.Cli.Completion;
+using Daybook.Cli.Databases;
 using Daybook.Cli.DeadLetters;
 using Daybook.Cli.Diagnosis;
 using Daybook.Cli.Events;
@@ -44,7 +46,7 @@ internal static class DaybookTool
         var words = Create(variable, time).Parse(args.Count == 0 ? ["--help"] : args,
             new ParserConfiguration { ResponseFileTokenReplacer = new ResponseFile(CommandLineParser.SplitCommandLine).TryRead });
         foreach (var mistake in words.Errors)
-            await error.WriteLineAsync($"daybook: {mistake.Message}").ConfigureAwait(false);
+            await error.WriteLineAsync($"daybook: {Passwords.HideIn(mistake.Message, words)}").ConfigureAwait(false);
         if (words.Errors.Count > 0)
         {
             await error.WriteLineAsync($"daybook: Usage: {UsageOf(words.CommandResult.Command)}. Add --help to see the options.")
@@ -62,8 +64,8 @@ internal static class DaybookTool
         }
         catch (Exception e) when (e is DaybookException or IOException or UnauthorizedAccessException)
         {
-            await error.WriteLineAsync($"daybook: {e.Message}{(e is DaybookException known ? $" ({known.Code})" : "")}")
-                .ConfigureAwait(false);
+            var code = e is DaybookException known ? $" ({known.Code})" : "";
+            await error.WriteLineAsync($"daybook: {Passwords.HideIn(e.Message, words)}{code}").ConfigureAwait(false);
             return Failed;
         }
     }
@@ -112,6 +114,8 @@ internal static class DaybookTool
             PromoteCommand.Create(),
             RepartitionCommand.Create(variable),
             KeyCommands.Create(),
+            SchemaCommand.Create(),
+            FailoverCommands.Create(),
             CompletionCommands.Script(),
         };
         tool.Subcommands.Add(CompletionCommands.Complete(tool));

@@ -3,7 +3,6 @@ using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
 using Daybook.Cli.Reports;
-using Daybook.Embedded;
 using Daybook.Scheduling;
 using Daybook.Tiering;
 using Daybook.Tiering.Backups;
@@ -11,7 +10,7 @@ using Daybook.Tiering.Backups;
 namespace Daybook.Cli.Backups;
 
 /// <summary>
-/// <c>daybook backup</c>, <c>restore</c>, <c>verify</c> and <c>backups</c>: books that no process has open, or that are on a cluster, and
+/// <c>daybook backup</c>, <c>restore</c>, <c>verify</c> and <c>backups</c>: books that no process has open, or that are on a server, and
 /// backups wherever under-stores can be. A program backs up its own embedded book itself.
 /// </summary>
 internal static class BackupCommands
@@ -23,7 +22,10 @@ internal static class BackupCommands
     {
         var (place, to) = (new BookPlace(), Place("--to", "Where all backups go: a folder, s3://BUCKET or azure://CONTAINER."));
         var command = new Command("backup",
-            "Back up a closed book, or one on a cluster. What an earlier backup in the same place has copied is not copied again.") { to };
+            "Back up a closed book, or one in PostgreSQL or on bookies. What an earlier backup in the same place has is not copied again.")
+        {
+            to,
+        };
         place.AddTo(command);
         command.SetAction(async (words, token) =>
         {
@@ -51,21 +53,23 @@ internal static class BackupCommands
 
     public static Command Restore()
     {
-        var (from, data, name) = (Place("--from", "Where the backups are."), BookOption.New(), Name());
+        var (from, name, cluster) = (Place("--from", "Where the backups are."), Name(), new ClusterOptions());
+        var to = Place("--book", $"Where the new book goes: {AddressSchemes.Stores}.");
         var at = new Option<string?>("--at") { HelpName = "PLACE",
             Description = "A time (2026-12-22T06:30:00Z) or position at which the new book ends." };
         var clone = new Option<bool>(
             "--clone") { Description = "Read the ledgers where they are. The new book needs the place of the backups as its under-store." };
-        var command = new Command("restore", "Make a new book from a backup.") { from, data, name, at, clone };
+        var command = new Command("restore", "Make a new book from a backup.") { from, to, name, at, clone };
+        cluster.AddTo(command);
         command.SetAction(async (words, token) =>
         {
             var options = At(words.GetValue(at)) with { Backup = words.GetValue(name), SharesLedgers = words.GetValue(clone) };
-            var folder = words.GetRequiredValue(data);
+            var (place, address) = (Passwords.Hide(words.GetRequiredValue(to)), cluster.Find(words, words.GetRequiredValue(to)));
             var under = UnderPlace.Existing(words.GetRequiredValue(from));
             var end = await ProgressBar.RunAsync(words, "entries", () => ToRestoreAsync(under, options.Backup, token), meter =>
-                BackupRestore.IntoAsync(new DaybookBuilder().UseEmbedded(folder), under, options,
+                BackupRestore.IntoAsync(address.Choose(), under, options,
                     ledgers => new MeteredLedgers(ledgers, meter), token).AsTask()).ConfigureAwait(false);
-            await words.InvocationConfiguration.Output.WriteLineAsync($"Restored a book into '{folder}'. It ends at position {end}.")
+            await words.InvocationConfiguration.Output.WriteLineAsync($"Restored a book into '{place}'. It ends at position {end}.")
                 .ConfigureAwait(false);
         });
         return command;

@@ -1,42 +1,47 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
+using Daybook.Embedded;
 using Daybook.Tiering;
 
 namespace Daybook.Cli.Backups;
 
-/// <summary><c>daybook promote</c>: moves a book that no process has open from its folder to ZooKeeper and BookKeeper.</summary>
+/// <summary><c>daybook promote</c>: moves a book from a folder to PostgreSQL or BookKeeper, or on from PostgreSQL.</summary>
 internal static class PromoteCommand
 {
     public static Command Create()
     {
-        var (data, under) = (BookOption.Create(), UnderPlace.Option());
+        var from = new BookPlace { IsWritable = true };
         var to = new Option<string>("--to") { HelpName = "PLACE", Required = true,
-            Description = "Where it goes: zookeeper://HOST:PORT,…/ROOT, with the servers and the root that UseBookKeeper takes." };
-        var command = new Command("promote", "Move a closed book from its folder to bookies, where it goes on as the same book.") { data,
-            under, to };
-        var cluster = new ClusterOptions();
-        cluster.AddTo(command);
+            Description = $"Where it goes: {PostgresAddress.Form} or zookeeper://HOST:PORT,…/ROOT." };
+        var command = new Command("promote",
+            "Move a closed book from its folder, or any book from PostgreSQL, to larger stores. It stays the same book.") { to };
+        from.AddTo(command);
         command.SetAction(async (words, token) =>
         {
-            if (BookAddress.Parse(words.GetRequiredValue(to)) is not BookAddress.OnCluster)
+            var (source, target) = (from.Find(words)!, from.Find(words, words.GetRequiredValue(to)));
+            if (target is BookAddress.InFolder)
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    "A book moves to bookies. Name their ZooKeeper servers by --to zookeeper://HOST:PORT.");
-            var place = cluster.Find(words, words.GetRequiredValue(to));
-            var folder = new BookAddress.InFolder(Path.GetFullPath(words.GetRequiredValue(data)));
-            await using var closed = await AttachedBook.OpenWritableAsync(folder, token).ConfigureAwait(false);
-            var book = await closed.WithTiersAsync(words.GetValue(under), token).ConfigureAwait(false);
-            var reactions = await SinkProgress.ReadAsync(words, book, folder, token).ConfigureAwait(false);
+                    $"A book moves to PostgreSQL or to bookies. Name them by --to {PostgresAddress.Form} or --to zookeeper://HOST:PORT.");
+            await using var book = await from.OpenAsync(words, token).ConfigureAwait(false);
+            await book.Stored.CountPartitionsAsync(token).ConfigureAwait(false); // empty stores would be given an id, and be moved
+            var reactions = await SinkProgress.ReadAsync(words, book, source, token).ConfigureAwait(false);
             var stored = book.Stored.Adopting(reactions, TimeProvider.System);
             await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Ledgers, null, token), async meter =>
             {
                 await PromotionExtensions.PromoteClosedAsync(
-                    stored with { Ledgers = new MeteredLedgers(book.Ledgers, meter) }, place.Choose(), token).ConfigureAwait(false);
+                    stored with { Ledgers = new MeteredLedgers(book.Ledgers, meter) }, target.Choose(), token).ConfigureAwait(false);
                 return meter.Done;
             }).ConfigureAwait(false);
-            await words.InvocationConfiguration.Output.WriteLineAsync("The book has moved. Open it with UseBookKeeper from now on.")
-                .ConfigureAwait(false);
+            await words.InvocationConfiguration.Output
+                .WriteLineAsync($"The book has moved. Open it with {target.Method} from now on.{KeysAdvice(source)}").ConfigureAwait(false);
         });
         return command;
     }
+
+    private static string KeysAdvice(BookAddress.Stored source) =>
+        source is BookAddress.InFolder { Folder: var folder } && Path.Combine(folder, ReadOnlyFolder.KeysFile) is var keys
+            && File.Exists(keys)
+            ? $" First copy the keys of personal data from '{keys}' with 'daybook keys copy'."
+            : "";
 }

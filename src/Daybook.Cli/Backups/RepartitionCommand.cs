@@ -11,21 +11,21 @@ using Daybook.Tiering;
 namespace Daybook.Cli.Backups;
 
 /// <summary><c>daybook repartition</c>: makes a book with another number of partitions of a closed one in a folder,
-/// or of one on a cluster while it is used.</summary>
+/// or of one on a server while it is used.</summary>
 internal static class RepartitionCommand
 {
     public static Command Create(Func<string, string?> variable)
     {
         var from = new BookPlace { IsWritable = true };
         var to = new Option<string>("--to") { HelpName = "PLACE", Required = true,
-            Description = $"Where the new book goes: {BookAddress.Forms}." };
+            Description = $"Where the new book goes: {AddressSchemes.Stores}." };
         var partitions = new Option<int>("--partitions") { HelpName = "NUMBER", Required = true,
             Description = "How many partitions the new book has." };
-        var (postgres, schema) = (PostgresOptions.Connection(variable), PostgresOptions.Schema());
+        var database = new ReadModelOptions(variable);
         var command = new Command("repartition",
             "Make a book with another number of partitions of this one, and end this one. When it was interrupted, run it again.")
         {
-            to, partitions, postgres, schema,
+            to, partitions, database.Connection, database.Schema,
         };
         from.AddTo(command);
         command.SetAction(async (words, token) =>
@@ -34,9 +34,7 @@ internal static class RepartitionCommand
                 words.InvocationConfiguration.Output);
             var address = from.Find(words, place);
             await using var book = await from.OpenAsync(words, token).ConfigureAwait(false);
-            var readModels = words.GetValue(postgres) is { Length: > 0 } connection
-                ? new PostgresProjectionOptions { ConnectionString = connection, Schema = words.GetRequiredValue(schema) }
-                : null;
+            var readModels = database.Find(words);
             var inFolder = readModels is null
                 ? await SinkProgress.ReadAsync(words, book, from.Find(words)!, token).ConfigureAwait(false)
                 : [];
@@ -48,8 +46,8 @@ internal static class RepartitionCommand
                     ProgressBar.IsShown(words) ? null : new Tenths(output), token).ConfigureAwait(false);
                 return meter.Done;
             }).ConfigureAwait(false);
-            await output.WriteLineAsync(string.Create(
-                CultureInfo.InvariantCulture, $"The book goes on in '{place}'. Open it there, with {count} as the option Partitions."))
+            await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
+                $"The book goes on in '{Passwords.Hide(place)}'. Open it there, with {count} as the option Partitions."))
                 .ConfigureAwait(false);
         });
         return command;
@@ -59,9 +57,9 @@ internal static class RepartitionCommand
     private static async Task<IReadOnlyList<ReactionProgress>> ReactionsAsync(AttachedBook book, PostgresProjectionOptions readModels,
         CancellationToken cancellationToken)
     {
-        await using var database = new PostgresProjections(readModels);
-        database.Bind((await book.Stored.IdentifyAsync(Scheduler.ThreadPool, cancellationToken).ConfigureAwait(false)).Id);
-        return await database.ReadProgressAsync(cancellationToken).ConfigureAwait(false);
+        await using var sink = new PostgresProjections(readModels);
+        sink.Bind((await book.Stored.IdentifyAsync(Scheduler.ThreadPool, cancellationToken).ConfigureAwait(false)).Id);
+        return await sink.ReadProgressAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Writes a line for each tenth.</summary>

@@ -22,7 +22,7 @@ internal sealed record AttachedBook(StoredBook Stored) : IAsyncDisposable
     /// <summary>Its under-store; null for none.</summary>
     public IUnderStore? Under { get; private init; }
 
-    /// <summary>The folder of a book that was opened to be read; null for a book on a cluster.</summary>
+    /// <summary>The folder of a book that was opened to be read; null for a book on a server.</summary>
     public string? Folder { get; private init; }
 
     /// <summary>Opens a book to read it. Nothing can be written to one in a folder.</summary>
@@ -40,12 +40,8 @@ internal sealed record AttachedBook(StoredBook Stored) : IAsyncDisposable
 
     /// <summary>Opens a book for a command that changes it. One in a folder is recovered and raised to the current format.</summary>
     /// <exception cref="DaybookException">There is no book, or it is open elsewhere or damaged.</exception>
-    public static async Task<AttachedBook> OpenWritableAsync(BookAddress.Stored address, CancellationToken cancellationToken)
-    {
-        if (address is BookAddress.InFolder { Folder: var folder })
-            BookFolder.ExpectBookIn(folder);
-        return new AttachedBook(await address.Choose().Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false));
-    }
+    public static async Task<AttachedBook> OpenWritableAsync(BookAddress.Stored address, CancellationToken cancellationToken) =>
+        new(await address.ChooseExisting().Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false));
 
     /// <summary>The same book with its tiers.</summary>
     /// <param name="place">Its under-store; null for none.</param>

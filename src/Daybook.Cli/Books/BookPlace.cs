@@ -2,14 +2,14 @@ using System.CommandLine;
 
 namespace Daybook.Cli.Books;
 
-/// <summary>The options that name a book whose ledgers are read: one in a folder that no process has open, or one on a cluster, which may
+/// <summary>The options that name a book whose ledgers are read: one in a folder that no process has open, or one on a server, which may
 /// be in use. It is not taken over.</summary>
 /// <param name="orElse">Describes what else the option takes, after a comma; null for nothing.</param>
 internal sealed class BookPlace(string? orElse = null)
 {
     private readonly Option<string?> _book =
         new("--book") { HelpName = "PLACE", Required = true,
-            Description = $"The book: {BookAddress.Forms}{orElse}. No process may have one in a folder open." };
+            Description = $"The book: {AddressSchemes.Stores}{orElse}. No process may have one in a folder open." };
 
     private readonly Option<string?> _under = UnderPlace.Option();
     private readonly ClusterOptions _cluster = new();

@@ -36,7 +36,7 @@ internal sealed class ClusterOptions
 
     /// <summary>Reads a place; one on a cluster is reached as these options say.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is no place, or a file cannot be used.</exception>
-    public BookAddress.Stored Find(ParseResult words, string place) => BookAddress.ParseStored(place) switch
+    public BookAddress.Stored Find(ParseResult words, string place) => AddressSchemes.ParseStored(place) switch
     {
         BookAddress.OnCluster cluster => cluster with { Client = Secured(words, cluster.Client) },
         var other => other,

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using Daybook.Cli.Books;
+using Daybook.Core.Operations;
 using Daybook.ZooKeeper;
 using Npgsql;
 
@@ -35,6 +37,15 @@ internal sealed class Checkup
             return false;
         }
     }
+
+    /// <summary>Does what a takeover does, with a lease, a record and a ledger that belong to no book and are deleted afterwards.</summary>
+    public Task RehearseAsync(BookAddress.Stored address, CancellationToken cancellationToken) => RunAsync("leases, records and ledgers",
+        async () =>
+        {
+            await using var stores = await address.ChooseExisting().Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
+            await BookDoctor.RehearseAsync(stores, cancellationToken).ConfigureAwait(false);
+            return "made, written, taken over and deleted";
+        });
 }
 
 /// <summary>A check, as <c>daybook doctor --json</c> shows it.</summary>

@@ -21,12 +21,7 @@ internal static class ClusterDoctor
         if (!await checkup.RunAsync("ZooKeeper", () => ClockAsync(cluster.Client.ZooKeeper, cancellationToken)).ConfigureAwait(false))
             return;
         await checkup.RunAsync("bookies", () => BookiesAsync(cluster.Client, cancellationToken)).ConfigureAwait(false);
-        await checkup.RunAsync("leases, records and ledgers", async () =>
-        {
-            await using var stores = await cluster.Choose().Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
-            await BookDoctor.RehearseAsync(stores, cancellationToken).ConfigureAwait(false);
-            return "made, written, taken over and deleted";
-        }).ConfigureAwait(false);
+        await checkup.RehearseAsync(cluster, cancellationToken).ConfigureAwait(false);
         await checkup.RunAsync("copies", () => CopiesAsync(cluster, cancellationToken)).ConfigureAwait(false);
     }
 

@@ -22,20 +22,20 @@ internal static class FolderCommands
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Doctor(Func<string, string?> variable)
     {
-        var (place, postgres) = (new BookPlace { IsOptional = true }, PostgresOptions.Connection(variable));
+        var (place, postgres) = (new BookPlace { IsOptional = true }, new ReadModelOptions(variable));
         var command = new Command("doctor",
-            "Check what a book needs: a closed book's folder and disk, or the servers of a cluster, and the database of the read models. " +
-            "Return 1 if something is wrong.")
+            "Check what a book needs: a closed book's folder and disk, its PostgreSQL, or the servers of a cluster, and the database of " +
+            "the read models. Return 1 if something is wrong.")
         {
-            postgres,
+            postgres.Connection,
         };
         var report = new Report<CheckReport>(each => $"{(each.IsSound ? "ok   " : "wrong")}  {each.Check}: {each.Detail}");
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>
         {
-            var address = place.Find(words);
-            if (address is null && words.GetValue(postgres) is null)
+            var (address, readModels) = (place.Find(words), postgres.Find(words));
+            if (address is null && readModels is null)
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     "Name what to check: a book by --book PLACE, a database by --postgres CONNECTION, or both.");
             var checkup = new Checkup();
@@ -46,9 +46,11 @@ internal static class FolderCommands
                 checkup.Add(new CheckReport("ledgers and records", isWhole, $"{found}".TrimEnd()));
                 await DiskDoctor.RunAsync(checkup, folder).ConfigureAwait(false);
             }
+            if (address is BookAddress.InPostgres database)
+                await PostgresBookDoctor.RunAsync(checkup, database, token).ConfigureAwait(false);
             if (address is BookAddress.OnCluster cluster)
                 await ClusterDoctor.RunAsync(checkup, cluster, token).ConfigureAwait(false);
-            if (words.GetValue(postgres) is { Length: > 0 } connection)
+            if (readModels is { ConnectionString: { } connection })
                 await PostgresDoctor.RunAsync(checkup, connection, token).ConfigureAwait(false);
             await report.WriteAsync(words, checkup.Done).ConfigureAwait(false);
             return checkup.Done.All(check => check.IsSound) ? Whole : Found;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Daybook.Cli.Books;
 using Daybook.Embedded;
 using Daybook.Embedded.Subjects;
 using Daybook.Postgres.Subjects;
@@ -8,19 +9,19 @@ using Daybook.Subjects;
 namespace Daybook.Cli.Keys;
 
 /// <summary><c>daybook keys copy</c>: copies the keys of data subjects to a file or a database, for a backup of them,
-/// or for a book that moves to a cluster.</summary>
+/// or for a book that moves to a server.</summary>
 internal static class KeyCommands
 {
     public static Command Create()
     {
         var (from, to) = (Place("--from", "Where the keys are"), Place("--to", "Where they go"));
-        var schema = new Option<string>("--schema") { HelpName = "SCHEMA", Description = "Their schema in PostgreSQL.",
-            DefaultValueFactory = _ => "daybook_keys" };
+        var schema = new Option<string?>("--schema") { HelpName = "SCHEMA",
+            Description = "Their schema in PostgreSQL. The default is the book's schema with _keys, such as daybook_keys." };
         var copy = new Command("copy", "Copy the keys under which personal data are encrypted. The book may be in use.") { from, to,
             schema };
         copy.SetAction(async (words, token) =>
         {
-            var (source, place) = (words.GetRequiredValue(from), words.GetRequiredValue(schema));
+            var (source, place) = (words.GetRequiredValue(from), words.GetValue(schema));
             if (!IsDatabase(source) && !File.Exists(source))
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"File '{Path.GetFullPath(source)}' does not exist. The keys of an embedded book are in 'subject-keys.db' in its " +
@@ -34,12 +35,18 @@ internal static class KeyCommands
         return new Command("keys", "Copy the keys of personal data.") { copy };
     }
 
-    private static ISubjectKeyStore Open(string place, string schema) => IsDatabase(place) ? new PostgresSubjectKeyStore(place, schema)
-        : new SqliteSubjectKeyStore(place);
+    private static ISubjectKeyStore Open(string place, string? schema)
+    {
+        if (!IsDatabase(place))
+            return new SqliteSubjectKeyStore(place);
+        var database = PostgresAddress.Parse(place);
+        return new PostgresSubjectKeyStore(database.ConnectionString, schema ?? database.Options.KeysSchema);
+    }
 
-    private static bool IsDatabase(string place) => place.Contains('=') && !File.Exists(place);
+    private static bool IsDatabase(string place) => (PostgresAddress.Matches(place) || place.Contains('=')) && !File.Exists(place);
 
     private static Option<string> Place(string name, string what) =>
         new(name) { HelpName = "FILE|CONNECTION",
-            Description = $"{what}: the file of an embedded book, or the connection string of a PostgreSQL.", Required = true };
+            Description = $"{what}: the file of an embedded book, a connection string, or {PostgresAddress.Form}.",
+            Required = true };
 }

@@ -18,11 +18,11 @@ internal sealed class NodePlace(Func<string, string?> variable, string? orElse =
     /// <summary>The options.</summary>
     public IReadOnlyList<Option> Options => [_book, _token];
 
-    /// <summary>Whether a node is named.</summary>
-    public bool IsNamed(ParseResult words) => words.GetValue(_book) is not null;
+    /// <summary>The address that is named, of a node or not; null for none.</summary>
+    public BookAddress? Find(ParseResult words) => words.GetValue(_book) is { } text ? AddressSchemes.Parse(text) : null;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the place is no node.</exception>
-    public BookOperations Connect(ParseResult words) => BookAddress.Parse(words.GetValue(_book)!) is BookAddress.AtNode node
+    public BookOperations Connect(ParseResult words) => Find(words) is BookAddress.AtNode node
         ? BookOperations.Of(node.Page, words.GetValue(_token))
         : throw new DaybookException(ErrorCode.InvalidArgument,
             $"The ledgers of a book do not show this. Name a node that runs it as http://HOST:PORT{orElse}.");

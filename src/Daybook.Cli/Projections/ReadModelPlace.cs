@@ -1,7 +1,7 @@
 using System.CommandLine;
+using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
 using Daybook.Core.Operations;
-using Daybook.Postgres;
 using Daybook.Postgres.Operations;
 
 namespace Daybook.Cli.Projections;
@@ -12,14 +12,13 @@ namespace Daybook.Cli.Projections;
 /// <param name="time">The clock; null for the system's.</param>
 internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvider? time)
 {
-    private readonly Option<string?> _postgres = PostgresOptions.Connection(variable);
-    private readonly Option<string> _schema = PostgresOptions.Schema();
-    private readonly NodePlace _node = new(variable, ", or the database by --postgres");
+    private readonly ReadModelOptions _database = new(variable);
+    private readonly NodePlace _node = new(variable, ", or the address of a book in PostgreSQL, or the database by --postgres");
 
     /// <summary>Adds them to a command and those below it.</summary>
     public void AddTo(Command command)
     {
-        foreach (var option in new Option[] { _postgres, _schema }.Concat(_node.Options))
+        foreach (var option in new Option[] { _database.Connection, _database.Schema }.Concat(_node.Options))
         {
             option.Recursive = true;
             command.Options.Add(option);
@@ -27,7 +26,7 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
     }
 
     /// <summary>Whether a node is asked, and not the database.</summary>
-    public bool IsNode(ParseResult words) => _node.IsNamed(words);
+    public bool IsNode(ParseResult words) => _node.Find(words) is not (null or BookAddress.InPostgres);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the place is no node.</exception>
     public NodeProjections Node(ParseResult words) => new(_node.Connect(words), words.InvocationConfiguration.Output);
@@ -38,10 +37,10 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
         if (IsNode(words))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 "A node does not do this. Name the database of the read models by --postgres, and leave --book out.");
-        if (words.GetValue(_postgres) is not { Length: > 0 } postgres)
-            throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Name the database of the read models, with --postgres or the variable {PostgresOptions.Variable}.");
-        var options = new PostgresProjectionOptions { ConnectionString = postgres, Schema = words.GetRequiredValue(_schema) };
+        var options = _node.Find(words) is BookAddress.InPostgres book && words.GetValue(_database.Connection) is null
+            ? _database.At(book.Database, words)
+            : _database.Find(words) ?? throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Name the database of the read models, with --postgres or the variable {ReadModelOptions.Variable}.");
         return new ProjectionOperations(options, words.InvocationConfiguration.Output, time);
     }
 

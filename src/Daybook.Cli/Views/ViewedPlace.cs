@@ -22,7 +22,7 @@ internal sealed class ViewedPlace(Func<string, string?> variable)
     /// <inheritdoc cref="BookPlace.OpenAsync"/>
     public async Task<BookOperations> OpenAsync(ParseResult words, CancellationToken cancellationToken, bool readsAll = true)
     {
-        if (BookAddress.Parse(_place.Name(words)!) is BookAddress.AtNode node)
+        if (AddressSchemes.Parse(_place.Name(words)!) is BookAddress.AtNode node)
             return BookOperations.Of(node.Page, words.GetValue(_token));
         try
         {
@@ -37,5 +37,5 @@ internal sealed class ViewedPlace(Func<string, string?> variable)
     }
 
     /// <summary>Whether the book is closed while it is looked at.</summary>
-    public bool IsClosed(ParseResult words) => BookAddress.Parse(_place.Name(words)!) is BookAddress.InFolder;
+    public bool IsClosed(ParseResult words) => AddressSchemes.Parse(_place.Name(words)!) is BookAddress.InFolder;
 }

@@ -1,7 +1,9 @@
 using System.CommandLine.Parsing;
 using Daybook.Cli;
+using Daybook.Postgres;
 using Daybook.Servers.BookKeeper;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Postgres;
 using Marten;
 
 namespace Daybook.Dashboard.Tests.Documentation;
@@ -47,6 +49,9 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
     private async Task<string> FindAsync(string[] words, int i) => (words[Math.Max(0, i - 1)], words[i]) switch
     {
         ("--from", _) when words[0] == "import" => await shop.MartenAsync(),
+        var (option, word) when word.StartsWith("postgres://", StringComparison.Ordinal) =>
+            await shop.SchemaAsync(withBook: option == "--book" && words[0] != "restore"),
+        ("--to", "zookeeper://zk1:2181/grown") => (await shop.RunningAsync()).PlaceOf("grown"),
         ("--to", "zookeeper://zk1:2181") => await shop.EmptyClusterAsync(),
         ("--to", "zookeeper://zk1:2181/larger") => (await shop.RunningAsync()).PlaceOf("larger"),
         (_, "zookeeper://zk1:2181") when words[0] == "repartition" => await (await shop.RunningAsync()).AddBookAsync(),
@@ -68,6 +73,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
     {
         private readonly TemporaryFolder _folder = new();
         private Task<RunningShop>? _running;
+        private Task<PostgresServer>? _postgres;
         private BookieCluster? _empty;
 
         public string Folder => _folder.Path;
@@ -78,6 +84,8 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
         {
             if (_running is { IsCompletedSuccessfully: true })
                 await (await _running).DisposeAsync();
+            if (_postgres is { IsCompletedSuccessfully: true })
+                await (await _postgres).DisposeAsync();
             if (_empty is not null)
                 await _empty.DisposeAsync();
             _folder.Dispose();
@@ -87,6 +95,20 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
 
         /// <summary>The place of servers that have never had a book.</summary>
         internal async Task<string> EmptyClusterAsync() => (_empty = await BookieCluster.StartAsync(3)).Place;
+
+        /// <summary>The address of a new schema in PostgreSQL, which is empty or has a closed book.</summary>
+        internal async Task<string> SchemaAsync(bool withBook)
+        {
+            var (server, schema) = (await (_postgres ??= PostgresServer.StartAsync(new() { Fsync = true })), $"s{Guid.NewGuid():N}");
+            if (withBook)
+            {
+                var builder = Orders.Register(new DaybookBuilder()).Configure(options => options.Partitions = 4);
+                await using var book = await builder.UsePostgres(server.ConnectionString, options => options with { Schema = schema })
+                    .OpenAsync();
+                await Orders.FillAsync(book);
+            }
+            return $"postgres://postgres@127.0.0.1:{server.Port}/postgres?schema={schema}";
+        }
 
         /// <summary>Makes an event store of Marten.</summary>
         /// <returns>Its database.</returns>

@@ -12,7 +12,7 @@ public sealed class ReadingCommandTests
     private static readonly string[] s_others =
     [
         "import marten", "promote", "repartition", "restore", "ledgers replicate", "ledgers show", "transactions resolve",
-        "dead-letters replay", "dead-letters drop",
+        "dead-letters replay", "dead-letters drop", "failover accept-loss", "failover no-loss",
     ];
 
     public static TheoryData<string, string> Closed => Fixture.Of("accounts");

@@ -1,0 +1,35 @@
+using System.CommandLine;
+using Daybook.Cli.Books;
+using Daybook.Postgres;
+using Daybook.Postgres.Store;
+
+namespace Daybook.Cli.Databases;
+
+/// <summary><c>daybook failover</c>: the words of <see cref="PostgresFailover"/>.</summary>
+internal static class FailoverCommands
+{
+    public static Command Create() => new("failover", "Continue a book that has stopped because PostgreSQL may have lost commits.")
+    {
+        Resuming("accept-loss", "Continue with what the server has. The book gets a new id, as after a restore.",
+            PostgresFailover.AcceptLossAsync, "The loss is accepted, and the book has a new id. Restart all of its processes."),
+        Resuming("no-loss", "Declare that the server has every acknowledged commit, as after a planned switchover.",
+            PostgresFailover.ConfirmNoLossAsync, "The book continues on this server. Its processes need no restart."),
+    };
+
+    private static Command Resuming(
+        string name, string description, Func<PostgresOptions, CancellationToken, Task<bool>> resume, string done)
+    {
+        var book = new Option<string>("--book") { HelpName = "PLACE", Required = true, Description = $"The book: {PostgresAddress.Form}." };
+        var command = new Command(name, description) { book };
+        command.SetAction(async (words, token) =>
+        {
+            var address = AddressSchemes.Parse(words.GetRequiredValue(book)) as BookAddress.InPostgres
+                ?? throw new DaybookException(ErrorCode.InvalidArgument,
+                    $"Only a book in PostgreSQL stops after a failover. Name it as {PostgresAddress.Form}.");
+            var wasStopped = await resume(address.Database.Options, token).ConfigureAwait(false);
+            await words.InvocationConfiguration.Output
+                .WriteLineAsync(wasStopped ? done : "No failover has stopped this book. Nothing was changed.").ConfigureAwait(false);
+        });
+        return command;
+    }
+}

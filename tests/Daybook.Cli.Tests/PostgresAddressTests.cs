@@ -1,0 +1,73 @@
+using Daybook.Cli.Books;
+using Daybook.Servers;
+using Npgsql;
+using static Daybook.Cli.Tests.InProcessTool;
+
+namespace Daybook.Cli.Tests;
+
+/// <summary>Reading the address of a book in PostgreSQL. None of these tests gets as far as connecting.</summary>
+public sealed class PostgresAddressTests
+{
+    [Theory]
+    [InlineData("postgres://db", "Host=db", null)]
+    [InlineData("postgresql://ada@db:6432/shop?schema=larger", "Host=db;Port=6432;Username=ada;Database=shop", "larger")]
+    [InlineData("postgres://ada:p%2Fa;s@s@db/shop", "Host=db;Username=ada;Password='p/a;s@s';Database=shop", null)]
+    [InlineData("postgres://one:5432,two:5433/shop", "Host=one:5432,two:5433;Database=shop", null)]
+    [InlineData("postgres://db?sslmode=verify-full&user=ada&connect_timeout=3&application_name=job",
+        "Host=db;SSL Mode=VerifyFull;Username=ada;Timeout=3;Application Name=job", null)]
+    [InlineData("Host=db;Database=shop", "Host=db;Database=shop", null)]
+    [InlineData("Database=shop; server = db;Schema=larger", "Host=db;Database=shop", "larger")]
+    public void Url_and_connection_string_name_a_database_and_a_schema(string text, string connection, string? schema)
+    {
+        var address = Assert.IsType<BookAddress.InPostgres>(AddressSchemes.Parse(text)).Database;
+
+        Assert.Equal(KeysOf(connection), KeysOf(address.ConnectionString));
+        Assert.Equal((schema, schema ?? "daybook"), (address.Schema, address.Options.Schema));
+    }
+
+    [Fact]
+    public void Folder_with_an_equals_sign_stays_a_folder()
+    {
+        using var folder = new TemporaryFolder();
+        Assert.IsType<BookAddress.InFolder>(AddressSchemes.Parse("books/year=2026"));
+        Assert.IsType<BookAddress.InFolder>(AddressSchemes.Parse(Directory.CreateDirectory(folder["a;host=b"]).FullName));
+    }
+
+    [Theory]
+    [InlineData("status --book postgres://ada:se/cret@db/shop", "percent-encode")]
+    [InlineData("status --book postgres://db/shop?password=se@cret", "percent-encode")]
+    [InlineData("status --book postgres://ada:secret@/shop", "names no host")]
+    [InlineData("status --book postgres://ada:secret@db/shop?sslmode", "has no value")]
+    [InlineData("status --book postgres://ada:secret@db:99999999999/shop", "invalid value")]
+    [InlineData("status --book Host=db;Password=se;cret=1", "unknown key")]
+    [InlineData("status --book postgre://ada:secret@db/shop", "'postgre://ada:***@db/shop' is no place")]
+    [InlineData("status --book data postgres://ada:secret@db/shop", "postgres://ada:***@db/shop")]
+    [InlineData("status --bok=Host=db;Password=secret", "Password=***")]
+    [InlineData("repair --book postgres://ada:secret@db/shop", "is no folder")]
+    [InlineData("repair --book Host=db;Password=secret", "is no folder")]
+    [InlineData("verify --from postgres://ada:secret@db/shop", "is no place for objects")]
+    [InlineData("promote --book postgres://ada:secret@db/shop --to data", "A book moves to PostgreSQL or to bookies")]
+    [InlineData("failover accept-loss --book data", "Only a book in PostgreSQL")]
+    public async Task Mistake_is_explained_without_the_password(string line, string expected)
+    {
+        var (code, output) = await ToolAsync(line.Split(' '));
+
+        Assert.Equal(2, code);
+        Assert.Contains(expected, output, StringComparison.Ordinal);
+        Assert.DoesNotContain("cret", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Help_does_not_show_the_variable_with_the_connection_string()
+    {
+        using var output = new StringWriter();
+
+        await DaybookTool.RunAsync(["doctor", "--help"], _ => "Host=db;Password=secret", output, output);
+
+        Assert.Contains("--postgres", output.ToString(), StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", output.ToString(), StringComparison.Ordinal);
+    }
+
+    private static string[] KeysOf(string connection) =>
+        [.. new NpgsqlConnectionStringBuilder(connection).Select(each => $"{each.Key}={each.Value}").Order(StringComparer.Ordinal)];
+}
