@@ -31,14 +31,15 @@ internal sealed class LedgerQueries(StoreDatabase database)
     internal static LedgerRow RowOf(NpgsqlDataReader row) => new(
         new LedgerId(row.GetInt64(0)), row.GetGuid(1), row.GetFieldValue<byte[]>(2), row.GetBoolean(3), new EntryId(row.GetInt64(4)));
 
-    /// <returns>The ledgers that exist, and whether to call <see cref="AwaitStandbyAsync"/> before their rows are trusted.</returns>
+    /// <returns>The ledgers that exist, and whether to call <see cref="AwaitStandbyAsync"/> before their rows are trusted. The tool and
+    /// roles that may not write never call it.</returns>
     public async Task<(List<LedgerRow> Rows, bool MayBeUnreplicated)> ReadAsync(
         IEnumerable<LedgerId> ledgers, CancellationToken cancellationToken)
     {
         long[] ids = [.. ledgers.Select(ledger => ledger.Value)];
         var rows = await database.ReadAsync(_ledgers, row => (Row: RowOf(row), HasStandby: row.GetBoolean(5)), cancellationToken, ids)
             .ConfigureAwait(false);
-        return (rows.ConvertAll(row => row.Row), rows.Exists(row => row.HasStandby));
+        return (rows.ConvertAll(row => row.Row), !database.Options.MustExist && rows.Exists(row => row.HasStandby));
     }
 
     /// <summary>Waits until the synchronous standby has all that is visible. A commit whose wait for the standby was interrupted is
