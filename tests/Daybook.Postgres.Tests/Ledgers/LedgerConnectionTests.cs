@@ -1,0 +1,59 @@
+using Daybook.Postgres.Tests.Support;
+using Daybook.Servers;
+using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
+
+namespace Daybook.Postgres.Tests.Ledgers;
+
+/// <summary>Connections that are cut or stall during a write.</summary>
+[Collection(SharedPostgresCollection.Name), Integration]
+public sealed class LedgerConnectionTests(SharedPostgres postgres)
+{
+    [SkippableTheory(typeof(MissingToolException)), InlineData(ProxyDirection.ToServer), InlineData(ProxyDirection.ToClient)]
+    public async Task A_write_whose_request_or_response_is_cut_takes_effect_once(ProxyDirection direction)
+    {
+        var server = await postgres.StartedAsync();
+        await using var stores = new LedgerStores(server.ConnectionString);
+        await using var proxy = FaultProxy.Start(server.Port);
+        var store = await stores.OpenAsync(proxy);
+        await using var writer = await store.CreateAsync();
+        await writer.AppendAsync("a");
+
+        proxy.HoldAll();
+        proxy.DropAfter(direction, 1);
+        var appends = Task.WhenAll(writer.AppendAsync("b"), writer.AppendAsync("c"));
+        proxy.ReleaseAll();
+        Assert.Equal([new EntryId(1), new EntryId(2)], await appends.WaitAsync(Wait.Limit));
+
+        proxy.DropAfter(direction, 1);
+        await using var next = await store.CreateAsync();
+        proxy.DropAfter(direction, 1);
+        Assert.Equal("a b c", await store.RecoverWordsAsync(writer.Id));
+        Assert.Equal([writer.Id, next.Id], await store.ListAsync().ToListAsync());
+    }
+
+    [SkippableTheory(typeof(MissingToolException)), InlineData(ProxyDirection.ToServer, "a"), InlineData(ProxyDirection.ToClient, "a b")]
+    public async Task L14_a_commit_without_a_response_is_in_doubt_and_recovery_decides_it(ProxyDirection held, string recovered)
+    {
+        var server = await postgres.StartedAsync();
+        await using var stores = new LedgerStores(server.ConnectionString);
+        await using var proxy = FaultProxy.Start(server.Port);
+        var (store, other) = (await stores.OpenAsync(proxy), await stores.OpenAsync());
+        var writer = await store.CreateAsync();
+        await writer.AppendAsync("a");
+
+        proxy.Hold(held);
+        var append = writer.AppendAsync("b");
+        if (held == ProxyDirection.ToClient)
+            await Wait.UntilAsync(async () => await stores.QueryAsync("select last from $.ledgers") == "1", "the entry was committed");
+        Assert.IsType<InDoubtException>(await stores.Time.SkipUntilAsync(append).ErrorAsync());
+        Assert.True(writer.AppendAsync("c").IsFaulted);
+        Assert.Equal(recovered, await other.RecoverWordsAsync(writer.Id));
+
+        proxy.ReleaseAll();
+        await writer.DisposeAsync();
+        await using var next = await store.CreateAsync();
+        await next.AppendAsync("d");
+        Assert.Equal((recovered, "d"), (await store.RecoverWordsAsync(writer.Id), await store.RecoverWordsAsync(next.Id)));
+    }
+}

@@ -1,0 +1,122 @@
+using Daybook.Ledgers;
+using Daybook.Postgres.Tests.Support;
+using Daybook.Servers;
+using Daybook.Servers.Debian;
+
+namespace Daybook.Postgres.Tests.Ledgers;
+
+/// <summary>Ids, large ledgers, deletion, and rows that were changed behind the store.</summary>
+[Collection(SharedPostgresCollection.Name), Integration]
+public sealed class LedgerStorageTests(SharedPostgres postgres)
+{
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Ids_start_at_zero_and_a_ledger_beyond_the_counter_leaves_it_alone()
+    {
+        await using var stores = await NewStoresAsync();
+        var store = await stores.OpenAsync();
+        var (ids, far) = ((ISharedLedgerIds)store, new LedgerId(1_000_000_000_000_000));
+        Assert.True(await ids.IsUnusedAsync(default));
+        await store.CreateAtAsync(new LedgerId(0));
+        Assert.False(await ids.IsUnusedAsync(default));
+        Assert.True(await ids.PassAsync(new LedgerId(7), default));
+        Assert.False(await ids.PassAsync(new LedgerId(7), default));
+        await ids.CreateBeyondAsync(far, default, default);
+        Assert.Equal(ErrorCode.InvalidArgument, (await ids.CreateBeyondAsync(far, default, default).AsTask().ErrorAsync()).Code);
+        await store.CreateAsync();
+        Assert.Equal([new LedgerId(0), new LedgerId(8), far], await store.ListAsync().ToListAsync());
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_ledger_of_several_groups_blocks_and_slices_is_read_whole_and_removed()
+    {
+        await using var stores = await NewStoresAsync();
+        var store = await stores.OpenAsync();
+        await using var kept = await store.CreateAsync();
+        await using var writer = await store.CreateAsync();
+        int[] sizes = [.. Enumerable.Repeat(3, 4200), .. Enumerable.Repeat(1 << 20, 9)];
+        await Task.WhenAll([kept.AppendAsync("kept"), .. sizes.Select(size => writer.AppendAsync(new byte[size]))]);
+        var entries = (await store.OpenAsync(writer.Id)).ReadAsync(new EntryId(0), writer.LastAddConfirmed);
+        Assert.Equal(sizes, await entries.Select(entry => entry.Data.Length).ToArrayAsync());
+
+        await store.DeleteAsync(writer.Id);
+        await UntilPurgedAsync(stores);
+        Assert.Equal("1", await stores.QueryAsync("select count(*) from $.entries"));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_deletion_that_was_interrupted_is_finished_by_the_next_one()
+    {
+        await using var stores = await NewStoresAsync();
+        var store = await stores.OpenAsync();
+        await using var writer = await store.CreateAsync();
+        await writer.AppendAsync("left");
+        await stores.QueryAsync($"delete from $.ledgers; insert into $.deleted_ledgers values ({writer.Id})");
+        await store.DeleteAsync(new LedgerId(99));
+        await UntilPurgedAsync(stores);
+        Assert.Equal("0", await stores.QueryAsync("select count(*) from $.entries"));
+    }
+
+    [SkippableTheory(typeof(MissingToolException))]
+    [InlineData("update $.entries set data = 'B' where entry = 1", "checksum")]
+    [InlineData("delete from $.entries where entry = 1", "missing")]
+    [InlineData("delete from $.entries where entry >= 1", "missing")]
+    public async Task S5_damage_is_reported_as_damage(string damage, string words)
+    {
+        await using var stores = await NewStoresAsync();
+        var store = await stores.OpenAsync();
+        await using var writer = await store.CreateAsync();
+        await Task.WhenAll(writer.AppendAsync("a"), writer.AppendAsync("b"), writer.AppendAsync("c"));
+        await stores.QueryAsync(damage);
+        var error = await store.RecoverWordsAsync(writer.Id).ErrorAsync();
+        Assert.Equal(ErrorCode.Corrupted, error.Code);
+        Assert.Contains(words, error.Message, StringComparison.Ordinal);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_writer_whose_acknowledged_entries_are_gone_stops_the_store()
+    {
+        await using var stores = await NewStoresAsync();
+        var store = await stores.OpenAsync();
+        var writer = await store.CreateAsync();
+        await Task.WhenAll(writer.AppendAsync("a"), writer.AppendAsync("b"));
+        await stores.QueryAsync("delete from $.entries where entry = 1; update $.ledgers set last = 0");
+        Assert.Equal(ErrorCode.Corrupted, (await writer.AppendAsync("c").ErrorAsync()).Code);
+        await writer.DisposeAsync();
+        Assert.Contains("are gone", (await store.CreateAsync().AsTask().ErrorAsync()).Message, StringComparison.Ordinal);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_writer_never_appends_to_another_ledger_that_got_its_id()
+    {
+        await using var stores = await NewStoresAsync();
+        await using var zombie = await (await stores.OpenAsync()).CreateAsync();
+        await stores.QueryAsync("delete from $.ledgers; update $.ledger_ids set next = 0");
+        var other = await stores.OpenAsync();
+        await using var writer = await other.CreateAsync();
+        Assert.Equal(zombie.Id, writer.Id);
+        Assert.Equal(ErrorCode.NoSuchLedger, (await zombie.AppendAsync("wrong").ErrorAsync()).Code);
+        await writer.AppendAsync("right");
+        Assert.Equal("right", await other.RecoverWordsAsync(writer.Id));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_disposed_store_rejects_every_call_as_closed()
+    {
+        await using var stores = await NewStoresAsync();
+        var store = await stores.OpenAsync();
+        await using var writer = await store.CreateAsync();
+        await store.DisposeAsync();
+        Task[] calls =
+        [
+            store.CreateAsync().AsTask(), store.OpenAsync(writer.Id).AsTask(), store.ListAsync().ToListAsync().AsTask(),
+            writer.AppendAsync("a"), store.DeleteAsync(writer.Id).AsTask(),
+        ];
+        foreach (var call in calls)
+            Assert.Equal(ErrorCode.Closed, (await call.ErrorAsync()).Code);
+    }
+
+    private static Task UntilPurgedAsync(LedgerStores stores) =>
+        Wait.UntilAsync(async () => await stores.QueryAsync("select count(*) from $.deleted_ledgers") == "0", "the entries were removed");
+
+    private async Task<LedgerStores> NewStoresAsync() => new((await postgres.StartedAsync()).ConnectionString);
+}
