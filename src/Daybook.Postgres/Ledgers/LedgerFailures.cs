@@ -16,8 +16,8 @@ internal static class LedgerFailures
         new(cause.Code, $"The entries may or may not have been stored. {cause.Message}", cause);
 
     public static DaybookException OrderBroken(StoreDatabase database, Exception? inner) => new(ErrorCode.Unavailable,
-        $"Another process has fenced or deleted a ledger that this one was writing in {database}. Appends to the other ledgers may depend " +
-        "on the rejected ones, so they failed too.", inner);
+        $"Another process has fenced or deleted a ledger that this one was writing in {database}. Appends to the other ledgers may " +
+        "depend on the rejected ones, so they failed too.", inner);
 
     public static DaybookException EntriesLost(StoreDatabase database, DaybookException error) => new(ErrorCode.Corrupted,
         $"Entries that were acknowledged are gone from {database}: it was restored, or failed over to a lagging replica. This process " +

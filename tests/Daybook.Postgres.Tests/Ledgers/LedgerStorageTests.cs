@@ -1,4 +1,5 @@
-using Daybook.Ledgers;
+using Daybook.Postgres.Ledgers;
+using Daybook.Postgres.Store;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
@@ -14,14 +15,14 @@ public sealed class LedgerStorageTests(SharedPostgres postgres)
     {
         await using var stores = await NewStoresAsync();
         var store = await stores.OpenAsync();
-        var (ids, far) = ((ISharedLedgerIds)store, new LedgerId(1_000_000_000_000_000));
-        Assert.True(await ids.IsUnusedAsync(default));
+        await using var database = await StoreDatabase.OpenAsync(stores.Options, default);
+        var (ids, far) = (new LedgerChanges(database), new LedgerId(1_000_000_000_000_000));
+        Assert.Equal(0, await new LedgerQueries(database).NextIdAsync(default));
         await store.CreateAtAsync(new LedgerId(0));
-        Assert.False(await ids.IsUnusedAsync(default));
         Assert.True(await ids.PassAsync(new LedgerId(7), default));
         Assert.False(await ids.PassAsync(new LedgerId(7), default));
         await ids.CreateBeyondAsync(far, default, default);
-        Assert.Equal(ErrorCode.InvalidArgument, (await ids.CreateBeyondAsync(far, default, default).AsTask().ErrorAsync()).Code);
+        Assert.Equal(ErrorCode.InvalidArgument, (await ids.CreateBeyondAsync(far, default, default).ErrorAsync()).Code);
         await store.CreateAsync();
         Assert.Equal([new LedgerId(0), new LedgerId(8), far], await store.ListAsync().ToListAsync());
     }

@@ -2,7 +2,7 @@ using Daybook.Servers;
 
 namespace Daybook.Postgres.Tests.Ledgers;
 
-/// <summary>A book in PostgreSQL whose clients pay between a few purses all the time, and retry each payment until it is accepted.</summary>
+/// <summary>A book in PostgreSQL whose clients pay between a few purses, and retry each payment until it is accepted.</summary>
 internal sealed class Purses : IAsyncDisposable
 {
     private const int Count = 6;
