@@ -1,4 +1,5 @@
 using Daybook.Core.Model;
+using Daybook.Scheduling;
 
 namespace Daybook.Testing.Tests.Lives;
 
@@ -13,6 +14,9 @@ internal sealed class Application
     private readonly Dictionary<(int Release, int Machine), BookModel> _models = [];
 
     public KeyStore Keys { get; } = new();
+
+    /// <summary>Makes the stores for a book with a number of partitions; null to keep them in memory.</summary>
+    public Func<Scheduler, int, Site>? NewSite { get; init; }
 
     /// <summary>Registers a release for one process.</summary>
     /// <param name="release">The release.</param>

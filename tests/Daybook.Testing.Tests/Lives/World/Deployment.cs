@@ -52,7 +52,8 @@ internal sealed class Deployment
     /// <summary>Runs just before a process starts.</summary>
     public Action? Launching { get; set; }
 
-    public Site NewSite(Random random, int partitions) => new(Scheduler, partitions, ordersAcrossLedgers: random.Next(2) == 0);
+    public Site NewSite(Random random, int partitions) =>
+        _application.NewSite?.Invoke(Scheduler, partitions) ?? new(Scheduler, partitions, ordersAcrossLedgers: random.Next(2) == 0);
 
     public Task PauseAsync(TimeSpan pause) => Scheduler.DelayAsync(pause, Scheduler.Time);
 

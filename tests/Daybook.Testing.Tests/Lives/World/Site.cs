@@ -1,3 +1,5 @@
+using Daybook.Coordination;
+using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Scheduling;
 using Daybook.Testing.Clusters;
@@ -11,9 +13,9 @@ internal sealed class Site(Scheduler scheduler, int partitions, bool ordersAcros
 
     public int Partitions => partitions;
 
-    public MemoryLedgerStore Ledgers { get; } = new(ordersAcrossLedgers) { Scheduler = scheduler };
+    public ILedgerStore Ledgers { get; init; } = new MemoryLedgerStore(ordersAcrossLedgers) { Scheduler = scheduler };
 
-    public MemoryCoordinator Records { get; } = new() { Scheduler = scheduler };
+    public ICoordinator Records { get; init; } = new MemoryCoordinator { Scheduler = scheduler };
 
     public SimulatedLeases Leases { get; } = new(ClusterBug.None);
 
