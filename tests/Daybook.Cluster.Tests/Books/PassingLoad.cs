@@ -97,9 +97,11 @@ internal sealed class PassingLoad(int seed)
         {
             return await book.SendAsync(command, id) is Outcome.Accepted;
         }
-        catch (DaybookException e) when (e.IsTransient || e.Code == ErrorCode.Closed)
+        catch (DaybookException e) when (e.IsTransient || e.Code == ErrorCode.Closed || HasMoved(e))
         {
             return false;
         }
     }
+
+    private static bool HasMoved(DaybookException e) => e.Message.Contains("This book was promoted", StringComparison.Ordinal);
 }
