@@ -16,6 +16,11 @@ using Orleans.Configuration;
 // for a book without read models, and then its folder of plugins, if it has one (see PluginConsole). It prints "port status" of every silo
 // whenever the members change, and "owns 1 2 5" whenever its partitions do. Orleans' own ways to notice a change would take more than an
 // hour: probes, gossip and reading the table at intervals.
+if (args is [StormReplica.Mode, var database, var spreads, var port])
+{
+    await StormReplica.RunAsync(database, bool.Parse(spreads), port);
+    return;
+}
 var (zooKeeper, cluster) = (args[0], args[1]);
 var builder = Host.CreateApplicationBuilder();
 builder.Logging.SetMinimumLevel(LogLevel.Warning);

@@ -13,10 +13,13 @@ internal sealed class Storm(SiloCluster cluster, int seed, ITestOutputHelper out
     /// <param name="ofEachKind">How many faults.</param>
     /// <param name="hasDoneAsync">Waits until clients have done a part of their work, from 0 to 1.</param>
     /// <returns>When everything runs again and the work is done.</returns>
-    public Task RageAsync(int ofEachKind, Func<double, Task> hasDoneAsync)
-    {
-        Func<Random, Task<string>>[] kinds = [BreakSiloAsync, BreakBookieAsync, BreakZooKeeperAsync, BreakPostgresAsync];
-        return Task.WhenAll(kinds.Select(async (breakAsync, kind) =>
+    public Task RageAsync(int ofEachKind, Func<double, Task> hasDoneAsync) =>
+        RageAsync([BreakSiloAsync, BreakBookieAsync, BreakZooKeeperAsync, BreakPostgresAsync], seed, ofEachKind, output, hasDoneAsync);
+
+    /// <summary>The same for any kinds of faults. Each returns what it has broken, once that is over.</summary>
+    public static Task RageAsync(
+        Func<Random, Task<string>>[] kinds, int seed, int ofEachKind, ITestOutputHelper output, Func<double, Task> hasDoneAsync) =>
+        Task.WhenAll(kinds.Select(async (breakAsync, kind) =>
         {
             var random = new Random(seed + kind);
             for (var fault = 1; fault <= ofEachKind; fault++)
@@ -25,10 +28,9 @@ internal sealed class Storm(SiloCluster cluster, int seed, ITestOutputHelper out
                 await hasDoneAsync((double)fault / ofEachKind);
             }
         }));
-    }
 
     /// <summary>Longer or shorter than the session of a silo. Nothing is waited for, and no check rests on how long it is.</summary>
-    private static Task LastAsync(Random random) => Task.Delay(random.Next(50, 6_000));
+    public static Task LastAsync(Random random) => Task.Delay(random.Next(50, 6_000));
 
     private async Task<string> BreakSiloAsync(Random random)
     {
