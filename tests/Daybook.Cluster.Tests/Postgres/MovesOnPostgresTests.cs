@@ -9,6 +9,7 @@ using Daybook.Tiering.Tests.Support;
 namespace Daybook.Cluster.Tests.Postgres;
 
 /// <summary>Books that move into PostgreSQL, within it, and out of it.</summary>
+[Integration]
 public sealed class MovesOnPostgresTests(PostgresTest.SharedPostgres shared) : PostgresTest(shared)
 {
     [SkippableFact(typeof(MissingToolException))]

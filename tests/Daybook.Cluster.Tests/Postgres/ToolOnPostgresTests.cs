@@ -9,6 +9,7 @@ using Daybook.Subjects;
 namespace Daybook.Cluster.Tests.Postgres;
 
 /// <summary>The tool looks at a book in PostgreSQL, checks it, and prepares its database.</summary>
+[Integration]
 public sealed class ToolOnPostgresTests(PostgresTest.SharedPostgres shared) : PostgresTest(shared)
 {
     [SkippableFact(typeof(MissingToolException))]
