@@ -72,6 +72,8 @@ public sealed record PostgresOptions
             $"must be an Npgsql connection string, unless {nameof(DataSource)} is set");
         Require(DataSource is null || ConnectionString is null, nameof(ConnectionString), $"cannot be combined with {nameof(DataSource)}");
         Require(SchemaName.IsValid(Schema), nameof(Schema), $"is '{Schema}'; {SchemaName.Rule}");
+        Require(!Schema.EndsWith("_store", StringComparison.Ordinal) && !Schema.EndsWith("_keys", StringComparison.Ordinal), nameof(Schema),
+            $"is '{Schema}'; names that end in _store or _keys belong to another book");
         Require(LeaseTime >= TimeSpan.FromSeconds(1) && LeaseTime <= TimeSpan.FromMinutes(10), nameof(LeaseTime),
             "must be between 1 second and 10 minutes");
         Require(Timeout >= TimeSpan.FromMilliseconds(100) && Timeout <= TimeSpan.FromHours(1), nameof(Timeout),

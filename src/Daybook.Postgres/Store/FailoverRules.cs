@@ -51,7 +51,7 @@ internal static class FailoverRules
             return Verdict.Same;
         if (server.Lineage.System != server.Recorded.System)
             return Verdict.MayHaveLost;
-        if (isDeclaredSynchronous || (server.WasSynchronous && hasLastWrite == true))
+        if (isDeclaredSynchronous || (server.WasSynchronous && hasLastWrite == true && witness?.Lineage == server.Recorded))
             return Verdict.FailedOver;
         return server.WasSynchronous ? Verdict.Unconfirmed : Verdict.MayHaveLost;
     }

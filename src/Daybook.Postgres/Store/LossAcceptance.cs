@@ -11,7 +11,7 @@ namespace Daybook.Postgres.Store;
 internal sealed class LossAcceptance(StoreServer server, StatementRunner runner, ServerFacts facts)
 {
     /// <summary>How many ledger ids, versions and epochs are skipped. Tiers and backups may still have objects of lost ledgers.</summary>
-    private const int Gap = 10_000_000;
+    private const int Gap = 100_000;
 
     private readonly SchemaName _schema = server.Schema;
 

@@ -50,8 +50,10 @@ internal sealed class ServerGuard(StoreServer server)
     {
         await using var runner = new StatementRunner(server);
         var facts = (await runner.RunAsync(ServerFacts.Query(server.Schema), cancellationToken).ConfigureAwait(false)).Rows[0];
-        CheckSettings(facts);
         var verdict = FailoverRules.Judge(facts, witness, server.Options.SynchronousFailover);
+        if (facts.IsReadOnly || verdict == Verdict.FormerPrimary)
+            server.DropIdleConnections();
+        CheckSettings(facts);
         if (verdict == Verdict.Lost && !facts.IsLost)
         {
             var stop = new Statement<int>($"update {server.Schema}.server set lost = true where history = $1", _ => 0, facts.History);

@@ -56,10 +56,10 @@ internal sealed class StatementRunner(StoreServer server) : IAsyncDisposable
         catch (Exception error)
         {
             await DiscardAsync(connection).ConfigureAwait(false);
-            if (StoreErrors.IsRollback(error))
-                throw StoreErrors.From(error, server);
-            server.DropIdleConnections();
-            throw statement.Writes ? StoreErrors.InDoubt(error, server) : StoreErrors.From(error, server);
+            var isRollback = StoreErrors.IsRollback(error);
+            if (!isRollback || error is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction })
+                server.DropIdleConnections();
+            throw statement.Writes && !isRollback ? StoreErrors.InDoubt(error, server) : StoreErrors.From(error, server);
         }
         connection.Notice -= Notice;
         await KeepAsync(connection).ConfigureAwait(false);

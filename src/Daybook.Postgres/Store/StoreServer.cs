@@ -51,7 +51,7 @@ internal sealed class StoreServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Drops the idle connections after one was lost, since they have probably shared its fate.</summary>
+    /// <summary>Empties the pool after a connection was lost or led to the wrong server, since the others are probably alike.</summary>
     internal void DropIdleConnections()
     {
         if (!_closed)

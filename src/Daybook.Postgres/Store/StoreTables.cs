@@ -6,7 +6,8 @@ namespace Daybook.Postgres.Store;
 /// <summary>The tables and functions of each format of the store. A released format never changes.</summary>
 internal static class StoreTables
 {
-    internal static string Format1(SchemaName schema) => string.Join("\n\n", Server(schema), Coordination(schema), LedgerTables.Sql(schema));
+    internal static string Format1(SchemaName schema) =>
+        string.Join("\n\n", Server(schema), Coordination(schema), LedgerTables.Sql(schema));
 
     private static string Server(SchemaName schema) => $"""
         -- One row: the server that the book was last written on.
