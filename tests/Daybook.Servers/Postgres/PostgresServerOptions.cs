@@ -20,12 +20,13 @@ public sealed record PostgresServerOptions
             ["port"] = port.ToString(System.Globalization.CultureInfo.InvariantCulture),
             ["cluster_name"] = $"standby{port}", // the name under which a standby streams
             ["unix_socket_directories"] = "",
-            ["fsync"] = Fsync ? "on" : "off",
             ["full_page_writes"] = Fsync ? "on" : "off",
             ["max_connections"] = "100",
             ["shared_buffers"] = "128MB",
             ["log_min_messages"] = "warning",
         };
+        if (!Fsync)
+            settings["fsync"] = "off"; // otherwise the default, which a test may change
         foreach (var (name, value) in Settings)
             settings[name] = value;
         return ["-D", data, .. settings.SelectMany(s => (string[])["-c", $"{s.Key}={s.Value}"])];
