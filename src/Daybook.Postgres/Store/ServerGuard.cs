@@ -61,7 +61,8 @@ internal sealed class ServerGuard(StoreServer server)
         }
         if (FailoverErrors.Of(verdict, server, facts) is { } error)
         {
-            if (_stopped.Observe(out _))
+            // In a synchronous failover another process usually confirms within a second, so that is logged only if it lasts.
+            if (_stopped.Observe(out var episode) && (!error.IsTransient || episode.Count > 1))
                 server.Logger.Stopped(error.Message);
             throw error;
         }
