@@ -62,11 +62,12 @@ public static class ReplicaExtensions
     private static void AddMembership(IServiceCollection services, DaybookBuilder book)
     {
         services.AddSingleton(provider => new MemberStore(
-            token => provider.GetRequiredService<IBookHost>().Node.CoordinatorAsync(token)));
+            token => provider.GetRequiredService<IBookHost>().Node.CoordinatorAsync(token), book.Scheduler,
+            provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton<IMembershipTable, CoordinatorMembershipTable>();
         services.AddGrainService<PingService>();
         services.AddSingleton<SiloServices<IPingService>>();
-        services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ReplicaAdmission>(provider, book.Scheduler));
+        services.AddSingleton<ReplicaAdmission>();
         AddParticipant<ReplicaPresence>(services, book);
         AddParticipant<ReplicaWatch>(services, book);
     }

@@ -1,5 +1,4 @@
 using System.Net;
-using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Replicas;
 
@@ -7,12 +6,8 @@ namespace Daybook.Orleans.Replicas;
 /// Checks the listed replicas before this one sends anything to them. Those without a lease are declared dead: they have all crashed, or
 /// the database is a copy and they belong to the original. Those with a lease must be able to work with this one.
 /// </summary>
-internal sealed class ReplicaAdmission(
-    MemberStore store, ReplicaOptions options, ILocalSiloDetails self, Scheduler scheduler, TimeProvider time)
+internal sealed class ReplicaAdmission(MemberStore store, ReplicaOptions options, ILocalSiloDetails self)
 {
-    /// <summary>After an outage of the coordinator, a running replica has its lease back within this time.</summary>
-    public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(3);
-
     /// <summary>Call it while this replica holds its own lease.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>, naming the option.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -38,12 +33,13 @@ internal sealed class ReplicaAdmission(
             list.Find(member.Address) is { Status: not SiloStatus.Dead } row ? list.With(row with { Status = SiloStatus.Dead }) : null;
     }
 
+    /// <summary>After an outage of the coordinator, a running replica renews its lease before anybody else can take it.</summary>
     private async Task<bool> IsRunningAsync(SiloAddress silo, CancellationToken cancellationToken)
     {
-        if (await store.HasLeaseAsync(silo, cancellationToken).ConfigureAwait(false))
-            return true;
-        await scheduler.DelayAsync(Grace, time, cancellationToken).ConfigureAwait(false);
-        return await store.HasLeaseAsync(silo, cancellationToken).ConfigureAwait(false);
+        return await HasLeaseAsync().ConfigureAwait(false)
+            || !await store.LeaseEndsAsync(silo, unless: HasLeaseAsync, cancellationToken).ConfigureAwait(false);
+
+        Task<bool> HasLeaseAsync() => store.HasLeaseAsync(silo, cancellationToken);
     }
 
     private string? ConflictWith(Member member)

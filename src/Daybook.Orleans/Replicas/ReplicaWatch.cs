@@ -58,7 +58,8 @@ internal sealed partial class ReplicaWatch(
     {
         try
         {
-            if (await RespondsAsync(silo, stopping).ConfigureAwait(false) || !await LeaseEndsAsync(silo, stopping).ConfigureAwait(false))
+            if (await IsAccountedForAsync().ConfigureAwait(false)
+                || !await store.LeaseEndsAsync(silo, unless: IsAccountedForAsync, stopping).ConfigureAwait(false))
                 return;
             await members.Refresh(default, stopping).ConfigureAwait(false); // it may have stopped in order
             if (IsDead(silo))
@@ -71,37 +72,8 @@ internal sealed partial class ReplicaWatch(
             if (_failures.Observe(out _))
                 LogUnchecked(silo, e.Message);
         }
-    }
 
-    /// <summary>Waits for the lease of a replica for as long as it does not respond.</summary>
-    private async Task<bool> LeaseEndsAsync(SiloAddress silo, CancellationToken stopping)
-    {
-        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var ended = TakeLeaseAsync(silo, waiting.Token);
-        try
-        {
-            do
-            {
-                if (await Task.WhenAny(ended, scheduler.DelayAsync(s_interval, time, waiting.Token)).ConfigureAwait(false) == ended)
-                {
-                    await ended.ConfigureAwait(false);
-                    return !await RespondsAsync(silo, stopping).ConfigureAwait(false);
-                }
-            }
-            while (!IsDead(silo) && !await RespondsAsync(silo, stopping).ConfigureAwait(false));
-            return false;
-        }
-        finally
-        {
-            await scheduler.CancelAsync(waiting).ConfigureAwait(false);
-            await ended.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
-
-    private async Task TakeLeaseAsync(SiloAddress silo, CancellationToken cancellationToken)
-    {
-        var lease = await store.AcquireAsync(silo, cancellationToken).ConfigureAwait(false);
-        await lease.DisposeAsync().ConfigureAwait(false);
+        async Task<bool> IsAccountedForAsync() => IsDead(silo) || await RespondsAsync(silo, stopping).ConfigureAwait(false);
     }
 
     private async Task<bool> RespondsAsync(SiloAddress silo, CancellationToken stopping)

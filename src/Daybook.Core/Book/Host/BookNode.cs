@@ -27,8 +27,8 @@ internal sealed class BookNode(
     /// <summary>Waits until the book's coordinator is open. Throws an error that waiting does not cure.</summary>
     public required Func<CancellationToken, Task<ICoordinator>> CoordinatorAsync { get; init; }
 
-    /// <summary>Whether this process has the lease of a book with one owner.</summary>
-    public bool OwnsBook => Ownership is { IsWhole: true, IsHeld: true };
+    /// <summary>Whether this process has a valid lease of a book with one owner.</summary>
+    public bool OwnsBook => Ownership is ElectedOwnership { IsValid: true };
 
     /// <inheritdoc cref="MovedPartitions.Now"/>
     public IReadOnlyDictionary<int, string> Moved => moved.Now;

@@ -87,6 +87,9 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
 
     public bool IsHeld => _lease is { Lost.IsCancellationRequested: false };
 
+    /// <summary>False also while the lease is suspended, when another process may have taken it.</summary>
+    public bool IsValid => _lease is { IsValid: true };
+
     /// <summary>Waits until the book is owned here. Not until the partition is: all but the first have a lease of their own.</summary>
     public async ValueTask<OwnedBook> AcquireAsync(CancellationToken cancellationToken)
     {

@@ -14,6 +14,9 @@ internal sealed class ElectedOwnership(BookOwnership whole, SpreadOwnership memb
 
     public bool IsHeld => whole.IsHeld;
 
+    /// <inheritdoc cref="BookOwnership.IsValid"/>
+    public bool IsValid => whole.IsValid;
+
     public bool IsForwarded => !IsHeld && reachesOwner();
 
     /// <summary>The agreement may change while a process waits for the lease, so it is checked before and after.</summary>
