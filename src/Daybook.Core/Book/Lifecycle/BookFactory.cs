@@ -22,7 +22,7 @@ internal static partial class BookFactory
         made(book);
         book.Start(engine.NewStart(BookFeatures.StartChecks(book, engine)));
         BookFeatures.Started(book);
-        var ended = new EndedBook(engine.Storage, engine.Router, plan.Scheduler, plan.Time);
+        var ended = new EndedBook(engine.Storage, engine.Router, engine.Services.Ownership, plan.Scheduler, plan.Time);
         engine.Parts.Own(new BackgroundWork(ended.RunAsync, plan.Scheduler)).Start();
         return book;
     }

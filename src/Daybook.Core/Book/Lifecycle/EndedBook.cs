@@ -10,9 +10,11 @@ namespace Daybook;
 /// </summary>
 /// <param name="storage">The stores that had the book.</param>
 /// <param name="router">The partitions that are owned here.</param>
+/// <param name="ownership">A replica that forwards to the owner has nothing to end, and does not poll.</param>
 /// <param name="scheduler">Runs it.</param>
 /// <param name="time">The clock.</param>
-internal sealed class EndedBook(Opening<StoredBook> storage, PartitionRouter router, Scheduler scheduler, TimeProvider time)
+internal sealed class EndedBook(
+    Opening<StoredBook> storage, PartitionRouter router, IBookOwnership ownership, Scheduler scheduler, TimeProvider time)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
@@ -22,7 +24,7 @@ internal sealed class EndedBook(Opening<StoredBook> storage, PartitionRouter rou
         if (opened.Ledgers.ListsLocally)
             return; // no other process can end it
         DaybookException? end;
-        while ((end = await ReadEndAsync(opened, stopping).ConfigureAwait(false)) is null)
+        while (ownership.IsForwarded || (end = await ReadEndAsync(opened, stopping).ConfigureAwait(false)) is null)
             await scheduler.DelayAsync(s_interval, time, stopping).ConfigureAwait(false);
         router.StepDown(end);
     }

@@ -15,6 +15,8 @@ internal sealed class SinkWatch(IRollbackAwareSink? sink, Scheduler scheduler, T
 
     private readonly CancellationTokenSource _stop = new();
     private Task? _running;
+    private long _applied;
+    private long _changedIn;
 
     public IRollbackAwareSink? Sink => sink;
 
@@ -48,6 +50,8 @@ internal sealed class SinkWatch(IRollbackAwareSink? sink, Scheduler scheduler, T
         {
             await scheduler.DelayAsync(s_interval, time, stop).ConfigureAwait(false);
             CheckpointGuard[] guards = [.. runners().Where(each => each.State != ProjectionState.Stopped).Select(each => each.Guard)];
+            if (IsIdle(guards, round) && round % RoundsPerClaim != 0)
+                continue;
             bool restarts;
             try
             {
@@ -61,6 +65,14 @@ internal sealed class SinkWatch(IRollbackAwareSink? sink, Scheduler scheduler, T
             foreach (var (guard, _) in restarts ? runners().Where(each => each.State == ProjectionState.Running) : [])
                 _ = guard.RecheckAsync(null);
         }
+    }
+
+    /// <summary>A database server is polled less often while no checkpoint moves.</summary>
+    private bool IsIdle(CheckpointGuard[] guards, long round)
+    {
+        if (guards.Sum(guard => guard.Checkpoint.Value) is var applied && applied != _applied)
+            (_applied, _changedIn) = (applied, round);
+        return sink is ISupervisedSink && round - _changedIn >= RoundsPerClaim;
     }
 
     /// <returns>False if the sink cannot read its checkpoints.</returns>

@@ -16,7 +16,7 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
     /// <summary>How long after an erasure another process may still know the key.</summary>
     public static readonly TimeSpan Bound = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
 
     private int _seen;
