@@ -26,12 +26,13 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
                 await first.HeardAsync(await first.SpeakAsync($"old{i}"));
         var old = await Sql.QueryAsync(database, "select distinct book from daybook.checkpoints");
         Directory.Delete(_folder["data"], true);
+        await using (var aside = await TalkBook.OpenAsync(_folder["data"], database, schema: "aside"))
+            for (var i = 0; i < 30; i++)
+                await aside.SpeakAsync($"new{i}");
 
         for (var start = 0; start < 3; start++)
         {
             await using var second = await TalkBook.OpenAsync(_folder["data"], database);
-            for (var i = 0; i < 10; i++)
-                await second.SpeakAsync($"new{i}");
             await RefusedAsync(second, old);
         }
         Assert.Equal("0", await Sql.QueryAsync(database, "select count(*) from daybook.projection_heard where key like 'talk/new%'"));
@@ -39,7 +40,7 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         await Sql.ExecuteAsync(database, "drop schema daybook cascade");
         await using var third = await TalkBook.OpenAsync(_folder["data"], database);
         await third.HeardAsync(await third.SpeakAsync("new0"));
-        await Wait.UntilAsync(async () => (await third.Model.GetAsync("all"))?.Count == 34, "everything was folded again");
+        await Wait.UntilAsync(async () => (await third.Model.GetAsync("all"))?.Count == 31, "everything was folded again");
         Assert.Null(await third.Model.GetAsync("talk/old0"));
         Assert.Equal(HealthStatus.Healthy, (await third.HealthAsync()).Status);
     }
@@ -85,7 +86,6 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         await using var first = await TalkBook.OpenAsync(_folder["a"], database);
         await first.HeardAsync(await first.SpeakAsync("a"));
         await using var second = await TalkBook.OpenAsync(_folder["b"], database);
-        await second.SpeakAsync("b");
 
         await RefusedAsync(second, await Sql.QueryAsync(database, "select distinct book from daybook.checkpoints"));
         var status = "";
@@ -94,6 +94,21 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         await first.HeardAsync(await first.SpeakAsync("a"));
 
         Assert.Equal("2", await Sql.QueryAsync(database, "select document->>'Count' from daybook.projection_heard where key = 'all'"));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task C4_of_two_books_that_start_together_on_one_schema_only_one_accepts_commands()
+    {
+        var database = await postgres.DatabaseAsync();
+        var books = await Task.WhenAll(TalkBook.OpenAsync(_folder["a"], database), TalkBook.OpenAsync(_folder["b"], database));
+        await using TalkBook one = books[0], other = books[1];
+        await Wait.UntilAsync(() => books.Any(IsRefused), "one book has found the other");
+
+        await RefusedAsync(books.Single(IsRefused), await Sql.QueryAsync(database, "select distinct book from daybook.checkpoints"));
+        var first = books.Single(book => !IsRefused(book));
+        await first.HeardAsync(await first.SpeakAsync("a"));
+
+        static bool IsRefused(TalkBook book) => book.Projections.Status.Any(status => status.Code == ErrorCode.OtherBook);
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -132,8 +147,10 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         Assert.Contains($"was folded from book {other}, but this is book ", status.Error, StringComparison.Ordinal);
         Assert.Contains("drop schema daybook cascade", status.Error, StringComparison.Ordinal);
         Assert.Equal(HealthStatus.Unhealthy, (await book.HealthAsync()).Status);
-        var position = await book.SpeakAsync("new");
-        var halted = await Assert.ThrowsAsync<DaybookException>(() => book.HeardAsync(position));
+        Assert.Equal(HealthStatus.Unhealthy, (await book.HealthAsync("daybook")).Status);
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => book.SpeakAsync("new"));
+        Assert.Equal((ErrorCode.Unavailable, ErrorCode.OtherBook), (refused.Code, (refused.InnerException as DaybookException)?.Code));
+        var halted = await Assert.ThrowsAsync<DaybookException>(() => book.HeardAsync(default));
         Assert.Equal(ErrorCode.OtherBook, halted.Code);
     }
 }

@@ -59,9 +59,11 @@ internal sealed class ProgressWatch(TimeProvider time)
     /// <summary>What the checks of keys and unique values have found. The book still works, but an operator should look.</summary>
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe();
 
-    /// <summary>A host holds calls back until the first attempt to open the read models has ended, whatever its result.</summary>
-    /// <returns>Null if it has.</returns>
-    public static string? WhyCallsWait(Book book) => book.Beginning.IsOver ? null : book.ReadModelsError;
+    /// <summary>A host holds calls back until the first attempt to open the read models has ended, whatever its result. A book
+    /// whose read models belong to another one refuses commands.</summary>
+    /// <returns>Null if neither is the case.</returns>
+    public static string? WhyCallsWait(Book book) =>
+        book.Beginning.Refusal?.Message ?? (book.Beginning.IsOver ? null : book.ReadModelsError);
 
     private static void AddUnanswered(Dictionary<string, object> found, RemotePartitions remote)
     {

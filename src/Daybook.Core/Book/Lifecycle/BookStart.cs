@@ -27,6 +27,9 @@ internal sealed class BookStart(
     /// <summary>Whether there is a reason that waiting does not cure. <see cref="ReadyAsync"/> then ends with it.</summary>
     public bool HasFailed => readiness.HasFailed;
 
+    /// <inheritdoc cref="BookReadiness.Refusal"/>
+    public DaybookException? Refusal => readiness.Refusal;
+
     public void Begin(IReactingBook book, int partitions)
     {
         storage.Start();
@@ -98,6 +101,7 @@ internal sealed class BookStart(
             }
             await router.Owned.ConfigureAwait(false);
             await projections.AttachedAsync().ConfigureAwait(false);
+            await opened.ClaimedAsync().ConfigureAwait(false);
             await Task.WhenAll(opened.Reactions.Select(reaction => reaction.StartedAsync(partitions, CancellationToken.None)))
                 .ConfigureAwait(false);
             await checkedAsync().ConfigureAwait(false);

@@ -20,6 +20,7 @@ internal sealed record OpenProjections(
     : IAsyncDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_longestClaims = TimeSpan.FromSeconds(3);
 
     public IEnumerable<SideEffectWriter> Reactions => Projections.Select(p => p.Writer).OfType<SideEffectWriter>();
 
@@ -30,11 +31,20 @@ internal sealed record OpenProjections(
     {
         var book = progress.Storage.Id;
         Sink.Bind(book);
+        Host.Claims!.IsBookLocal = progress.Storage.Ledgers.ListsLocally;
         foreach (var reaction in Reactions)
         {
             reaction.InBook = recorded.ContainsKey(reaction.Projection.Name) ? progress : null;
             reaction.Identify(book);
         }
+    }
+
+    /// <summary>Waits until a local book knows whether another book uses its database server, unless that is slow.</summary>
+    public async Task ClaimedAsync()
+    {
+        if (Sink is ISupervisedSink && Host.Claims is { IsBookLocal: true } claims)
+            await claims.TriedAsync(Host.Registered).AsTask().WaitAsync(s_longestClaims, Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Sets the book that reactions send commands to.</summary>
@@ -48,7 +58,7 @@ internal sealed record OpenProjections(
 
     /// <summary>Opens the sink and the projections on it; when anything fails, nothing stays open.</summary>
     public static async ValueTask<OpenProjections> OpenAsync(
-        ReadModelPlan plan, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)
+        ReadModelPlan plan, BookReadiness readiness, TimeProvider time, ILoggerFactory logging, CancellationToken cancellationToken)
     {
         var parts = new OwnedParts();
         try
@@ -65,6 +75,7 @@ internal sealed record OpenProjections(
             {
                 Audiences = audiences,
                 Watch = SinkWatch.Of(sink, plan.Scheduler, time),
+                Claims = new SinkClaims(readiness.Refuse, plan.Scheduler),
             });
             if (sink is ISupervisedSink supervised)
                 parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));

@@ -35,8 +35,8 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
 {
     /// <summary>Opens their store.</summary>
     public Opening<OpenProjections> Opening { get; } = new(
-        "read models' store", token => OpenProjections.OpenAsync(plan, time, logging, token), readiness, plan.Scheduler, time,
-        logging.CreateLogger<Book>());
+        "read models' store", token => OpenProjections.OpenAsync(plan, readiness, time, logging, token), readiness, plan.Scheduler,
+        time, logging.CreateLogger<Book>());
 
     /// <inheritdoc cref="ReadModelPlan.Decoder"/>
     public IEventDecoder Decoder => plan.Decoder;

@@ -45,6 +45,13 @@ public sealed partial class ProjectionHost(
         init => _context = _context with { Watch = value };
     }
 
+    /// <inheritdoc cref="ProjectionRunnerContext.Claims"/>
+    internal SinkClaims? Claims
+    {
+        get => _context.Claims;
+        init => _context = _context with { Claims = value };
+    }
+
     /// <summary>Whether a projection that did not stop may still use its sink.</summary>
     internal bool HasLeftBehind => _context.HasLeftBehind;
 

@@ -19,6 +19,7 @@ internal sealed class ProjectionRunner
     private readonly ReactionWindow? _window;
     private readonly RunnerReader _reader;
     private readonly RunnerStatus _status;
+    private readonly SinkClaims? _claims;
     private volatile bool _caughtUp;
     private JournalOffset _applied;
 
@@ -35,7 +36,7 @@ internal sealed class ProjectionRunner
         if (build.Writer is ISideEffectWriter effects)
             context = context with { Options = context.Options.InBatchesOf(effects.BatchRecords) };
         (_writer, _pace, _feed, _context, _random) = (build.Writer, build.Pace, feed, context, random);
-        (Guard, Completeness) = (guard, completeness);
+        (Guard, Completeness, _claims) = (guard, completeness, build.IsCurrent ? context.Claims : null);
         _machine = new RunnerMachine(_writer.Projection, feed.Partition, context.Options);
         _window = (_writer as ReactionWriter)?.WindowOn(feed, context, random, ReleaseWaiters);
         _reader = new RunnerReader(_writer, feed, tail, context, _machine, () => PaceNow) { Guard = guard, Completeness = completeness };
@@ -91,6 +92,8 @@ internal sealed class ProjectionRunner
                     ? new RunnerInput.Resumed(Skip: true)
                     : new RunnerInput.Failed(error, _random.NextDouble());
             }
+            if (step.Act == RunnerAct.Start)
+                _claims?.Tried(_writer.Projection, (input as RunnerInput.Failed)?.Error);
             step = _machine.On(input);
             _status.Publish(step);
             Guard?.Observe(input, _status.Published);

@@ -15,6 +15,9 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>Watches the sink for lost commits; null if it cannot lose any, or the host is not that of a book.</summary>
     internal SinkWatch? Watch { get; init; }
 
+    /// <summary>Gets the results of claims; null if the host is not that of a book.</summary>
+    internal SinkClaims? Claims { get; init; }
+
     /// <summary>Whether a runner that did not end may still use its sink.</summary>
     internal bool HasLeftBehind => _leftBehind.Any;
 

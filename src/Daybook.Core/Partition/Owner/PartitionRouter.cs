@@ -29,6 +29,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <summary>Ends the waits of clients when the book is closed.</summary>
     public BookClosing Closing { get; }
 
+    /// <inheritdoc cref="BookReadiness.Refusal"/>
+    public DaybookException? Refusal => _services.Readiness.Refusal;
+
     /// <summary>Completes when every partition has had an owner here.</summary>
     public Task Owned => Task.WhenAll(_hosts.Select(host => host.FirstOwned));
 

@@ -36,7 +36,8 @@ internal sealed class LocalPartitionClient(
     public BookAgreement Agreement => agreement;
 
     public ValueTask<Outcome> SendAsync(WriteRequest request) =>
-        TrailingEvents.Concern(request) ? TrailingEvents.SendAsync(request, this, PostAsync) : PostAsync(request);
+        router.Refusal is { } refusal ? ValueTask.FromException<Outcome>(refusal)
+        : TrailingEvents.Concern(request) ? TrailingEvents.SendAsync(request, this, PostAsync) : PostAsync(request);
 
     public async ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken)
