@@ -11,6 +11,12 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 
+if (args is ["replica", var postgres, var ownership])
+{
+    await Replica.RunAsync(postgres, spreads: ownership == "spread");
+    return;
+}
+
 // A silo for tests to stop and kill. Its arguments: ZooKeeper, the cluster, the ports where silos and clients reach it, and those where it
 // listens. Before a port there may be an address: "10.0.0.1:11111". If the silo is to own partitions of a book, a PostgreSQL follows, or ""
 // for a book without read models, and then its folder of plugins, if it has one (see PluginConsole). It prints "port status" of every silo

@@ -1,0 +1,73 @@
+using System.Net;
+using Daybook.Hosting;
+using Daybook.Memory;
+using Daybook.Orleans.Silo;
+using Daybook.Orleans.Tests.Partitions;
+using Daybook.Testing.Faults;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+
+namespace Daybook.Orleans.Tests.Replicas;
+
+/// <summary>Replicas in this process that share a book in memory, for tests that kill none.</summary>
+internal sealed class MemoryReplicas : IAsyncDisposable
+{
+    private readonly List<IHost> _hosts = [];
+    private readonly ClusterLog _log = new();
+    private int _started;
+
+    public FaultyLedgerStore Ledgers { get; } = new(new MemoryLedgerStore(ordersAcrossLedgers: true));
+
+    public MemoryCoordinator Coordinator { get; } = new();
+
+    public async Task<IHost> AddAsync(bool spreads = false)
+    {
+        var builder = Host.CreateApplicationBuilder();
+        _log.Capture(builder.Logging, $"replica {_started++}");
+        builder.AddDaybook(book => book.UseLedgers(_ => new(Ledgers)).UseCoordinator(_ => new(Coordinator))
+            .OnReplicas(options => (options.SpreadPartitions, options.Address) = (spreads, IPAddress.Loopback))
+            .Configure(options => options.RequestTimeout = options.HandlerTimeout = Wait.Limit).AddHandlers(typeof(PurseHandlers)));
+        var host = builder.Build();
+        try
+        {
+            using var limit = new CancellationTokenSource(Wait.Limit);
+            await host.StartAsync(limit.Token);
+        }
+        catch
+        {
+            host.Dispose();
+            throw;
+        }
+        _hosts.Add(host);
+        return host;
+    }
+
+    /// <summary>Starts the first replica, and waits until it owns the book.</summary>
+    public async Task<IHost> AddOwnerAsync()
+    {
+        var owner = await AddAsync();
+        await OwnsAllAsync(owner);
+        return owner;
+    }
+
+    public async Task RemoveAsync(IHost host)
+    {
+        _hosts.Remove(host);
+        await host.StopAsync();
+        host.Dispose();
+    }
+
+    public static Task OwnsAllAsync(IHost host) =>
+        Wait.UntilAsync(() => MemoryCluster.OwnedBy(host) == MemoryCluster.Map.Count, "the replica owns all partitions");
+
+    public static async Task<bool> IsHealthyAsync(IHost host) =>
+        (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Status == HealthStatus.Healthy;
+
+    public async ValueTask DisposeAsync()
+    {
+        ClusterTest.Output?.WriteLine(_log.Tail);
+        while (_hosts.Count > 0)
+            await RemoveAsync(_hosts[^1]);
+    }
+}

@@ -1,0 +1,145 @@
+using System.Diagnostics;
+using Daybook.Servers.Debian;
+using Daybook.Servers.Postgres;
+using Npgsql;
+using Xunit.Abstractions;
+
+namespace Daybook.Orleans.Tests.Replicas;
+
+/// <summary>Replicas as processes on one PostgreSQL database. Their clients never retry.</summary>
+[Soak]
+public sealed class PostgresReplicaTests(ITestOutputHelper output)
+{
+    private const int Partitions = 8;
+
+    [SkippableTheory(typeof(MissingToolException))]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Rolling_update_fails_and_doubles_no_command(bool spreads)
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        await using var old1 = await StartAsync(postgres, spreads);
+        await old1.WorkAsync();
+        await using var old2 = await StartAsync(postgres, spreads);
+        await old2.WorkAsync();
+
+        await using var new1 = await StartAsync(postgres, spreads);
+        await new1.WorkAsync();
+        var coins = await StopAsync(old1);
+        await using var new2 = await StartAsync(postgres, spreads);
+        await new2.WorkAsync();
+        coins += await StopAsync(old2);
+
+        await Task.WhenAll(new1.ProgressAsync(), new2.ProgressAsync());
+        coins += await new1.RestAsync() + await new2.RestAsync();
+        Assert.Equal(coins, await new2.CoinsAsync());
+    }
+
+    [SkippableTheory(typeof(MissingToolException))]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task Kill_or_freeze_of_an_owner_fails_and_doubles_no_command(bool spreads, bool freezes)
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        await using var owner = await StartAsync(postgres, spreads);
+        await owner.OwnsAsync(Partitions);
+        await using var other = await StartAsync(postgres, spreads);
+        await other.OwnsAsync(spreads ? Partitions / 2 : 0);
+        await other.WorkAsync();
+
+        var failed = Stopwatch.GetTimestamp();
+        await (freezes ? owner.Process.PauseAsync() : owner.Process.KillAsync());
+        await other.OwnsAsync(Partitions);
+        await other.ProgressAsync();
+        output.WriteLine($"Commands succeeded again after {Stopwatch.GetElapsedTime(failed).TotalSeconds:F1} s; the lease time is 5 s.");
+
+        await using var replacement = await StartAsync(postgres, spreads); // it joins only once the old owner is declared dead
+        await replacement.WorkAsync();
+        if (freezes)
+            owner.Process.Resume();
+        Assert.NotEqual(0, await owner.ExitAsync());
+        await other.ProgressAsync();
+        Assert.Equal(await other.RestAsync() + await replacement.RestAsync(), await replacement.CoinsAsync());
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Only_replica_is_replaced_after_a_kill()
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        await using var killed = await StartAsync(postgres);
+        await killed.WorkAsync();
+        var coins = await killed.RestAsync();
+        await killed.Process.KillAsync();
+
+        await using var next = await StartAsync(postgres);
+
+        Assert.Equal(coins, await next.CoinsAsync());
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Replicas_survive_a_crash_of_the_database()
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        await using var owner = await StartAsync(postgres);
+        await owner.OwnsAsync(Partitions);
+        await using var other = await StartAsync(postgres);
+        await Task.WhenAll(owner.WorkAsync(), other.WorkAsync());
+
+        await postgres.RestartAsync();
+
+        await Task.WhenAll(owner.ProgressAsync(), other.ProgressAsync());
+        Assert.Equal(await owner.RestAsync() + await other.RestAsync(), await other.CoinsAsync());
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Idle_book_makes_at_most_five_statements_a_second_for_each_replica()
+    {
+        await using var postgres = await PostgresServer.StartAsync(
+            new() { Settings = new Dictionary<string, string> { ["shared_preload_libraries"] = "pg_stat_statements" } });
+        await using var owner = await StartAsync(postgres);
+        await using var other = await StartAsync(postgres);
+        await other.WorkAsync();
+        await other.RestAsync();
+        await using var connection = new NpgsqlConnection(postgres.ConnectionString);
+        await connection.OpenAsync();
+        await using (var create = new NpgsqlCommand("create extension pg_stat_statements", connection))
+            await create.ExecuteNonQueryAsync();
+        await RenewalsAsync(connection, 20); // the projections catch up meanwhile
+
+        var (start, before) = (Stopwatch.GetTimestamp(), await CallsAsync(connection, "%"));
+        await RenewalsAsync(connection, 40);
+        var statements = await CallsAsync(connection, "%") - before;
+        var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
+
+        output.WriteLine($"Two replicas made {statements} statements in {seconds:F1} s.");
+        Assert.True(statements <= 2 * 5 * seconds, $"{statements} statements in {seconds:F1} s");
+    }
+
+    private static Task<ReplicaProcess> StartAsync(PostgresServer postgres, bool spreads = false) =>
+        ReplicaProcess.StartAsync(postgres.ConnectionString, spreads);
+
+    /// <summary>Stops a replica as an orchestrator does: first its traffic, then SIGTERM.</summary>
+    private static async Task<int> StopAsync(ReplicaProcess replica)
+    {
+        var coins = await replica.RestAsync();
+        replica.Process.Terminate();
+        Assert.Equal(0, await replica.ExitAsync());
+        return coins;
+    }
+
+    private static async Task RenewalsAsync(NpgsqlConnection connection, int count)
+    {
+        var before = await CallsAsync(connection, "%.renew(%");
+        await Wait.UntilAsync(async () => await CallsAsync(connection, "%.renew(%") >= before + count, "the leases were renewed");
+    }
+
+    private static async Task<long> CallsAsync(NpgsqlConnection connection, string pattern)
+    {
+        await using var command = new NpgsqlCommand(
+            "select coalesce(sum(calls), 0)::bigint from pg_stat_statements where query like $1 and query not like '%pg_stat_statements%'",
+            connection);
+        command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = pattern });
+        return (long)(await command.ExecuteScalarAsync())!;
+    }
+}
