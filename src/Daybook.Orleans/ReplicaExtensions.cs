@@ -66,7 +66,7 @@ public static class ReplicaExtensions
             provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton<IMembershipTable, CoordinatorMembershipTable>();
         services.AddGrainService<PingService>();
-        services.AddSingleton<SiloServices<IPingService>>();
+        services.AddSingleton<GrainServices<IPingService>>();
         services.AddSingleton<ReplicaAdmission>();
         AddParticipant<ReplicaPresence>(services, book);
         AddParticipant<ReplicaWatch>(services, book);
@@ -78,7 +78,7 @@ public static class ReplicaExtensions
         book.Setup.AddServices((services, _) =>
         {
             services.AddSingleton<SendLog>();
-            services.AddSingleton<SiloServices<IOwnerService>>();
+            services.AddSingleton<GrainServices<IOwnerService>>();
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<OwnerLocator>(provider, book.Setup.Options.RequestTimeout));
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<OwnerNetwork>(provider, book.Scheduler));
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<ForwardedRequests>(provider, book.Scheduler));

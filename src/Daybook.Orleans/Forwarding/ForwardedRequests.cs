@@ -6,7 +6,7 @@ namespace Daybook.Orleans.Forwarding;
 
 /// <summary>Serves the requests that replicas forward to this one. One caller at a time.</summary>
 internal sealed class ForwardedRequests(
-    IBookHost host, SiloServices<IOwnerService> silos, IClusterMembershipService members, SendLog log, Scheduler scheduler)
+    IBookHost host, GrainServices<IOwnerService> silos, IClusterMembershipService members, SendLog log, Scheduler scheduler)
 {
     private readonly Dictionary<SiloAddress, Asker> _senders = [];
 

@@ -14,7 +14,7 @@ namespace Daybook.Orleans.Forwarding;
 /// <param name="time">The clock.</param>
 /// <param name="log">Gets each new owner.</param>
 internal sealed partial class OwnerLocator(
-    IClusterMembershipService members, SiloServices<IOwnerService> silos, TimeSpan patience, TimeProvider time, ILogger<OwnerLocator> log)
+    IClusterMembershipService members, GrainServices<IOwnerService> silos, TimeSpan patience, TimeProvider time, ILogger<OwnerLocator> log)
 {
     private const long Never = long.MinValue;
 

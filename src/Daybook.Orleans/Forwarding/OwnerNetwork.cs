@@ -16,8 +16,8 @@ internal sealed class OwnerNetwork : IPartitionNetwork, IDisposable
     private readonly ITimer _timer;
     private volatile bool _hasSent;
 
-    public OwnerNetwork(OwnerLocator locator, SiloServices<IOwnerService> silos, ILocalSiloDetails self, SendLog log, Scheduler scheduler,
-        TimeProvider time)
+    public OwnerNetwork(OwnerLocator locator, GrainServices<IOwnerService> silos, ILocalSiloDetails self, SendLog log,
+        Scheduler scheduler, TimeProvider time)
     {
         (_locator, _open) = (locator, new OpenQuestions(scheduler, time));
         _outbox = new Outbox<Letter>(log.Watching<Letter>(SendAsync), scheduler);

@@ -9,7 +9,7 @@ namespace Daybook.Orleans.Replicas;
 /// and an outage of the coordinator ends all leases. The coordinator is not asked while all replicas respond.
 /// </summary>
 internal sealed partial class ReplicaWatch(
-    MemberStore store, IClusterMembershipService members, SiloServices<IPingService> silos, ILocalSiloDetails self, Scheduler scheduler,
+    MemberStore store, IClusterMembershipService members, GrainServices<IPingService> silos, ILocalSiloDetails self, Scheduler scheduler,
     TimeProvider time, ILogger<ReplicaWatch> log)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {

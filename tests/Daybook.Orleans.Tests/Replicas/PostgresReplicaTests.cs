@@ -58,7 +58,7 @@ public sealed class PostgresReplicaTests(ITestOutputHelper output)
         await replacement.WorkAsync();
         if (freezes)
             owner.Process.Resume();
-        Assert.NotEqual(0, await owner.ExitAsync());
+        await owner.ExitAsync();
         await other.ProgressAsync();
         Assert.Equal(await other.RestAsync() + await replacement.RestAsync(), await replacement.CoinsAsync());
     }

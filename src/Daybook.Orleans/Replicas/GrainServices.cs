@@ -4,7 +4,7 @@ using Orleans.Services;
 namespace Daybook.Orleans.Replicas;
 
 /// <summary>Reaches a grain service on any silo. Orleans' runtime is resolved at the first call, since it depends on the callers.</summary>
-internal sealed class SiloServices<TService>(IServiceProvider services)
+internal sealed class GrainServices<TService>(IServiceProvider services)
     where TService : IGrainService
 {
     private readonly Lazy<Client> _client = new(() => new Client(services));
