@@ -3,9 +3,23 @@ using Daybook.AspNetCore;
 using Daybook.Dashboard;
 using Daybook.Embedded;
 using Daybook.Hosting;
+using Daybook.Orleans;
+using Daybook.Postgres;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.AddDaybook(book => book.UseEmbedded("data").AddHandlersFrom<Item>().AddReaction<Notifications>());
+var settings = builder.Configuration.GetSection("Daybook");
+builder.AddDaybook(book =>
+{
+    // With ConnectionStrings:Daybook, any number of replicas share a book in PostgreSQL. Without it, the book is in a folder.
+    // The Dockerfile empties Daybook:Folder, so that a container never keeps the book on its own disk by accident.
+    var folder = settings["Folder"] ?? "data";
+    if (string.IsNullOrEmpty(builder.Configuration.GetConnectionString("Daybook")) && folder.Length > 0)
+        book.UseEmbedded(folder);
+    else
+        book.UsePostgres(builder.Configuration, "Daybook").OnReplicas();
+
+    book.Configure(options => settings.Bind(options)).AddHandlersFrom<Item>().AddReaction<Notifications>();
+});
 var app = builder.Build();
 
 // POST /daybook/commands/Add with an Idempotency-Key, GET /daybook/aggregates/item/nail
@@ -15,7 +29,8 @@ app.MapDaybook(configure: options => options.Expose<Add>().Expose<Item>());
 // http://localhost:5000/dashboard; outside Development it needs a policy, or a token in the setting Daybook:Dashboard:Token
 app.MapDaybookDashboard();
 
-// The first is for the load balancer. The second is for alerts: it shows failing reactions and dead letters.
+// /health is for the load balancer, /health/live for restarts, and /health/progress for alerts on failing reactions and dead letters.
 app.MapHealthChecks("/health", new() { Predicate = check => check.Tags.Contains("ready") });
+app.MapHealthChecks("/health/live", new() { Predicate = check => check.Tags.Contains("live") });
 app.MapHealthChecks("/health/progress", new() { Predicate = check => check.Tags.Contains("progress") });
 await app.RunAsync();

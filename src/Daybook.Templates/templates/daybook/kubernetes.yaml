@@ -1,0 +1,128 @@
+# Two replicas on your PostgreSQL, for Kubernetes 1.30 or later. Set the image below, then:
+#   kubectl create secret generic app-1 --from-literal=connection-string='Host=...;Database=...;Username=...;Password=...'
+#   kubectl apply -f kubernetes.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: app-1
+spec:
+  replicas: 2
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxSurge: 1
+      maxUnavailable: 0
+  selector:
+    matchLabels:
+      app: app-1
+  template:
+    metadata:
+      labels:
+        app: app-1
+    spec:
+      # 5 seconds for preStop, and up to 30 for the host to finish its requests and hand the book over.
+      terminationGracePeriodSeconds: 45
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: app-1
+      containers:
+        - name: app
+          image: registry.example.com/app-1:1.0.0
+          ports:
+            - name: http
+              containerPort: 8080
+            - name: replicas
+              containerPort: 11111
+          env:
+            - name: ConnectionStrings__Daybook
+              valueFrom:
+                secretKeyRef:
+                  name: app-1
+                  key: connection-string
+            - name: Daybook__Replicas__Address
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIP
+            - name: Daybook__Replicas__Port
+              value: "11111"
+          # HTTP starts once the database is reachable.
+          startupProbe:
+            httpGet:
+              path: /health/live
+              port: http
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 150
+          livenessProbe:
+            httpGet:
+              path: /health/live
+              port: http
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 3
+          # Tolerates a failover, during which requests wait for the next owner.
+          readinessProbe:
+            httpGet:
+              path: /health
+              port: http
+            periodSeconds: 5
+            timeoutSeconds: 3
+            failureThreshold: 3
+          # Keeps serving until the load balancer has stopped sending requests.
+          lifecycle:
+            preStop:
+              sleep:
+                seconds: 5
+          resources:
+            requests:
+              cpu: 500m
+              memory: 512Mi
+          securityContext:
+            runAsNonRoot: true
+            allowPrivilegeEscalation: false
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: app-1
+spec:
+  selector:
+    app: app-1
+  ports:
+    - name: http
+      port: 80
+      targetPort: http
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: app-1
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: app-1
+---
+# Replicas trust whoever reaches their port, so only other replicas may.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: app-1
+spec:
+  podSelector:
+    matchLabels:
+      app: app-1
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - port: http
+    - from:
+        - podSelector:
+            matchLabels:
+              app: app-1
+      ports:
+        - port: replicas

@@ -1,0 +1,59 @@
+using Daybook.Servers.Debian;
+using Daybook.Servers.Packages;
+using Daybook.Servers.Postgres;
+
+namespace Daybook.Hosting.Tests.Templates;
+
+/// <summary>The application of <c>dotnet new daybook</c>, built, started and probed as its deployment files say.</summary>
+[Soak]
+public sealed class DeployedTemplateTests
+{
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Replicas_replaced_and_killed_under_load_fail_and_double_no_command()
+    {
+        await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
+        using var solution = await TemplateSolution.NewAsync(ApplicationTemplateTests.Packages, "daybook", "Acme.Stock");
+        await using var deployment = new Deployment(await BuildAsync(solution), server.ConnectionString);
+        await Task.WhenAll(deployment.AddAsync(), deployment.AddAsync());
+        using var load = new StockLoad(deployment);
+        await load.ContinuesAsync();
+
+        foreach (var old in deployment.Ready)
+        {
+            await deployment.AddAsync();
+            await deployment.StopAsync(old);
+            await load.ContinuesAsync();
+        }
+
+        // After a kill the survivor owns the book. So the second kill hits the owner, and the third a replica that forwards.
+        foreach (var victim in new[] { 0, 0, 1 })
+        {
+            await deployment.KillAsync(deployment.Ready[victim]);
+            await load.ContinuesAsync();
+            await deployment.AddAsync();
+            await load.ContinuesAsync();
+        }
+        await load.StopAndVerifyAsync();
+    }
+
+    [Fact]
+    public async Task Image_without_a_connection_string_does_not_start_and_names_the_variable()
+    {
+        using var solution = await TemplateSolution.NewAsync(ApplicationTemplateTests.Packages, "daybook", "Acme.Stock");
+        var image = await BuildAsync(solution);
+        await using var process = image.Run("ASPNETCORE_URLS=http://127.0.0.1:0");
+
+        Assert.Contains(image.ConnectionVariable, await process.ReadLineAsync("Unhandled exception").WaitAsync(Wait.Limit),
+            StringComparison.Ordinal);
+        Assert.NotEqual(0, await process.WaitForExitAsync());
+        Assert.Contains($"{image.ConnectionVariable}: Host=", await File.ReadAllTextAsync(solution["Acme.Stock/compose.yaml"]),
+            StringComparison.Ordinal);
+    }
+
+    private static async Task<PublishedImage> BuildAsync(TemplateSolution solution)
+    {
+        var image = new PublishedImage(solution["Acme.Stock"]);
+        await image.BuildAsync();
+        return image;
+    }
+}

@@ -1,0 +1,82 @@
+using System.Net.Sockets;
+
+namespace Daybook.Hosting.Tests.Templates;
+
+/// <summary>Replicas on one database behind a load balancer, which sends requests to the ready ones in turn.</summary>
+internal sealed class Deployment(PublishedImage image, string connectionString) : IAsyncDisposable
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<Pod, int> _inFlight = [];
+    private readonly List<Pod> _ready = [];
+    private int _turn;
+
+    /// <summary>The replicas that get requests, oldest first.</summary>
+    public Pod[] Ready => Locked(_ready.ToArray);
+
+    public async Task AddAsync()
+    {
+        var pod = new Pod(image, connectionString);
+        lock (_lock)
+            _inFlight[pod] = 0;
+        await pod.PassesAsync("startup");
+        await pod.PassesAsync("readiness");
+        await pod.PassesAsync("liveness");
+        lock (_lock)
+            _ready.Add(pod);
+    }
+
+    /// <summary>Takes a replica out of the load balancer, waits for its requests as the preStop hook does, and sends SIGTERM.</summary>
+    public async Task StopAsync(Pod pod)
+    {
+        Locked(() => _ready.Remove(pod));
+        await Wait.UntilAsync(() => Locked(() => _inFlight[pod]) == 0, "the replica had answered its requests");
+        pod.Process.Terminate();
+        Assert.True(await pod.Process.WaitForExitAsync().WaitAsync(Wait.Limit) == 0, pod.Process.OutputTail);
+    }
+
+    /// <summary>Kills a replica while it still gets requests.</summary>
+    public async Task KillAsync(Pod pod)
+    {
+        await pod.KillAsync();
+        Locked(() => _ready.Remove(pod));
+    }
+
+    /// <summary>Sends a command. It is sent again only if its connection went to a killed replica, never because of a response.</summary>
+    public async Task<Answer> PostAsync(string path, string json, string key)
+    {
+        while (true)
+        {
+            var pod = Locked(Next);
+            try
+            {
+                return await pod.Client.PostAsync(path, json, key);
+            }
+            catch (Exception e) when (pod.IsKilled && e is HttpRequestException or IOException or SocketException)
+            {
+            }
+            finally
+            {
+                Locked(() => _inFlight[pod]--);
+            }
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var pod in Locked(() => _inFlight.Keys.ToArray()))
+            await pod.DisposeAsync();
+    }
+
+    private Pod Next()
+    {
+        var pod = _ready[_turn++ % _ready.Count];
+        _inFlight[pod]++;
+        return pod;
+    }
+
+    private T Locked<T>(Func<T> action)
+    {
+        lock (_lock)
+            return action();
+    }
+}
