@@ -52,7 +52,11 @@ internal static class BankHost
     /// <summary>Adds the read models of silos and their clients, which keep them in PostgreSQL. There are none without it.</summary>
     public static DaybookBuilder AddReadModels(this DaybookBuilder book, string? postgres) => postgres is null
         ? book
-        : book.UseReadModels(postgres).AddProjection<Balances, Balance>().AddProjection<Totals, Total>();
+        : book.UseReadModels(postgres).AddClusterProjections();
+
+    /// <summary>Adds the projections that silos run.</summary>
+    public static DaybookBuilder AddClusterProjections(this DaybookBuilder book) =>
+        book.AddProjection<Balances, Balance>().AddProjection<Totals, Total>();
 
     /// <summary>The only lines that differ between a laptop and a cluster.</summary>
     private static DaybookBuilder UseStorage(this DaybookBuilder book, BankArguments arguments) => arguments.BookKeeper is { } zooKeeper

@@ -81,10 +81,9 @@ internal static class BankProgram
                 WithBookAsync(options.Read(words), services => BalancesAsync(services, words.GetValue(csv), output))),
             Running(new Command("audit", "Re-fold every stream, and compare with the read model and with zero-sum."), words =>
                 WithBookAsync(options.Read(words), services => AuditAsync(services, output))),
-            Running(new Command("cluster", "Start a ZooKeeper, three bookies and three silos on this machine, to watch silos fail."), _ =>
-                ClusterCommand.RunAsync(output, isTerminal)),
-            Running(options.NeedingBookies(new Command("silo", "Run one more silo of such a cluster in this process.")), words =>
-                SiloCommand.RunAsync(options.Read(words).BookKeeper!, options.Read(words).Postgres, output)),
+            ClusterOf(output, isTerminal),
+            Running(options.NeedingStore(new Command("silo", "Run one more silo of such a cluster in this process.")), words =>
+                SiloCommand.RunAsync(new ClusterStore(options.Read(words).BookKeeper, options.Read(words).Postgres), output)),
             ProjectionsCommand.Create(options, BankHost.ConnectionString, BankHost.Schema),
         };
         program.Add(Running(new Command("help", "Show this help."), words =>
@@ -92,6 +91,18 @@ internal static class BankProgram
         options.AddTo(program);
         program.SetAction((words, _) => StartAsync(options.Read(words), null, words.GetValue(exit), output, isTerminal));
         return program;
+    }
+
+    private static Command ClusterOf(TextWriter output, bool isTerminal)
+    {
+        var store = new Option<string?>("--store")
+        {
+            Description = "Where the book is. Default: bookkeeper if Java and ZooKeeper are installed, otherwise postgres.",
+        };
+        store.AcceptOnlyFromAmong("bookkeeper", "postgres");
+        var cluster = new Command("cluster", "Start three silos and their store on this machine, to watch silos fail.") { store };
+        return Running(cluster, words => ClusterCommand.RunAsync(
+            words.GetValue(store) is { } name ? Enum.Parse<StoreKind>(name, ignoreCase: true) : null, output, isTerminal));
     }
 
     private static Command Running(Command command, Func<ParseResult, Task<int>> run)

@@ -19,7 +19,8 @@ internal enum Signal
 /// </summary>
 internal sealed class ChildProcess : IAsyncDisposable
 {
-    private const string Setpriv = "/usr/bin/setpriv";
+    public const string Setpriv = "/usr/bin/setpriv";
+
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
     private static readonly string[] s_guard = File.Exists(Setpriv) ? [Setpriv, "--pdeathsig", "KILL", "--"] : [];
 

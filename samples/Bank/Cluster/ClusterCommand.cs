@@ -1,11 +1,11 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Daybook;
 
 namespace Bank.Cluster;
 
-/// <summary><c>bank cluster</c>: the bank on silos, bookies and a ZooKeeper of this machine,
-/// to watch what happens when they fail.</summary>
-internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, ReadModelLine readModels, string dashboard,
+/// <summary><c>bank cluster</c>: the bank on several silos of this machine, to watch what happens when they fail.</summary>
+internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, ReadModelLine readModels, IBookStatus? own, string dashboard,
     ClusterScreen screen)
 {
     private const int Silos = 3;
@@ -13,10 +13,10 @@ internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, Rea
 
     /// <summary>Runs until <c>quit</c>, the end of the input, or a signal such as that of Ctrl+C.
     /// Then nothing of the cluster is left.</summary>
-    /// <exception cref="IOException">ZooKeeper is missing, or a part of the cluster has not started.</exception>
-    public static async Task<int> RunAsync(TextWriter output, bool isTerminal)
+    /// <exception cref="IOException">A program is missing, or a part of the cluster has not started.</exception>
+    public static async Task<int> RunAsync(StoreKind? store, TextWriter output, bool isTerminal)
     {
-        ZooKeeperProgram.Require();
+        var kind = ClusterStore.Choose(store);
         using var stop = new CancellationTokenSource();
         void Stop(PosixSignalContext signal)
         {
@@ -27,18 +27,20 @@ internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, Rea
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
-        await using var cluster = new LocalCluster();
+        await using var cluster = new LocalCluster(kind);
         try
         {
-            await output.WriteLineAsync($"Starting ZooKeeper, three bookies and {Silos} silos in {cluster.Folder}");
+            var servers = kind == StoreKind.Postgres ? "PostgreSQL" : "ZooKeeper, three bookies";
+            await output.WriteLineAsync($"Starting {servers} and {Silos} silos in {cluster.Folder}");
             await cluster.StartAsync(Silos, stop.Token);
             // Ends with this process: closing it would wait for servers that Ctrl+C has ended.
-            var client = ClusterClient.Build(cluster.ZooKeeper, cluster.Postgres);
+            var client = ClusterClient.Build(cluster.Store);
             await client.StartAsync(stop.Token);
             var screen = new ClusterScreen(output, isTerminal && !Console.IsInputRedirected);
             var work = client.Services.GetRequiredService<ClusterWork>();
             var readModels = client.Services.GetRequiredService<ReadModelLine>();
-            await new ClusterCommand(cluster, work, readModels, $"{client.Urls.Single()}/dashboard", screen).RunAsync(stop);
+            var own = kind == StoreKind.Postgres ? client.Services.GetRequiredService<IBookStatus>() : null;
+            await new ClusterCommand(cluster, work, readModels, own, $"{client.Urls.Single()}/dashboard", screen).RunAsync(stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -58,7 +60,7 @@ internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, Rea
     {
         while (true)
         {
-            screen.Show([.. ClusterTable.Of(cluster.Silos), work.ToString(), await readModels.ReadAsync(cancellationToken),
+            screen.Show([.. ClusterTable.Of(cluster.Silos, own), work.ToString(), await readModels.ReadAsync(cancellationToken),
                 $"Dashboard: {dashboard}"]);
             await Task.Delay(s_interval, cancellationToken);
         }
@@ -81,6 +83,8 @@ internal sealed class ClusterCommand(LocalCluster cluster, ClusterWork work, Rea
             case ["add"]:
                 await cluster.AddSiloAsync();
                 return "";
+            case [var verb, "0"] when own is not null && SignalOf(verb) is not null:
+                return "Silo 0 is this program; 'quit' ends it.";
             case [var verb, var number] when SignalOf(verb) is { } signal:
                 var silo = cluster.Silos.FirstOrDefault(silo => silo.Number.ToString(CultureInfo.InvariantCulture) == number);
                 silo?.Send(signal);

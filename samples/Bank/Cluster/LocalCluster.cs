@@ -1,8 +1,8 @@
 namespace Bank.Cluster;
 
-/// <summary>ZooKeeper, three bookies, PostgreSQL if it is here, and some silos as processes on free ports of this machine, with their data
-/// in a temporary folder.</summary>
-internal sealed class LocalCluster : IAsyncDisposable
+/// <summary>The servers of a store and some silos, as processes on free ports of this machine with their data in a temporary folder. On
+/// BookKeeper these are ZooKeeper, three bookies and, if it is installed, PostgreSQL for the read models.</summary>
+internal sealed class LocalCluster(StoreKind kind) : IAsyncDisposable
 {
     private const int Bookies = 3;
 
@@ -12,10 +12,7 @@ internal sealed class LocalCluster : IAsyncDisposable
     private ChildProcess? _postgres;
 
     /// <summary>What silos and clients connect to.</summary>
-    public string ZooKeeper { get; } = $"127.0.0.1:{FreePort.Find()}";
-
-    /// <summary>The connection string of the read models' PostgreSQL; null where this machine has none.</summary>
-    public string? Postgres { get; private set; }
+    public ClusterStore Store { get; private set; } = new(null, null);
 
     /// <summary>The folder of all data; it is deleted at the end.</summary>
     public string Folder => _folder.FullName;
@@ -27,12 +24,10 @@ internal sealed class LocalCluster : IAsyncDisposable
     /// <exception cref="IOException">One of them ended instead; the message has its last line.</exception>
     public async Task StartAsync(int silos, CancellationToken cancellationToken)
     {
-        var port = int.Parse(ZooKeeper.Split(':')[1], System.Globalization.CultureInfo.InvariantCulture);
-        _processes.Add(await ChildProcess.StartAsync(ZooKeeperProgram.Java, await ZooKeeperProgram.ConfigureAsync(Folder, port)));
         if (PostgresProgram.Find() is { } programs)
             await StartPostgresAsync(programs, FreePort.Find());
-        for (var bookie = 1; bookie <= Bookies; bookie++)
-            await StartBookieAsync(Path.Combine(Folder, $"bookie-{bookie}"), cancellationToken);
+        if (kind == StoreKind.BookKeeper)
+            await StartBookKeeperAsync(FreePort.Find(), cancellationToken);
         while (_silos.Length < silos)
             await AddSiloAsync();
         await Task.WhenAll(_silos.Select(silo => silo.JoinedAsync(cancellationToken)));
@@ -42,7 +37,7 @@ internal sealed class LocalCluster : IAsyncDisposable
     public async Task AddSiloAsync()
     {
         var silo = new Silo(_silos.Length + 1);
-        _processes.Add(await silo.StartAsync(ZooKeeper, Postgres));
+        _processes.Add(await silo.StartAsync(Store));
         _silos = [.. _silos, silo];
     }
 
@@ -57,15 +52,24 @@ internal sealed class LocalCluster : IAsyncDisposable
 
     private async Task StartPostgresAsync(string programs, int port)
     {
-        _processes.Add(_postgres = await PostgresProgram.StartAsync(programs, Folder, port));
-        Postgres = $"Host=127.0.0.1;Port={port};Username=postgres";
+        _processes.Add(_postgres = await PostgresProgram.StartAsync(programs, Folder, port, fsync: kind == StoreKind.Postgres));
+        Store = Store with { Postgres = $"Host=127.0.0.1;Port={port};Username=postgres" };
     }
 
-    private async Task StartBookieAsync(string data, CancellationToken cancellationToken)
+    private async Task StartBookKeeperAsync(int port, CancellationToken cancellationToken)
+    {
+        var zooKeeper = $"127.0.0.1:{port}";
+        _processes.Add(await ChildProcess.StartAsync(ZooKeeperProgram.Java, await ZooKeeperProgram.ConfigureAsync(Folder, port)));
+        for (var bookie = 1; bookie <= Bookies; bookie++)
+            await StartBookieAsync(zooKeeper, Path.Combine(Folder, $"bookie-{bookie}"), cancellationToken);
+        Store = Store with { ZooKeeper = zooKeeper };
+    }
+
+    private async Task StartBookieAsync(string zooKeeper, string data, CancellationToken cancellationToken)
     {
         var serving = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var bookie = await BuiltProgram.StartAsync("Daybook.Bookie",
-            ["--zk", ZooKeeper, "--format", "--data", data, "--port", $"{FreePort.Find()}"], line =>
+            ["--zk", zooKeeper, "--format", "--data", data, "--port", $"{FreePort.Find()}"], line =>
         {
             if (line.EndsWith(" serves", StringComparison.Ordinal))
                 serving.TrySetResult();

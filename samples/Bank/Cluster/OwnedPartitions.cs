@@ -12,6 +12,9 @@ internal static class OwnedPartitions
         string.Join(' ', book.Partitions.Where(partition => partition.IsOwned)
             .Select(partition => $"{partition.Partition}:{partition.Epoch}").Prepend(Start));
 
+    /// <summary>The epoch of each partition that this process owns.</summary>
+    public static IReadOnlyDictionary<int, long> Of(IBookStatus book) => Read(Write(book))!;
+
     /// <returns>The epoch of each partition; null if the line is another one.</returns>
     public static IReadOnlyDictionary<int, long>? Read(string line) => line.Split(' ') is [Start, .. var partitions]
         ? partitions.Select(partition => partition.Split(':')).ToDictionary(pair => (int)Number(pair[0]), pair => Number(pair[1]))

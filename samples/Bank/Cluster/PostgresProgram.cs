@@ -1,21 +1,20 @@
 namespace Bank.Cluster;
 
-/// <summary>A PostgreSQL server for the read models, if this machine has its programs.</summary>
+/// <summary>A PostgreSQL server for the book or its read models, if this machine has its programs.</summary>
 internal static class PostgresProgram
 {
     private const string Packages = "/usr/lib/postgresql"; // Debian keeps the programs off PATH
     private const string Nobody = "65534";
 
-    /// <summary>Makes a database and serves it; the silos wait until it does. Nothing outlives the cluster, so nothing needs to reach the
-    /// disk.</summary>
+    /// <summary>Makes a database and serves it; the silos wait until it does.</summary>
     private const string Script = """
         "$1/initdb" -D "$2" -U postgres --auth=trust --encoding=UTF8 --locale=C --no-sync --no-instructions >/dev/null &&
-        exec "$1/postgres" -D "$2" -p "$3" -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c max_connections=200 -c fsync=off
+        exec "$1/postgres" -D "$2" -p "$3" -c listen_addresses=127.0.0.1 -c unix_socket_directories= -c max_connections=200 -c fsync=$4
         """;
 
     /// <summary>PostgreSQL refuses root.</summary>
     private static readonly string[] s_user = Environment.UserName == "root"
-        ? ["setpriv", $"--reuid={Nobody}", $"--regid={Nobody}", "--clear-groups", "--pdeathsig", "KILL", "--"]
+        ? [ChildProcess.Setpriv, $"--reuid={Nobody}", $"--regid={Nobody}", "--clear-groups", "--pdeathsig", "KILL", "--"]
         : [];
 
     /// <summary>The folder of the programs; null where they are missing.</summary>
@@ -27,7 +26,8 @@ internal static class PostgresProgram
     /// <param name="programs">Their folder.</param>
     /// <param name="folder">Gets a subfolder of data.</param>
     /// <param name="port">Where it listens.</param>
-    public static Task<ChildProcess> StartAsync(string programs, string folder, int port)
+    /// <param name="fsync">Whether commits reach the disk. A book requires that; read models do not.</param>
+    public static Task<ChildProcess> StartAsync(string programs, string folder, int port, bool fsync)
     {
         var own = Directory.CreateDirectory(Path.Combine(folder, "postgres"));
         if (s_user.Length > 0 && !OperatingSystem.IsWindows())
@@ -35,7 +35,8 @@ internal static class PostgresProgram
             File.SetUnixFileMode(folder, File.GetUnixFileMode(folder) | UnixFileMode.OtherExecute);
             File.SetUnixFileMode(own.FullName, File.GetUnixFileMode(own.FullName) | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute);
         }
-        string[] command = [.. s_user, "sh", "-c", Script, "sh", programs, Path.Combine(own.FullName, "data"), $"{port}"];
+        string[] command =
+            [.. s_user, "/bin/sh", "-c", Script, "sh", programs, Path.Combine(own.FullName, "data"), $"{port}", fsync ? "on" : "off"];
         return ChildProcess.StartAsync(command[0], command[1..]);
     }
 }

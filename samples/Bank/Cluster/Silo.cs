@@ -15,8 +15,8 @@ internal sealed class Silo(int number)
     public IReadOnlyDictionary<int, long> Owned => _process.ExitCode is null ? Volatile.Read(ref _owned) : new Dictionary<int, long>();
 
     /// <summary>Starts the process.</summary>
-    public async Task<ChildProcess> StartAsync(string zooKeeper, string? postgres) => _process = await BuiltProgram.StartAsync(
-        "Bank", ["silo", "--bookkeeper", zooKeeper, .. postgres is null ? Array.Empty<string>() : ["--postgres", postgres]], OnLine);
+    public async Task<ChildProcess> StartAsync(ClusterStore store) =>
+        _process = await BuiltProgram.StartAsync("Bank", ["silo", .. store.Arguments], OnLine);
 
     /// <summary>Waits until the silo is a member of the cluster.</summary>
     public Task JoinedAsync(CancellationToken cancellationToken) => _process.UntilAsync(_joined.Task, cancellationToken);
@@ -30,7 +30,7 @@ internal sealed class Silo(int number)
     }
 
     /// <summary>The number of the silo, its process and its state.</summary>
-    public override string ToString() => $"silo {number,-3} {_process.Id,8}  {State,-9}";
+    public override string ToString() => ClusterTable.Title(number, _process.Id, State);
 
     private string State => _process.ExitCode is { } code ? $"ended {code}"
         : _isFrozen ? "frozen" : _joined.Task.IsCompleted ? "runs" : "starts";

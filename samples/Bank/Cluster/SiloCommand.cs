@@ -3,6 +3,7 @@ using Daybook;
 using Daybook.BookKeeper;
 using Daybook.Hosting;
 using Daybook.Orleans;
+using Daybook.Postgres;
 using Orleans.Configuration;
 
 namespace Bank.Cluster;
@@ -13,17 +14,14 @@ internal static class SiloCommand
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Runs a silo until it is stopped. Writes what it owns whenever that changes; see <see cref="OwnedPartitions"/>.</summary>
-    public static async Task<int> RunAsync(string zooKeeper, string? postgres, TextWriter output)
+    public static async Task<int> RunAsync(ClusterStore store, TextWriter output)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.SetMinimumLevel(LogLevel.Warning).AddSimpleConsole(console => console.SingleLine = true);
-        builder.UseOrleans(silo => silo
-            .UseDaybookClustering(zooKeeper)
-            .Configure<ClusterOptions>(Name)
-            .Configure<EndpointOptions>(options =>
-                (options.AdvertisedIPAddress, options.SiloPort, options.GatewayPort) = (IPAddress.Loopback, FreePort.Find(),
-                    FreePort.Find())));
-        builder.AddDaybook(book => book.UseBookKeeper(zooKeeper).AddBankHandlers().AddReadModels(postgres).OnSilos());
+        if (store.ZooKeeper is { } zooKeeper)
+            AddOnBookKeeper(builder, zooKeeper, store.Postgres);
+        else
+            AddOnPostgres(builder, store.Postgres!);
         using var host = builder.Build();
         await host.StartAsync();
         var stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
@@ -35,6 +33,23 @@ internal static class SiloCommand
 
     /// <summary>Names the cluster; silos and clients of the same name belong together.</summary>
     public static void Name(ClusterOptions options) => options.ClusterId = options.ServiceId = "bank";
+
+    /// <summary>Makes a host a silo that needs only PostgreSQL, where the silos also find each other.</summary>
+    public static void AddOnPostgres(IHostApplicationBuilder builder, string postgres) => builder.AddDaybook(book => book
+        .UsePostgres(postgres, options => options with { Schema = BankHost.Schema })
+        .AddBankHandlers().AddClusterProjections()
+        .OnReplicas(replicas => (replicas.SpreadPartitions, replicas.Address) = (true, IPAddress.Loopback)));
+
+    private static void AddOnBookKeeper(HostApplicationBuilder builder, string zooKeeper, string? postgres)
+    {
+        builder.UseOrleans(silo => silo
+            .UseDaybookClustering(zooKeeper)
+            .Configure<ClusterOptions>(Name)
+            .Configure<EndpointOptions>(options =>
+                (options.AdvertisedIPAddress, options.SiloPort, options.GatewayPort) = (IPAddress.Loopback, FreePort.Find(),
+                    FreePort.Find())));
+        builder.AddDaybook(book => book.UseBookKeeper(zooKeeper).AddBankHandlers().AddReadModels(postgres).OnSilos());
+    }
 
     private static async Task ReportAsync(IBookStatus book, TextWriter output, CancellationToken stopping)
     {

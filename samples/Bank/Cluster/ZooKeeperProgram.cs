@@ -8,14 +8,13 @@ internal static class ZooKeeperProgram
     private const string Jars = "/usr/share/java";
     private static readonly string s_jar = Path.Combine(Jars, "zookeeper.jar");
 
-    /// <summary>Checks that the server can be started here.</summary>
-    /// <exception cref="FileNotFoundException">Something is missing; the message says how to install it.</exception>
-    public static void Require()
+    /// <summary>What the server needs and this machine lacks, with the way to install it; null if it can be started.</summary>
+    public static string? Missing()
     {
         if (!File.Exists(s_jar))
-            throw Missing("ZooKeeper", "zookeeper");
-        if (!Installed.Folders.Any(folder => File.Exists(Path.Combine(folder, Java))))
-            throw Missing("Java", "default-jre-headless");
+            return Installed.Missing("ZooKeeper", "zookeeper");
+        var hasJava = Installed.Folders.Any(folder => File.Exists(Path.Combine(folder, Java)));
+        return hasJava ? null : Installed.Missing("Java", "default-jre-headless");
     }
 
     /// <summary>Writes the configuration of a server that stands alone, and returns the arguments for Java.</summary>
@@ -38,7 +37,4 @@ internal static class ZooKeeperProgram
             "-cp", $"{s_jar}:{Path.Combine(Jars, "slf4j-simple.jar")}", "org.apache.zookeeper.server.quorum.QuorumPeerMain", configuration,
         ];
     }
-
-    private static FileNotFoundException Missing(string what, string package) =>
-        new($"A cluster needs {Installed.Missing(what, package)}");
 }

@@ -22,7 +22,8 @@ internal sealed class BankOptions
     private readonly Option<string?> _postgres = new("--postgres")
     {
         HelpName = "CONNECTION", Recursive = true,
-        Description = "Keep the read models in PostgreSQL instead; or set ConnectionStrings__Bank in the environment.",
+        Description = "Keep the read models in PostgreSQL instead; or set ConnectionStrings__Bank in the environment. " +
+            "A silo without --bookkeeper keeps the whole book there.",
     };
 
     private readonly Option<int?> _port = new("--port")
@@ -63,13 +64,14 @@ internal sealed class BankOptions
             program.Add(option);
     }
 
-    /// <summary>Has a command demand the bookies of a cluster.</summary>
-    public Command NeedingBookies(Command command)
+    /// <summary>Makes a command require the store of a cluster.</summary>
+    public Command NeedingStore(Command command)
     {
         command.Validators.Add(words =>
         {
-            if (words.GetValue(_bookKeeper) is null)
-                words.AddError($"'{command.Name}' needs the ZooKeeper of its cluster: --bookkeeper HOST:PORT");
+            if (words.GetValue(_bookKeeper) is null && words.GetValue(_postgres) is null)
+                words.AddError($"'{command.Name}' needs the ZooKeeper of its cluster: --bookkeeper HOST:PORT, " +
+                    "or for a book in PostgreSQL: --postgres CONNECTION");
         });
         return command;
     }

@@ -10,6 +10,7 @@ internal sealed class ClusterProcess : IAsyncDisposable
 {
     private const int Partitions = 8;
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
+    private static readonly string s_bank = Path.Combine(AppContext.BaseDirectory, "Bank.dll");
 
     private readonly Dictionary<string, string> _silos = [];
 
@@ -45,11 +46,16 @@ internal sealed class ClusterProcess : IAsyncDisposable
         await DebianTool.RequireAsync("/usr/share/java/zookeeper.jar", "zookeeper");
         await DebianTool.RequireAsync("java", "default-jre-headless");
         await PostgresServer.RequireAsync();
-        var cluster = new ClusterProcess(
-            ServerProcess.Start("dotnet", ["exec", Path.Combine(AppContext.BaseDirectory, "Bank.dll"), "cluster"]));
-        cluster.Folder = (await cluster.Process.ReadLineAsync("Starting ")).Split(' ')[^1];
-        await cluster.ShowsAsync(() => cluster.IsOwned);
-        return cluster;
+        return await WatchAsync(ServerProcess.Start("dotnet", ["exec", s_bank, "cluster"]));
+    }
+
+    /// <summary>The same with an empty PATH, on which the program finds no Java.</summary>
+    /// <exception cref="MissingToolException">PostgreSQL is not on this machine and cannot be installed.</exception>
+    public static async Task<ClusterProcess> StartWithoutJavaAsync()
+    {
+        await PostgresServer.RequireAsync();
+        var dotnet = DebianTool.Find("dotnet")!;
+        return await WatchAsync(ServerProcess.Start("env", ["PATH=", $"DOTNET_HOST_PATH={dotnet}", dotnet, "exec", s_bank, "cluster"]));
     }
 
     /// <summary>Reads what the program writes until a condition is true. It writes something as long as anything happens.</summary>
@@ -84,6 +90,13 @@ internal sealed class ClusterProcess : IAsyncDisposable
             await Process.WaitForExitAsync().WaitAsync(s_patience);
         }
         await Process.DisposeAsync();
+    }
+
+    private static async Task<ClusterProcess> WatchAsync(ServerProcess process)
+    {
+        var cluster = new ClusterProcess(process) { Folder = (await process.ReadLineAsync("Starting ")).Split(' ')[^1] };
+        await cluster.ShowsAsync(() => cluster.IsOwned);
+        return cluster;
     }
 
     private void Take(string line)

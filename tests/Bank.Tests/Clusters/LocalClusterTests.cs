@@ -8,14 +8,16 @@ namespace Bank.Tests.Clusters;
 [Integration]
 public sealed class LocalClusterTests
 {
-    [SkippableFact(typeof(MissingToolException)), Soak]
-    public async Task Commands_go_on_after_a_silo_was_killed_and_the_import_is_complete()
+    [SkippableTheory(typeof(MissingToolException)), Soak]
+    [InlineData(true, 3)]
+    [InlineData(false, 4)]
+    public async Task Commands_go_on_after_a_silo_was_killed_and_the_import_is_complete(bool hasJava, int silos)
     {
-        await using var cluster = await ClusterProcess.StartAsync();
-        await cluster.DashboardShowsAsync(silos: 3);
+        await using var cluster = await (hasJava ? ClusterProcess.StartAsync() : ClusterProcess.StartWithoutJavaAsync());
+        await cluster.DashboardShowsAsync(silos);
         await cluster.Process.WriteLineAsync("kill 2");
         await cluster.ShowsAsync(() => cluster.Silo(2).Contains("ended 137", StringComparison.Ordinal) && cluster.IsOwned);
-        await cluster.DashboardShowsAsync(silos: 2);
+        await cluster.DashboardShowsAsync(silos - 1);
         await cluster.ShowsAsync(() => cluster.IsImported);
         await cluster.ShowsAsync(() => cluster.ShownMovements >= cluster.Entries);
         await cluster.Process.WriteLineAsync("add");
@@ -55,12 +57,30 @@ public sealed class LocalClusterTests
             Assert.Equal((0, false), (code, Directory.Exists(cluster.Folder)));
     }
 
+    [SkippableFact(typeof(MissingToolException)), Soak]
+    public async Task Without_Java_only_PostgreSQL_and_silos_run_on_the_loopback_address_and_none_is_left()
+    {
+        await using var cluster = await ClusterProcess.StartWithoutJavaAsync();
+        var children = ProcessTree.ChildrenOf(cluster.Process.Id);
+        Assert.Equal(4, children.Count);
+        Assert.All(children.Append(cluster.Process.Id).SelectMany(process => Listeners.Of(process)),
+            address => Assert.True(IPAddress.IsLoopback(address.Address), $"{address}"));
+        await cluster.Process.WriteLineAsync("kill 0");
+        await cluster.Process.ReadLineAsync("Silo 0 is this program").WaitAsync(Wait.Limit);
+
+        await cluster.Process.WriteLineAsync("quit");
+        Assert.Equal(0, await cluster.Process.WaitForExitAsync());
+        await Wait.UntilAsync(() => children.All(ProcessTree.HasEnded), "every process of the cluster had ended");
+        Assert.False(Directory.Exists(cluster.Folder));
+    }
+
     [SkippableFact(typeof(MissingToolException))]
-    public async Task Without_Java_the_error_names_the_package_to_install()
+    public async Task On_BookKeeper_without_Java_the_error_names_the_package_to_install()
     {
         await DebianTool.RequireAsync("/usr/share/java/zookeeper.jar", "zookeeper");
         var run = await Tool.RunAsync("env",
-            ["PATH=", DebianTool.Find("dotnet")!, "exec", Path.Combine(AppContext.BaseDirectory, "Bank.dll"), "cluster"]);
+            ["PATH=", DebianTool.Find("dotnet")!, "exec", Path.Combine(AppContext.BaseDirectory, "Bank.dll"), "cluster",
+                "--store", "bookkeeper"]);
         Assert.Equal(1, run.ExitCode);
         Assert.Equal("bank: A cluster needs Java, which is not on this machine. On Debian and Ubuntu: apt install default-jre-headless\n",
             run.Error);

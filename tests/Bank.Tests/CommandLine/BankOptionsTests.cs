@@ -42,6 +42,8 @@ public sealed class BankOptionsTests
     [InlineData("import none.csv", "'none.csv'")]
     [InlineData("balances now", "'now'")]
     [InlineData("silo", "'silo' needs the ZooKeeper of its cluster: --bookkeeper HOST:PORT")]
+    [InlineData("silo", "--postgres CONNECTION")]
+    [InlineData("cluster --store folder", "'folder'")]
     [InlineData("audit --csv", "'--csv'")]
     [InlineData("audit --exit", "'--exit'")]
     [InlineData("--data", "'--data'")]
