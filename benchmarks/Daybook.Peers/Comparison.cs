@@ -32,12 +32,14 @@ internal sealed class Comparison(string name, SystemUnderTest daybook, params Sy
                 measured.Add(await MeasureAsync(system, arguments, Path.Combine(folder, $"{system.Name}-{round}")));
         }
         var ours = Median(loads[daybook]);
+        var onPostgres = peers.SingleOrDefault(peer => peer.Name == PostgresSystem.Name) is { } found ? Median(loads[found]) : null;
         foreach (var system in peers.Prepend(daybook))
         {
             var load = Median(loads[system]);
             new Report(name, arguments.Json).Add("system", system.Name).Add("storage", system.Storage)
                 .Add("in_flight", arguments.InFlight.Value)
                 .Add("accounts", arguments.Accounts).Add(load).Add("failed", load.Failed).Add("of_peer", ours.PerSecond / load.PerSecond)
+                .Add("postgres_of_peer", onPostgres?.PerSecond / load.PerSecond ?? double.NaN)
                 .Add("fdatasync_p50_us", fdatasync).Print();
         }
     }

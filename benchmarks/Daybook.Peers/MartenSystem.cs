@@ -1,7 +1,6 @@
 using Daybook.Benchmarks;
 using Daybook.Benchmarks.Measuring;
 using Daybook.Benchmarks.Scenarios;
-using Daybook.Servers.Postgres;
 using JasperFx.Events;
 using JasperFx.Events.Projections;
 using Marten;
@@ -80,7 +79,7 @@ internal static class MartenSystem
     private static SystemUnderTest System(Func<IDocumentStore, BenchmarkArguments, Func<int, ValueTask>> operation) =>
         new("marten", "disk", async (arguments, _) =>
         {
-            var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
+            var server = await PostgresSystem.StartServerAsync();
             var store = await OpenAsync(server.ConnectionString, arguments.Accounts);
             return new RunningSystem(operation(store, arguments), server, store);
         })

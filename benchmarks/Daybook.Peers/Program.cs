@@ -1,17 +1,24 @@
 using Daybook.Benchmarks;
 using Daybook.Benchmarks.Scenarios;
 using Daybook.Peers;
+using Daybook.Peers.Replicas;
 
+if (args is [Replica.Verb, .. var settings])
+    return await Replica.RunAsync(settings);
 return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
 {
-    ["append"] = new Comparison("append", DaybookSystem.Append, MartenSystem.Append, OrleansSystem.JournaledAppend),
-    ["command-uniform"] = new Comparison(
-        "command-uniform", DaybookSystem.Command, MartenSystem.Command, OrleansSystem.JournaledCommand, OrleansSystem.DurableCommand),
-    ["command-hot"] = new Comparison(
-        "command-hot", DaybookSystem.Command, MartenSystem.Command, OrleansSystem.JournaledCommand,
-        OrleansSystem.DurableCommand) { Accounts = 1 },
-    ["transfer"] = new Comparison(
-        "transfer", DaybookSystem.Transfer, MartenSystem.Transfer, OrleansSystem.Transfer, OrleansSystem.OrderedTransfer),
+    ["append"] = new Comparison("append", DaybookSystem.Append, PostgresSystem.Append, MartenSystem.Append, OrleansSystem.JournaledAppend),
+    ["command-uniform"] = new Comparison("command-uniform", DaybookSystem.Command, PostgresSystem.Command, MartenSystem.Command,
+        OrleansSystem.JournaledCommand, OrleansSystem.DurableCommand),
+    ["command-hot"] = new Comparison("command-hot", DaybookSystem.Command, PostgresSystem.Command, MartenSystem.Command,
+        OrleansSystem.JournaledCommand, OrleansSystem.DurableCommand) { Accounts = 1 },
+    ["transfer"] = new Comparison("transfer", DaybookSystem.Transfer, PostgresSystem.Transfer, MartenSystem.Transfer,
+        PostgresSystem.SqlTransfer, OrleansSystem.Transfer, OrleansSystem.OrderedTransfer),
     ["orleans-transfer"] = new Comparison("orleans-transfer", DaybookSystem.SiloTransfer, OrleansSystem.Transfer,
         OrleansSystem.OrderedTransfer) { WarmUp = 30 },
+    ["replica-command"] = new Comparison("replica-command", PostgresSystem.ForwardedCommand, PostgresSystem.OwnerCommand) { WarmUp = 15 },
+    ["replica-transfer"] = new Comparison(
+        "replica-transfer", PostgresSystem.ForwardedTransfer, PostgresSystem.OwnerTransfer) { WarmUp = 15 },
+    ["replica-kill"] = new OwnerKillScenario(),
+    ["replica-idle"] = new IdleScenario(),
 });

@@ -1,0 +1,59 @@
+using Daybook.Benchmarks;
+using Daybook.Benchmarks.Peers;
+using Daybook.Benchmarks.Scenarios;
+using Daybook.Peers.Replicas;
+using Daybook.Postgres;
+using Daybook.Servers.Postgres;
+
+namespace Daybook.Peers;
+
+/// <summary>A book on PostgreSQL with the default options, and hand-written SQL on the same kind of server.</summary>
+internal static class PostgresSystem
+{
+    public const string Name = "daybook-postgres";
+
+    public static SystemUnderTest Append { get; } = Alone((book, _) => AppendScenario.Operation(book));
+
+    public static SystemUnderTest Command { get; } = Alone(Deposits);
+
+    public static SystemUnderTest Transfer { get; } = Alone(TransferScenario.Operation);
+
+    public static SystemUnderTest OwnerCommand { get; } = OneOfTwo(Deposits, forwards: false);
+
+    public static SystemUnderTest ForwardedCommand { get; } = OneOfTwo(Deposits, forwards: true);
+
+    public static SystemUnderTest OwnerTransfer { get; } = OneOfTwo(TransferScenario.Operation, forwards: false);
+
+    public static SystemUnderTest ForwardedTransfer { get; } = OneOfTwo(TransferScenario.Operation, forwards: true);
+
+    /// <summary>The statement of the scenario <c>postgres-transfer</c>.</summary>
+    public static SystemUnderTest SqlTransfer { get; } = new("postgres-transfer", "disk", async (arguments, _) =>
+    {
+        var server = await StartServerAsync();
+        var peer = await PostgresPeer.PrepareAsync(server.ConnectionString, arguments.Accounts);
+        return new RunningSystem(peer.TransferOperation(arguments), server, peer);
+    });
+
+    /// <summary>Starts an empty server with the settings that every system on PostgreSQL gets.</summary>
+    public static Task<PostgresServer> StartServerAsync() => PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
+
+    private static Func<int, ValueTask> Deposits(IDaybook book, BenchmarkArguments arguments) =>
+        CommandScenario.Operation(book, arguments.Accounts);
+
+    private static SystemUnderTest Alone(Func<Book, BenchmarkArguments, Func<int, ValueTask>> operation) =>
+        new(Name, "disk", async (arguments, _) =>
+        {
+            var server = await StartServerAsync();
+            var book = await new DaybookBuilder().UsePostgres(server.ConnectionString).UseAccounts()
+                .Configure(options => options.Partitions = arguments.Partitions).OpenAsync();
+            await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts);
+            return new RunningSystem(operation(book, arguments), server, book);
+        });
+
+    private static SystemUnderTest OneOfTwo(Func<IDaybook, BenchmarkArguments, Func<int, ValueTask>> operation, bool forwards) =>
+        new(forwards ? $"{Name}-forwarded" : Name, "disk", async (arguments, _) =>
+        {
+            var pair = await ReplicaPair.StartAsync(arguments, forwards);
+            return new RunningSystem(operation(pair.Book, arguments), pair);
+        });
+}
