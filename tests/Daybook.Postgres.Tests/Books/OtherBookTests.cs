@@ -26,21 +26,28 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
                 await first.HeardAsync(await first.SpeakAsync($"old{i}"));
         var old = await Sql.QueryAsync(database, "select distinct book from daybook.checkpoints");
         Directory.Delete(_folder["data"], true);
-        await using (var aside = await TalkBook.OpenAsync(_folder["data"], database, schema: "aside"))
-            for (var i = 0; i < 30; i++)
-                await aside.SpeakAsync($"new{i}");
+        for (var start = 0; start < 2; start++)
+        {
+            await using var empty = await TalkBook.OpenAsync(_folder["data"], database);
+            await RefusedAsync(empty, old);
+        }
 
+        await using (var aside = await TalkBook.OpenAsync(_folder["data"], database, schema: "aside"))
+            await aside.SpeakAsync("new0");
         for (var start = 0; start < 3; start++)
         {
-            await using var second = await TalkBook.OpenAsync(_folder["data"], database);
-            await RefusedAsync(second, old);
+            await using var withEvents = await TalkBook.OpenAsync(_folder["data"], database);
+            await StoppedAsync(withEvents, old);
+            Assert.Equal(HealthStatus.Healthy, (await withEvents.HealthAsync("daybook")).Status);
+            for (var i = 0; i < 10; i++)
+                await withEvents.SpeakAsync($"new{i}");
         }
         Assert.Equal("0", await Sql.QueryAsync(database, "select count(*) from daybook.projection_heard where key like 'talk/new%'"));
 
         await Sql.ExecuteAsync(database, "drop schema daybook cascade");
         await using var third = await TalkBook.OpenAsync(_folder["data"], database);
         await third.HeardAsync(await third.SpeakAsync("new0"));
-        await Wait.UntilAsync(async () => (await third.Model.GetAsync("all"))?.Count == 31, "everything was folded again");
+        await Wait.UntilAsync(async () => (await third.Model.GetAsync("all"))?.Count == 32, "everything was folded again");
         Assert.Null(await third.Model.GetAsync("talk/old0"));
         Assert.Equal(HealthStatus.Healthy, (await third.HealthAsync()).Status);
     }
@@ -140,6 +147,14 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
 
     private static async Task RefusedAsync(TalkBook book, string other)
     {
+        await StoppedAsync(book, other);
+        Assert.Equal(HealthStatus.Unhealthy, (await book.HealthAsync("daybook")).Status);
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => book.SpeakAsync("new"));
+        Assert.Equal((ErrorCode.Unavailable, ErrorCode.OtherBook), (refused.Code, (refused.InnerException as DaybookException)?.Code));
+    }
+
+    private static async Task StoppedAsync(TalkBook book, string other)
+    {
         await Wait.UntilAsync(() => book.Projections.Status is { Count: 2 } s && s.All(p => p.State == ProjectionState.Stopped),
             "both partitions were refused");
         var status = book.Projections.Status[0];
@@ -147,9 +162,6 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         Assert.Contains($"was folded from book {other}, but this is book ", status.Error, StringComparison.Ordinal);
         Assert.Contains("drop schema daybook cascade", status.Error, StringComparison.Ordinal);
         Assert.Equal(HealthStatus.Unhealthy, (await book.HealthAsync()).Status);
-        Assert.Equal(HealthStatus.Unhealthy, (await book.HealthAsync("daybook")).Status);
-        var refused = await Assert.ThrowsAsync<DaybookException>(() => book.SpeakAsync("new"));
-        Assert.Equal((ErrorCode.Unavailable, ErrorCode.OtherBook), (refused.Code, (refused.InnerException as DaybookException)?.Code));
         var halted = await Assert.ThrowsAsync<DaybookException>(() => book.HeardAsync(default));
         Assert.Equal(ErrorCode.OtherBook, halted.Code);
     }

@@ -27,8 +27,8 @@ internal sealed class BookStart(
     /// <summary>Whether there is a reason that waiting does not cure. <see cref="ReadyAsync"/> then ends with it.</summary>
     public bool HasFailed => readiness.HasFailed;
 
-    /// <inheritdoc cref="BookReadiness.Refusal"/>
-    public DaybookException? Refusal => readiness.Refusal;
+    /// <inheritdoc cref="PartitionRouter.Refusal"/>
+    public DaybookException? Refusal => router.Refusal;
 
     public void Begin(IReactingBook book, int partitions)
     {
@@ -101,7 +101,8 @@ internal sealed class BookStart(
             }
             await router.Owned.ConfigureAwait(false);
             await projections.AttachedAsync().ConfigureAwait(false);
-            await opened.ClaimedAsync().ConfigureAwait(false);
+            if (router.BeganEmpty)
+                await opened.ClaimedAsync().ConfigureAwait(false);
             await Task.WhenAll(opened.Reactions.Select(reaction => reaction.StartedAsync(partitions, CancellationToken.None)))
                 .ConfigureAwait(false);
             await checkedAsync().ConfigureAwait(false);

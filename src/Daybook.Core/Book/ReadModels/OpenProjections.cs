@@ -75,7 +75,7 @@ internal sealed record OpenProjections(
             {
                 Audiences = audiences,
                 Watch = SinkWatch.Of(sink, plan.Scheduler, time),
-                Claims = new SinkClaims(readiness.Refuse, plan.Scheduler),
+                Claims = new SinkClaims(readiness.NoteConflict, plan.Scheduler),
             });
             if (sink is ISupervisedSink supervised)
                 parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));

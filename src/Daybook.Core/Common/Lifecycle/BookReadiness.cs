@@ -19,14 +19,11 @@ internal sealed class BookReadiness(Scheduler scheduler)
     /// any order.</summary>
     public bool HasFailed => _failed.IsSettled;
 
-    /// <summary>The error for commands to a book whose read models belong to another book; null for any other book. It is transient,
-    /// because an earlier attempt of a command may be recorded, and the next may reach the other book.</summary>
-    public DaybookException? Refusal => _conflict is not { } conflict ? null : new DaybookException(ErrorCode.Unavailable,
-        "This book accepts no commands, because another book uses its read models. To run several replicas, give them one shared store " +
-        $"instead of a folder each. {conflict.Message}", conflict);
+    /// <summary>The error that showed that the read models belong to another book; null if none did.</summary>
+    public DaybookException? Conflict => _conflict;
 
-    /// <summary>Sets <see cref="Refusal"/> until the book is closed.</summary>
-    public void Refuse(DaybookException conflict) => _conflict ??= conflict;
+    /// <summary>Sets <see cref="Conflict"/> until the book is closed.</summary>
+    public void NoteConflict(DaybookException conflict) => _conflict ??= conflict;
 
     /// <summary>Whether waiting may cure a failure.</summary>
     public static bool MayPass(DaybookException why) => why.IsTransient || why.Code == ErrorCode.AlreadyInUse;

@@ -5,11 +5,11 @@ namespace Daybook.Projections;
 
 /// <summary>
 /// Collects the results of the projections' first claims on their sink. Two books in separate folders cannot fence each other, so a shared
-/// sink is the only place where they meet: the book that finds the other's checkpoints must accept no commands.
+/// sink is the only place where they meet: a new book that finds the other's checkpoints must accept no commands.
 /// </summary>
-/// <param name="refuse">Stops the book from accepting commands.</param>
+/// <param name="conflict">Gets the error that names another book.</param>
 /// <param name="scheduler">Runs those who wait.</param>
-internal sealed class SinkClaims(Action<DaybookException> refuse, Scheduler scheduler)
+internal sealed class SinkClaims(Action<DaybookException> conflict, Scheduler scheduler)
 {
     private readonly ConcurrentDictionary<ProjectionId, bool> _tried = new();
     private readonly Signal _changed = new(scheduler);
@@ -21,7 +21,7 @@ internal sealed class SinkClaims(Action<DaybookException> refuse, Scheduler sche
     public void Tried(ProjectionId projection, Exception? failure)
     {
         if (IsBookLocal && ProjectionErrors.IsForeign(failure))
-            refuse((DaybookException)failure!);
+            conflict((DaybookException)failure!);
         if (_tried.TryAdd(projection, true))
             _changed.Raise();
     }

@@ -64,6 +64,11 @@ internal static class PartitionErrors
         $"Partition {partition} has no owner and cannot be taken over ({why.Code}). {Cause(why)} This attempt wrote nothing, but an " +
         "earlier one may have been recorded; send again with the same id.");
 
+    /// <summary>For a command to a book that has found another book's read models. The next attempt may reach that book.</summary>
+    public static DaybookException SecondBook(DaybookException conflict) => new(ErrorCode.Unavailable,
+        "This book accepts no commands, because another book uses its read models. To run several replicas, give them one shared store " +
+        $"instead of a folder each. {conflict.Message}", conflict);
+
     /// <summary>Whether a takeover will keep failing until an operator fixes the cause.</summary>
     public static bool IsPermanent(DaybookException why) => why is not InDoubtException && !why.IsTransient && !IsOvertaken(why);
 

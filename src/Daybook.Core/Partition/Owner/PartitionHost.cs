@@ -52,6 +52,9 @@ internal sealed partial class PartitionHost(
     /// <summary>Completes with the first ownership.</summary>
     public Task FirstOwned => _firstOwner.Task;
 
+    /// <summary>Whether the journal had no records at the first ownership. False before that.</summary>
+    public bool BeganEmpty { get; private set; }
+
     /// <summary>Starts the ownerships; once.</summary>
     public void Start()
     {
@@ -201,6 +204,8 @@ internal sealed partial class PartitionHost(
         _former.Keep(null);
         LastFailure = null;
         _permanentFailure = null;
+        if (!_firstOwner.IsSettled)
+            BeganEmpty = journal.RecoveredNext.Value == 0;
         _owner = owner;
         owner.Start(); // only now: what it asks may be answered before this line returns, and the answer needs an owner to go to
         LogOwned(id, journal.Epoch, journal.RecoveredNext);

@@ -29,8 +29,13 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <summary>Ends the waits of clients when the book is closed.</summary>
     public BookClosing Closing { get; }
 
-    /// <inheritdoc cref="BookReadiness.Refusal"/>
-    public DaybookException? Refusal => _services.Readiness.Refusal;
+    /// <summary>Whether no partition had a record when this process first owned it.</summary>
+    public bool BeganEmpty => Array.TrueForAll(_hosts, static host => host.BeganEmpty);
+
+    /// <summary>The error for commands to a new book whose read models belong to another book; null otherwise. A book with records of
+    /// its own, such as a restored one, is never refused.</summary>
+    public DaybookException? Refusal =>
+        _services.Readiness.Conflict is { } conflict && BeganEmpty ? PartitionErrors.SecondBook(conflict) : null;
 
     /// <summary>Completes when every partition has had an owner here.</summary>
     public Task Owned => Task.WhenAll(_hosts.Select(host => host.FirstOwned));
