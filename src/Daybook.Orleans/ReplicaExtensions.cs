@@ -70,6 +70,7 @@ public static class ReplicaExtensions
         services.AddSingleton<ReplicaAdmission>();
         AddParticipant<ReplicaPresence>(services, book);
         AddParticipant<ReplicaWatch>(services, book);
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReplicaDeparture>();
     }
 
     private static void ForwardToOwner(DaybookBuilder book)

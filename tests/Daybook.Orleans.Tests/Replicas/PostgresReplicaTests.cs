@@ -93,6 +93,19 @@ public sealed class PostgresReplicaTests(ITestOutputHelper output)
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task Replica_stops_while_the_database_is_down()
+    {
+        await using var postgres = await PostgresServer.StartAsync();
+        await using var owner = await StartAsync(postgres);
+        await owner.OwnsAsync(Partitions);
+        await postgres.KillAsync();
+
+        owner.Process.Terminate();
+
+        Assert.Equal(0, await owner.ExitAsync());
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task Idle_book_makes_at_most_five_statements_a_second_for_each_replica()
     {
         await using var postgres = await PostgresServer.StartAsync(
