@@ -27,7 +27,7 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
 
     public bool CanRebuild => _book.Builds is not null;
 
-    public bool CanMove => _book.Network is not null;
+    public bool CanMove => _book.Network is { HasOneOwner: false };
 
     /// <summary>Whether a host has such a book.</summary>
     public static bool HasBook(IServiceProvider services, string? key) =>

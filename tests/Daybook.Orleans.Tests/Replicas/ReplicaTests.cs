@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Operations;
 using Daybook.Hosting;
 using Daybook.Orleans.Silo;
 using Microsoft.Extensions.Hosting;
@@ -26,6 +27,8 @@ public sealed class ReplicaTests(ITestOutputHelper output) : ClusterTest(output)
 
         Assert.Equal(6, (await book.ReadAsync<Purse>("a")).State!.Coins);
         Assert.Equal((Map.Count, 0), (OwnedBy(owner), OwnedBy(other)));
+        using var operations = new HostedOperations(other.Services, null, () => []);
+        Assert.False(operations.CanMove);
     }
 
     [Fact]
