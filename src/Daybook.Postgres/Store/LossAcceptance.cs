@@ -10,7 +10,7 @@ namespace Daybook.Postgres.Store;
 /// </summary>
 internal sealed class LossAcceptance(StoreServer server, StatementRunner runner, ServerFacts facts)
 {
-    /// <summary>How many ledger ids, versions and epochs are skipped. Tiers and backups may still have objects of lost ledgers.</summary>
+    /// <summary>How many versions and epochs are skipped, so that none from the lost time is given again.</summary>
     private const int Gap = 100_000;
 
     private readonly SchemaName _schema = server.Schema;
@@ -26,7 +26,7 @@ internal sealed class LossAcceptance(StoreServer server, StatementRunner runner,
             await BookRollback.ChangeIdAsync(coordinator, facts.History, cancellationToken).ConfigureAwait(false);
         }
         await WriteAsync($"""
-            with ended as (delete from {_schema}.sessions), skipped as (update {_schema}.ledger_ids set next = next + {Gap})
+            with ended as (delete from {_schema}.sessions)
             select setval('{_schema}.versions', nextval('{_schema}.versions') + {Gap}),
                 setval('{_schema}.epochs', nextval('{_schema}.epochs') + {Gap})
             """, cancellationToken).ConfigureAwait(false);

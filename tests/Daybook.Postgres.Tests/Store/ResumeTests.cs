@@ -26,15 +26,20 @@ public sealed class ResumeTests(SharedPostgres postgres)
     public async Task Accepting_a_loss_rejects_old_positions_and_keeps_read_models_and_subscriptions()
     {
         var (options, position) = await StoppedBookAsync();
+        var nextLedger = await NextLedgerAsync(options);
 
         Assert.True(await PostgresFailover.AcceptLossAsync(options));
         Assert.False(await PostgresFailover.AcceptLossAsync(options));
 
+        Assert.Equal(nextLedger, await NextLedgerAsync(options)); // a promotion to BookKeeper pays for every id
         await using var book = await OpenAsync(options);
         Assert.Equal(2, await book.SpeakAsync());
         await FailsAsync(ErrorCode.OtherBook, "belongs to book", () => book.Streams.SubscribeAsync(position).FirstAsync().AsTask());
         Assert.Equal("talk/a", (await book.Streams.SubscribeAsync("mail").FirstAsync()).Recorded.Stream.Value);
     }
+
+    private static Task<string> NextLedgerAsync(PostgresOptions options) =>
+        Sql.QueryAsync(options.ConnectionString!, "select next from daybook_store.ledger_ids");
 
     private static Task<Book> OpenAsync(PostgresOptions options) =>
         new DaybookBuilder().UsePostgres(options).WithTalks().OpenAsync().AsTask();
