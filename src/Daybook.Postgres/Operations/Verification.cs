@@ -28,12 +28,21 @@ internal static class Verification
                 $"Projection {build.Key.Projection} is raw: it creates its own tables, which this command does not know.");
         if (build.State == BuildState.Shadow)
             throw new DaybookException(ErrorCode.InvalidArgument, $"Projection {build.Key} is a shadow, built only for a comparison.");
-        if (await connection.ScalarAsync(
-            "select pg_try_advisory_lock(hashtextextended($1, 0))", cancellationToken, $"daybook verify {context.Schema.Name}.{name}")
+        var turn = $"daybook verify {context.Schema.Name}.{name}";
+        if (await connection.ScalarAsync("select pg_try_advisory_lock(hashtextextended($1, 0))", cancellationToken, turn)
             .ConfigureAwait(false) is not true)
             throw new DaybookException(ErrorCode.Unavailable,
                 $"Another verification of projection '{name}' is running. Try again when it has ended.");
-        return await VerifyAsync(context, connection, build, sample, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await VerifyAsync(context, connection, build, sample, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (connection.State == ConnectionState.Open) // the session may live on in the application's pool
+                await connection.ExecuteAsync("select pg_advisory_unlock(hashtextextended($1, 0))", CancellationToken.None, turn)
+                    .ConfigureAwait(false);
+        }
     }
 
     private static async Task<bool> VerifyAsync(OperationContext context, NpgsqlConnection connection, BuildRow build, int sample,

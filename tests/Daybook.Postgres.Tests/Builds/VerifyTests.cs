@@ -1,11 +1,13 @@
 using System.ComponentModel.DataAnnotations;
 using Daybook.Postgres.Documents;
+using Daybook.Postgres.Operations;
 using Daybook.Postgres.Tables;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
 using Daybook.Servers.Debian;
 using Daybook.Testing.Compliance;
 using Daybook.Testing.Projections;
+using Npgsql;
 
 namespace Daybook.Postgres.Tests.Builds;
 
@@ -39,6 +41,20 @@ public sealed class VerifyTests(SharedPostgres postgres)
         Assert.Contains("folded:  {\"Sum\": 4, \"Note\": null, \"Count\": 2}\n", output, StringComparison.Ordinal);
         Assert.Contains("event:   'Added' at 1@3 of stream 't', version 4\n", output, StringComparison.Ordinal);
         await AssertNoShadowAsync(database);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Verification_leaves_no_lock_in_the_pool_of_the_application()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var node = await Node.StartAsync(database, [_zero, _one]);
+        await node.AppliedAsync(_zero.Append("s", new Added(1, "z")));
+        await using var source = NpgsqlDataSource.Create($"{database};No Reset On Close=true");
+        var options = new PostgresProjectionOptions { ConnectionString = database, DataSource = source };
+
+        Assert.True(await new ProjectionOperations(options, TextWriter.Null).VerifyAsync("tally"));
+
+        Assert.Contains("matches its events", await node.DoAsync("verify tally"), StringComparison.Ordinal);
     }
 
     [SkippableFact(typeof(MissingToolException))]
