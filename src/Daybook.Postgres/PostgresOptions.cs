@@ -82,8 +82,11 @@ public sealed record PostgresOptions
         Require(Time is not null, nameof(Time), "is null; leave it out for the system's clock");
         Require(Logging is not null, nameof(Logging), "is null; leave it out to log nowhere");
 
+        var settings = Parse();
+        Require(!settings.Multiplexing, nameof(ConnectionString), "has Multiplexing=true, which hides the warnings about a commit");
+
         // A data source shares its pool: the ledgers, the leases and the supervisor of read models each keep connections open.
-        ConnectionStrings.Check(Parse(), nameof(PostgresOptions), minPoolSize: DataSource is null ? 4 : 10);
+        ConnectionStrings.Check(settings, nameof(PostgresOptions), minPoolSize: DataSource is null ? 4 : 10);
     }
 
     internal NpgsqlConnectionStringBuilder Parse() =>

@@ -125,10 +125,12 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         }
         catch (Exception error)
         {
-            Failed(error as DaybookException ?? new DaybookException(ErrorCode.Unavailable,
+            if (error is OperationCanceledException && !_failing.IsActive)
+                _database.DropIdleConnections();
+            Failed(wanted, error as DaybookException ?? new DaybookException(ErrorCode.Unavailable,
                 $"The {_database} did not renew leases within {_options.LeaseTime}: {error.Message}", error));
         }
-        return wanted.Length > 0 || _failing.IsActive ? NextPoll() : RenewalInterval;
+        return _leases.Plan().Wanted.Length > 0 || _failing.IsActive ? NextPoll() : RenewalInterval;
     }
 
     private TimeSpan NextPoll()
@@ -154,14 +156,20 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         return isSettled;
     }
 
-    private void Failed(DaybookException error)
+    private void Failed(string[] wanted, DaybookException error)
     {
         _watch.Reset();
         if (_failing.Observe(out var outage))
             _database.Logger.LeasesUnavailable(error.Message);
+        var reported = new DaybookException(error.Code, error.Message, error.InnerException);
         if (!error.IsTransient)
+        {
             _leases.LoseAll();
-        if (!error.IsTransient || outage.Duration >= _options.LeaseTime)
-            _leases.FailWaiters(new DaybookException(error.Code, error.Message, error.InnerException));
+            _leases.FailWaiters(reported);
+        }
+        else if (outage.Duration >= _options.LeaseTime)
+        {
+            _leases.FailWaiters(reported, wanted); // those that came later get an attempt of their own
+        }
     }
 }

@@ -69,10 +69,14 @@ internal sealed class LocalLeases(Func<LeaseRow, PostgresLease> create)
         }
     }
 
-    internal void FailWaiters(DaybookException error)
+    /// <summary>Fails the callers that wait for the named leases, or for any.</summary>
+    internal void FailWaiters(DaybookException error, string[]? names = null)
     {
         lock (_mutex)
-            _waiting.ForEach(waiter => waiter.Grant.TrySetException(error));
+        {
+            foreach (var waiter in _waiting.Where(waiter => names?.Contains(waiter.Name) != false))
+                waiter.Grant.TrySetException(error);
+        }
     }
 
     internal void LoseAll() => Confirm([], 0);

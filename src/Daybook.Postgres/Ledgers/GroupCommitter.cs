@@ -26,6 +26,7 @@ internal sealed partial class GroupCommitter(StoreDatabase database, KnownLedger
     {
         var (time, isInDoubt) = (database.Options.Time, false);
         var started = time.GetTimestamp();
+        DaybookException? fullDisk = null; // a server whose WAL has no room says so once, and then stops
         for (var failures = 1; ; failures++)
         {
             DaybookException error;
@@ -41,8 +42,9 @@ internal sealed partial class GroupCommitter(StoreDatabase database, KnownLedger
                 isInDoubt |= e is InDoubtException or not DaybookException;
             }
             group.AbandonCopy();
+            fullDisk = StoreErrors.IsDiskFull(error) ? error : fullDisk;
             if (!error.IsTransient || time.GetElapsedTime(started) >= database.Options.Timeout)
-                return await GiveUpAsync(error, isInDoubt).ConfigureAwait(false);
+                return await GiveUpAsync(error.IsTransient ? fullDisk ?? error : error, isInDoubt).ConfigureAwait(false);
             if (failures == 1)
                 LogRetrying(database.Logger, error);
             await database.Options.Scheduler.DelayAsync(s_pause.After(failures), time, closing)

@@ -50,12 +50,6 @@ internal static class ConnectionStrings
         }
     }
 
-    /// <summary>Opens a connection. Of several hosts it picks the primary.</summary>
-    internal static ValueTask<NpgsqlConnection> OpenPrimaryAsync(this NpgsqlDataSource source, CancellationToken cancellationToken) =>
-        source is NpgsqlMultiHostDataSource hosts
-            ? hosts.OpenConnectionAsync(TargetSessionAttributes.Primary, cancellationToken)
-            : source.OpenConnectionAsync(cancellationToken);
-
     /// <summary>The database and its server, for messages.</summary>
     internal static string Describe(NpgsqlConnectionStringBuilder settings) =>
         $"'{settings.Database ?? settings.Username}' at {settings.Host}:{settings.Port}";

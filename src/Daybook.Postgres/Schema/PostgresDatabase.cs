@@ -137,7 +137,8 @@ internal sealed class PostgresDatabase : IAsyncDisposable
         try
         {
             ObjectDisposedException.ThrowIf(_closed, this); // the application's data source stays open
-            var opening = Options.DataSource?.OpenPrimaryAsync(cancellationToken) ?? _source.OpenConnectionAsync(cancellationToken);
+            var opening = Options.DataSource?.OpenPrimaryAsync(cancellationToken)
+                ?? Connections.OpenAsync(_source.CreateConnection(), cancellationToken);
             return await opening.ConfigureAwait(false);
         }
         catch (Exception error) when (error is not OperationCanceledException)

@@ -14,8 +14,6 @@ internal sealed class ServerGuard(StoreServer server)
     private VerifiedServer? _current;
     private VerifiedServer? _last;
 
-    internal bool IsVerified => Volatile.Read(ref _current) is not null;
-
     /// <summary>Returns the verified state, and checks the server first if there is none.</summary>
     /// <exception cref="DaybookException">The server is not safe; the message names the cause. Never in doubt.</exception>
     internal ValueTask<VerifiedServer> VerifyAsync(CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Npgsql;
 
 namespace Daybook.Postgres.Store;
@@ -7,25 +8,23 @@ namespace Daybook.Postgres.Store;
 /// </summary>
 /// <remarks>
 /// A statement is never cancelled: if it waits for a synchronous standby, the server would report success for a commit that is not
-/// replicated. At the timeout the caller stops waiting and leaves the connection to the statement.
+/// replicated. Nor is connecting, which would then never get past a first host that is silent. At the timeout the caller stops waiting,
+/// and the work continues without it.
 /// </remarks>
 internal sealed class StatementRunner(StoreServer server) : IAsyncDisposable
 {
-    private NpgsqlConnection? _idle;
+    private Link? _idle;
     private volatile bool _closed;
-
-    /// <summary>Whether the next statement probably runs on the connection of the previous one.</summary>
-    internal bool HasConnection => Volatile.Read(ref _idle) is not null;
 
     /// <exception cref="InDoubtException">A write may have been committed.</exception>
     /// <exception cref="DaybookException">Nothing was written.</exception>
     internal async Task<StatementResult<T>> RunAsync<T>(Statement<T> statement, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var connection = Interlocked.Exchange(ref _idle, null) ?? await server.ConnectAsync(cancellationToken).ConfigureAwait(false);
-        var running = ExecuteAsync(statement, connection);
-        await ((Task)running).WaitAsync(server.Options.Timeout, server.Options.Time, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var link = await TakeAsync(cancellationToken).ConfigureAwait(false);
+        // An open connection stays with its server, so a query needs no guard that the connection has passed before.
+        var running = ExecuteAsync(!statement.Writes && statement.Guard == link.Guard ? statement with { Guard = null } : statement, link);
+        await WaitAsync(running, cancellationToken);
         if (running.IsCompleted)
             return await running.ConfigureAwait(false);
         _ = ObserveAsync(running);
@@ -37,52 +36,86 @@ internal sealed class StatementRunner(StoreServer server) : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _closed = true;
-        if (Interlocked.Exchange(ref _idle, null) is { } connection)
-            await connection.DisposeAsync().ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _idle, null) is { } link)
+            await DiscardAsync(link).ConfigureAwait(false);
     }
 
     private static async Task ObserveAsync(Task abandoned) => await abandoned.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private async Task<StatementResult<T>> ExecuteAsync<T>(Statement<T> statement, NpgsqlConnection connection)
-    {
-        var isReplicated = true;
-        void Notice(object sender, NpgsqlNoticeEventArgs sent) => isReplicated &= sent.Notice.Routine != "SyncRepWaitForLSN";
-        StatementResult<T> result;
-        connection.Notice += Notice;
-        try
-        {
-            result = await statement.ExecuteAsync(connection, server).ConfigureAwait(false);
-        }
-        catch (Exception error)
-        {
-            await DiscardAsync(connection).ConfigureAwait(false);
-            var isRollback = StoreErrors.IsRollback(error);
-            if (!isRollback || error is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction })
-                server.DropIdleConnections();
-            throw statement.Writes && !isRollback ? StoreErrors.InDoubt(error, server) : StoreErrors.From(error, server);
-        }
-        connection.Notice -= Notice;
-        await KeepAsync(connection).ConfigureAwait(false);
-        return isReplicated ? result : throw StoreErrors.NotReplicated(server);
-    }
-
-    private async ValueTask KeepAsync(NpgsqlConnection connection)
-    {
-        if (Interlocked.CompareExchange(ref _idle, connection, null) is not null)
-            await DiscardAsync(connection).ConfigureAwait(false);
-        else if (_closed)
-            await DisposeAsync().ConfigureAwait(false);
-    }
-
-    private static async ValueTask DiscardAsync(NpgsqlConnection connection)
+    private static async ValueTask DiscardAsync(Link link)
     {
         try
         {
-            await connection.DisposeAsync().ConfigureAwait(false);
+            await link.Connection.DisposeAsync().ConfigureAwait(false);
         }
         catch (Exception error) when (error is NpgsqlException or ObjectDisposedException)
         {
             // It broke while it rolled back. The statement's own outcome is what counts.
         }
+    }
+
+    private ConfiguredTaskAwaitable WaitAsync(Task work, CancellationToken cancellationToken) =>
+        work.WaitAsync(server.Options.Timeout, server.Options.Time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private async ValueTask<Link> TakeAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _idle, null) is { } idle)
+        {
+            if (idle.Generation == server.Generation)
+                return idle;
+            await DiscardAsync(idle).ConfigureAwait(false);
+        }
+        var connecting = ConnectAsync();
+        await WaitAsync(connecting, cancellationToken);
+        if (connecting.IsCompleted)
+            return await connecting.ConfigureAwait(false);
+        _ = ObserveAsync(KeepLateAsync(connecting));
+        cancellationToken.ThrowIfCancellationRequested();
+        throw StoreErrors.Late(server, writes: false);
+    }
+
+    private async Task<Link> ConnectAsync() =>
+        new(await server.ConnectAsync(CancellationToken.None).ConfigureAwait(false), server.Generation);
+
+    private async Task<StatementResult<T>> ExecuteAsync<T>(Statement<T> statement, Link link)
+    {
+        using var standby = new StandbyWatch(link.Connection);
+        StatementResult<T> result;
+        try
+        {
+            result = await statement.ExecuteAsync(link.Connection, server).ConfigureAwait(false);
+        }
+        catch (Exception error)
+        {
+            await DiscardAsync(link).ConfigureAwait(false);
+            var isRollback = StoreErrors.IsRollback(error);
+            if (!isRollback || error is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction })
+                server.DropIdleConnections();
+            throw statement.Writes && !isRollback ? StoreErrors.InDoubt(error, server) : StoreErrors.From(error, server);
+        }
+        var isConfirmed = standby.HasConfirmed;
+        link.Guard = statement.Guard ?? link.Guard;
+        await KeepAsync(link).ConfigureAwait(false);
+        return isConfirmed ? result : throw StoreErrors.NotReplicated(server);
+    }
+
+    private async Task KeepLateAsync(Task<Link> connecting) =>
+        await KeepAsync(await connecting.ConfigureAwait(false)).ConfigureAwait(false);
+
+    private async ValueTask KeepAsync(Link link)
+    {
+        if (Interlocked.CompareExchange(ref _idle, link, null) is not null)
+            await DiscardAsync(link).ConfigureAwait(false);
+        else if (_closed)
+            await DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <param name="Connection">An open connection.</param>
+    /// <param name="Generation">The <see cref="StoreServer.Generation"/> in which it was opened.</param>
+    private sealed record Link(NpgsqlConnection Connection, int Generation)
+    {
+        /// <summary>The state that its server had at the last guard.</summary>
+        internal string? Guard { get; set; }
     }
 }

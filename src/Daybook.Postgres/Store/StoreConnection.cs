@@ -39,9 +39,7 @@ internal sealed class StoreConnection(StoreServer server, ServerGuard guard) : I
     {
         if (server.IsClosed)
             throw StoreErrors.Closed(server);
-
-        // An open connection cannot have moved to another server, so a query on it needs no guard.
-        if (!statement.Writes && (server.Options.MustExist || (_runner.HasConnection && guard.IsVerified)))
+        if (!statement.Writes && server.Options.MustExist)
             return (await _runner.RunAsync(statement, cancellationToken).ConfigureAwait(false)).Rows;
         if (server.Options.SkipsServerChecks)
             return (await _runner.RunAsync(statement with { Guard = "" }, cancellationToken).ConfigureAwait(false)).Rows;

@@ -70,6 +70,9 @@ internal sealed class StoreDatabase : IAsyncDisposable
     internal Task FlushAsync(CancellationToken cancellationToken) =>
         WriteAsync($"update {Schema}.server set flushes = flushes + 1", _ => 0, cancellationToken);
 
+    /// <inheritdoc cref="StoreServer.DropIdleConnections"/>
+    internal void DropIdleConnections() => _server.DropIdleConnections();
+
     public async ValueTask DisposeAsync()
     {
         while (_connections.TryDequeue(out var connection))

@@ -16,7 +16,10 @@ internal static class StoreErrors
     internal static bool IsServerChanged(DaybookException error) => error.InnerException is PostgresException { SqlState: ServerChanged };
 
     internal static bool IsBrokenConnection(DaybookException error) => error is { IsTransient: true, InnerException: NpgsqlException cause }
-        && cause is PostgresException { SqlState: PostgresErrorCodes.AdminShutdown } or { InnerException: IOException };
+        && (cause is PostgresException ? !IsRollback(cause) : cause.InnerException is IOException);
+
+    internal static bool IsDiskFull(DaybookException error) =>
+        error.InnerException is PostgresException { SqlState: PostgresErrorCodes.DiskFull };
 
     internal static DaybookException From(Exception error, StoreServer server) =>
         server.IsClosed ? Closed(server) : new DaybookException(CodeOf(error), $"The {server} {Cause(error, server)}.", error);

@@ -9,6 +9,7 @@ internal sealed class StoreServer : IAsyncDisposable
 {
     private readonly NpgsqlDataSource _source;
     private readonly string _name;
+    private int _generation;
     private volatile bool _closed;
 
     private StoreServer(PostgresOptions options, NpgsqlDataSource source)
@@ -24,6 +25,9 @@ internal sealed class StoreServer : IAsyncDisposable
     internal SchemaName Schema => Options.StoreSchema;
 
     internal bool IsClosed => _closed;
+
+    /// <summary>Counts the calls of <see cref="DropIdleConnections"/>.</summary>
+    internal int Generation => Volatile.Read(ref _generation);
 
     /// <summary>True when the server's default isolation level is stricter than READ COMMITTED, which all statements rely on.</summary>
     internal bool NeedsIsolationLevel { get; set; }
@@ -44,16 +48,18 @@ internal sealed class StoreServer : IAsyncDisposable
             ObjectDisposedException.ThrowIf(_closed, this);
             return await _source.OpenPrimaryAsync(guard.Token).ConfigureAwait(false);
         }
-        catch (Exception error) when (error is not OperationCanceledException)
+        catch (Exception error)
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw StoreErrors.From(error, this);
         }
     }
 
-    /// <summary>Empties the pool after a connection was lost or led to the wrong server, since the others are probably alike.</summary>
+    /// <summary>Gives up all open connections after one was lost or led to the wrong server, since the others are probably alike. On a
+    /// host that has gone silent, each would cost a timeout.</summary>
     internal void DropIdleConnections()
     {
+        Interlocked.Increment(ref _generation);
         if (!_closed)
             _source.Clear();
     }

@@ -1,5 +1,6 @@
 using System.Data;
 using Daybook.Postgres.Schema;
+using Daybook.Postgres.Store;
 using Daybook.Projections;
 using Daybook.Subjects;
 using Npgsql;
@@ -18,6 +19,11 @@ namespace Daybook.Postgres.Subjects;
 public sealed class PostgresSubjectKeyStore(string connectionString, string schema = "daybook_keys") : ISubjectKeyStore
 {
     private const int Listed = 1000;
+    private const string Synchronous = """
+        select set_config('client_min_messages', 'warning', true),
+            case when current_setting('synchronous_commit') <> 'remote_apply' then set_config('synchronous_commit', 'on', true) end
+        """;
+
     private readonly SchemaName _schema = new(schema ?? throw new ArgumentNullException(nameof(schema)));
     private readonly NpgsqlDataSource? _source;
     private volatile bool _exists;
@@ -100,7 +106,10 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         var next = $"(select coalesce(max(number), 0) + 1 from {Table})";
         await connection.ExecuteAsync($"insert into {Table} (subject, forgotten_at, number) values ($1, $2, {next}) on conflict do nothing",
             cancellationToken, subject, at.UtcTicks).ConfigureAwait(false);
-        if ((await FindAsync(connection, [subject], cancellationToken).ConfigureAwait(false))[0].ForgottenAt is not null)
+        // Locking the row is a write, so the retry of an erasure that is visible already waits for the standby too.
+        var found = await connection.QueryAsync($"{Select} where subject = $1 for key share", KeyOf, cancellationToken, subject)
+            .ConfigureAwait(false);
+        if (found[0].ForgottenAt is not null)
             return false;
         if (RewritesTable)
             await KeyTableRewrite.LockAsync(connection, Table, cancellationToken).ConfigureAwait(false);
@@ -118,13 +127,13 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         {
             var transaction = await connection.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken).ConfigureAwait(false);
             await using var ending = transaction.ConfigureAwait(false);
-            await connection.ExecuteAsync(
-                "select set_config('synchronous_commit', 'on', true) where current_setting('synchronous_commit') <> 'remote_apply'",
-                cancellationToken).ConfigureAwait(false);
+            await connection.ExecuteAsync(Synchronous, cancellationToken).ConfigureAwait(false);
             await write(connection).ConfigureAwait(false);
             var written = await FindAsync(connection, subjects, cancellationToken).ConfigureAwait(false);
+            using var standby = new StandbyWatch(connection);
             await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
-            return written;
+            return standby.HasConfirmed ? written : throw new InDoubtException(ErrorCode.Unavailable,
+                $"The synchronous standby of PostgreSQL did not confirm a change of the keys in schema '{schema}'. Try again.");
         },
         cancellationToken);
 
@@ -140,14 +149,9 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     {
         try
         {
-            var connection = _source switch
-            {
-                null => new NpgsqlConnection(connectionString),
-                NpgsqlMultiHostDataSource hosts => hosts.CreateConnection(TargetSessionAttributes.Primary),
-                _ => _source.CreateConnection(),
-            };
-            await using var closing = connection.ConfigureAwait(false);
-            await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+            var opening = _source?.OpenPrimaryAsync(cancellationToken)
+                ?? Connections.OpenAsync(new NpgsqlConnection(connectionString), cancellationToken);
+            await using var connection = await opening.ConfigureAwait(false);
             if (!_exists)
                 await CreateAsync(connection, cancellationToken).ConfigureAwait(false);
             _exists = true;

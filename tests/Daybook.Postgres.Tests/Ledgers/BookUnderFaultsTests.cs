@@ -43,6 +43,20 @@ public sealed class BookUnderFaultsTests(SharedPostgres postgres)
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]
+    public async Task A_full_disk_is_named_to_the_sender_of_a_command()
+    {
+        await using var stores = new LedgerStores((await postgres.StartedAsync()).ConnectionString);
+        await using var purses = await Purses.StartAsync(stores.Options with { Timeout = TimeSpan.FromSeconds(3) });
+
+        await stores.FillDiskAsync();
+        await purses.UntilToldAsync("has a full disk");
+        await stores.QueryAsync("drop function $.no_room cascade");
+
+        await purses.ProgressAsync();
+        await purses.AssertExactAsync();
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task The_server_is_killed_and_frozen()
     {
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });

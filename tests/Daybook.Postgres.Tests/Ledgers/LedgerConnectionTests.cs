@@ -32,6 +32,24 @@ public sealed class LedgerConnectionTests(SharedPostgres postgres)
         Assert.Equal([writer.Id, next.Id], await store.ListAsync().ToListAsync());
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task A_full_disk_is_named_although_the_server_then_stops()
+    {
+        var server = await postgres.StartedAsync();
+        await using var stores = new LedgerStores(server.ConnectionString);
+        await using var proxy = FaultProxy.Start(server.Port);
+        var log = new LogLines();
+        var store = await stores.OpenAsync(o => o with { ConnectionString = LedgerStores.Through(proxy), Logging = log });
+        await using var writer = await store.CreateAsync();
+        await stores.FillDiskAsync();
+
+        var append = writer.AppendAsync("a");
+        await Wait.UntilAsync(() => log.Lines.Any(line => line.Contains("full disk", StringComparison.Ordinal)), "the commit failed");
+        proxy.HoldAll();
+
+        Assert.Contains("full disk", (await stores.Time.SkipUntilAsync(append).ErrorAsync()).Message, StringComparison.Ordinal);
+    }
+
     [SkippableTheory(typeof(MissingToolException)), InlineData(ProxyDirection.ToServer, "a"), InlineData(ProxyDirection.ToClient, "a b")]
     public async Task L14_a_commit_without_a_response_is_in_doubt_and_recovery_decides_it(ProxyDirection held, string recovered)
     {

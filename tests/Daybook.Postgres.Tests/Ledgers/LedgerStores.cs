@@ -34,6 +34,12 @@ internal sealed class LedgerStores(string connectionString) : IAsyncDisposable
     internal Task<string> QueryAsync(string sql) =>
         Sql.QueryAsync(connectionString, sql.Replace("$.", $"{Options.StoreSchema}.", StringComparison.Ordinal));
 
+    /// <summary>Makes appends fail as on a full disk, until the function <c>no_room</c> is dropped.</summary>
+    internal Task FillDiskAsync() => QueryAsync("""
+        create function $.no_room() returns trigger language plpgsql as 'begin raise disk_full; end';
+        create trigger no_room before insert on $.entries execute function $.no_room()
+        """);
+
     public async ValueTask DisposeAsync()
     {
         foreach (var store in _opened)

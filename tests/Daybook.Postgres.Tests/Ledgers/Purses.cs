@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Daybook.Servers;
 
 namespace Daybook.Postgres.Tests.Ledgers;
@@ -9,6 +10,7 @@ internal sealed class Purses : IAsyncDisposable
 
     private readonly Book _book;
     private readonly int[] _expected = new int[Count];
+    private readonly ConcurrentQueue<string> _doubts = [];
     private Task _paying = Task.CompletedTask;
     private int _paid;
     private volatile bool _isStopping;
@@ -30,6 +32,10 @@ internal sealed class Purses : IAsyncDisposable
         var goal = Volatile.Read(ref _paid) + 30;
         await Wait.UntilAsync(() => Volatile.Read(ref _paid) >= goal || _paying.IsCompleted, "payments were accepted");
     }
+
+    /// <summary>Waits until a payment is in doubt for a cause.</summary>
+    internal Task UntilToldAsync(string cause) =>
+        Wait.UntilAsync(() => _doubts.Any(told => told.Contains(cause, StringComparison.Ordinal)), $"a client was told '{cause}'");
 
     /// <summary>Stops the clients, and checks that each payment took effect once, in both purses.</summary>
     internal async Task AssertExactAsync()
@@ -76,11 +82,19 @@ internal sealed class Purses : IAsyncDisposable
         {
             var (from, amount, id) = (random.Next(Count), random.Next(1, 1000), new CommandId(Guid.NewGuid()));
             var to = (from + random.Next(1, Count)) % Count;
-            await RetryAsync(async () => await _book.SendAsync(new Pay($"p{from}", $"p{to}", amount), id) is Outcome.Accepted);
+            await RetryAsync(() => TryPayAsync(new Pay($"p{from}", $"p{to}", amount), id));
             Interlocked.Add(ref _expected[from], -amount);
             Interlocked.Add(ref _expected[to], amount);
             Interlocked.Increment(ref _paid);
         }
+    }
+
+    private async Task<bool> TryPayAsync(Pay payment, CommandId id)
+    {
+        var outcome = await _book.SendAsync(payment, id);
+        if (outcome is Outcome.InDoubt doubt)
+            _doubts.Enqueue(doubt.Cause);
+        return outcome is Outcome.Accepted;
     }
 
     [EventType("purse.changed.v1")]

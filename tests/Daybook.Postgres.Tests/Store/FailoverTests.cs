@@ -1,7 +1,9 @@
 using Daybook.Postgres.Store;
+using Daybook.Postgres.Subjects;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Postgres;
+using Daybook.Subjects;
 using static Daybook.Postgres.Tests.Store.OpenedParts;
 
 namespace Daybook.Postgres.Tests.Store;
@@ -100,11 +102,29 @@ public sealed class FailoverTests
         await standby.KillAsync();
 
         var writing = coordinator.CreateAsync("a", new byte[] { 1 }).AsTask();
-        await Wait.UntilAsync(
-            async () => await primary.QueryAsync("select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep' " +
-                "and backend_type = 'client backend'") == "t", "the commit's wait was cancelled");
+        await CancelWaitAsync(primary);
 
         Assert.IsType<InDoubtException>(await FailsAsync(ErrorCode.Unavailable, "did not confirm", () => writing));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Erasure_of_a_key_is_in_doubt_until_the_standby_confirms_it()
+    {
+        await using var parts = new OpenedParts();
+        var (primary, standby, _) = await StartAsync(parts, synchronous: true);
+        var keys = new PostgresSubjectKeyStore($"{primary.ConnectionString};Pooling=false");
+        await keys.AddAsync([new SubjectKey("ann", new byte[32])]);
+        await standby.KillAsync();
+
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            var erasing = keys.EraseAsync("ann", DateTimeOffset.UnixEpoch).AsTask();
+            await CancelWaitAsync(primary);
+            Assert.IsType<InDoubtException>(await FailsAsync(ErrorCode.Unavailable, "did not confirm", () => erasing));
+        }
+
+        await standby.RestartAsync();
+        Assert.NotNull((await keys.EraseAsync("ann", DateTimeOffset.UnixEpoch)).ForgottenAt);
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -120,6 +140,10 @@ public sealed class FailoverTests
 
         Assert.Equal("a", (await coordinator.CreateAsync("a", new byte[] { 1 })).Key);
     }
+
+    private static Task CancelWaitAsync(PostgresServer primary) => Wait.UntilAsync(
+        async () => await primary.QueryAsync("select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep' " +
+            "and backend_type = 'client backend'") == "t", "the commit's wait was cancelled");
 
     private static Task<Book> OpenAsync(PostgresOptions options) =>
         new DaybookBuilder().UsePostgres(options).WithTalks().OpenAsync().AsTask();

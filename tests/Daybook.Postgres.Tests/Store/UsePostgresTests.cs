@@ -14,7 +14,10 @@ public sealed class UsePostgresTests(SharedPostgres postgres)
         options with { RequiresFsync = false, LeaseTime = TimeSpan.FromMinutes(1) };
 
     public static TheoryData<string> Options =>
-        ["ConnectionString", "Maximum Pool Size=2", "Schema", "_store", "LeaseTime", "Timeout", "Scheduler", "Time", "Logging"];
+    [
+        "ConnectionString", "Maximum Pool Size=2", "Multiplexing=true", "Schema", "_store", "LeaseTime", "Timeout", "Scheduler", "Time",
+        "Logging",
+    ];
 
     [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task Book_outlives_a_restart_and_opens_by_a_string_a_name_and_a_data_source()

@@ -52,5 +52,5 @@ public static class PostgresReplication
 
     /// <summary>A connection string that finds whichever of two servers is the primary.</summary>
     public static string ConnectionStringWith(this PostgresServer primary, PostgresServer standby, string database = "postgres") =>
-        $"Host=127.0.0.1:{primary.Port},127.0.0.1:{standby.Port};Database={database};Username=postgres;Host Recheck Seconds=0";
+        $"Host=127.0.0.1:{primary.Port},127.0.0.1:{standby.Port};Database={database};Username=postgres";
 }
