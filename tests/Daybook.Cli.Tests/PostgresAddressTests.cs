@@ -47,6 +47,9 @@ public sealed class PostgresAddressTests
     [InlineData("repair --book Host=db;Password=secret", "is no folder")]
     [InlineData("verify --from postgres://ada:secret@db/shop", "is no place for objects")]
     [InlineData("promote --book postgres://ada:secret@db/shop --to data", "A book moves to PostgreSQL or to bookies")]
+    [InlineData("restore --from backups --book Database=shop;Username=ada", "names no host")]
+    [InlineData("keys copy --from postgre://ada:secret@db/shop --to keys.db", "address is not valid")]
+    [InlineData("import marten --from Host=db;Password=se;cret=1 --map map.json --book data", "unknown key")]
     [InlineData("failover accept-loss --book data", "Only a book in PostgreSQL")]
     public async Task Mistake_is_explained_without_the_password(string line, string expected)
     {
@@ -57,14 +60,17 @@ public sealed class PostgresAddressTests
         Assert.DoesNotContain("cret", output, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Help_does_not_show_the_variable_with_the_connection_string()
+    [Theory]
+    [InlineData("doctor", "--postgres")]
+    [InlineData("status", "--token")]
+    [InlineData("projections", "--token")]
+    public async Task Help_does_not_show_the_secrets_in_variables(string command, string option)
     {
         using var output = new StringWriter();
 
-        await DaybookTool.RunAsync(["doctor", "--help"], _ => "Host=db;Password=secret", output, output);
+        await DaybookTool.RunAsync([command, "--help"], _ => "Host=db;Password=secret", output, output);
 
-        Assert.Contains("--postgres", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains(option, output.ToString(), StringComparison.Ordinal);
         Assert.DoesNotContain("secret", output.ToString(), StringComparison.Ordinal);
     }
 

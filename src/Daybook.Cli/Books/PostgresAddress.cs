@@ -82,7 +82,7 @@ internal sealed partial class PostgresAddress
     [GeneratedRegex("^postgres(ql)?://", RegexOptions.IgnoreCase)]
     private static partial Regex Scheme();
 
-    [GeneratedRegex(@"(^|;)\s*(host|server|password|pwd)\s*=", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"(^|;)\s*(host|server|database|username|password|pwd)\s*=", RegexOptions.IgnoreCase)]
     private static partial Regex ConnectionKey();
 
     /// <summary>Several hosts keep their ports, as Npgsql takes them.</summary>

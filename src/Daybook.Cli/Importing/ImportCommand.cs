@@ -32,7 +32,8 @@ internal static class ImportCommand
         var marten = new Command("marten", "Copy a Marten event store into a closed book. Run it again to go on, or to copy what is new. " +
             "It returns 1 when both sides differ or the mapping file was written.") { from, schema, map, data, partitions, report };
         marten.SetAction((words, _) => RunAsync(
-            new MartenSource(words.GetRequiredValue(from), words.GetRequiredValue(schema)), words.GetRequiredValue(map),
+            new MartenSource(PostgresAddress.Parse(words.GetRequiredValue(from)), words.GetRequiredValue(schema)),
+            words.GetRequiredValue(map),
             new BookTarget(words.GetRequiredValue(data), words.GetValue(partitions), words.GetValue(report)), words));
         return new Command("import", "Copy events into a book.") { marten };
     }
@@ -43,7 +44,7 @@ internal static class ImportCommand
         var output = words.InvocationConfiguration.Output;
         try
         {
-            await using var store = await MartenStore.OpenAsync(from.Connection, from.Schema).ConfigureAwait(false);
+            await using var store = await MartenStore.OpenAsync(from.Database.ConnectionString, from.Schema).ConfigureAwait(false);
             await ImportWarnings.WriteAsync(store, output).ConfigureAwait(false);
             if (!File.Exists(file))
                 return await WriteMapAsync(store, file, output).ConfigureAwait(false);
@@ -113,7 +114,7 @@ internal static class ImportCommand
         string.Create(CultureInfo.InvariantCulture,
             $"{stream}\t{marten.Events}\t{book.Events}\t{marten.Checksum:x32}\t{book.Checksum:x32}");
 
-    private sealed record MartenSource(string Connection, string Schema);
+    private sealed record MartenSource(PostgresAddress Database, string Schema);
 
     private sealed record BookTarget(string Folder, int Partitions, string? Report);
 }

@@ -43,7 +43,8 @@ internal static class KeyCommands
         return new PostgresSubjectKeyStore(database.ConnectionString, schema ?? database.Options.KeysSchema);
     }
 
-    private static bool IsDatabase(string place) => (PostgresAddress.Matches(place) || place.Contains('=')) && !File.Exists(place);
+    /// <summary>A mistyped scheme must not become the name of a file that gets the keys.</summary>
+    private static bool IsDatabase(string place) => (!AddressSchemes.IsFolder(place) || place.Contains('=')) && !File.Exists(place);
 
     private static Option<string> Place(string name, string what) =>
         new(name) { HelpName = "FILE|CONNECTION",

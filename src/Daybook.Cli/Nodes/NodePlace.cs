@@ -9,21 +9,21 @@ namespace Daybook.Cli.Nodes;
 /// <param name="orElse">Describes what else can be named, after a comma; null for nothing.</param>
 internal sealed class NodePlace(Func<string, string?> variable, string? orElse = null)
 {
-    private readonly Option<string?> _token = NodeOptions.Token(variable);
+    private readonly TokenOption _token = new(variable);
     private readonly Option<string?> _book = new("--book")
     {
         HelpName = "PLACE", Description = $"A node of the book, as http://HOST:PORT{orElse}.", Required = orElse is null,
     };
 
     /// <summary>The options.</summary>
-    public IReadOnlyList<Option> Options => [_book, _token];
+    public IReadOnlyList<Option> Options => [_book, _token.Option];
 
     /// <summary>The address that is named, of a node or not; null for none.</summary>
     public BookAddress? Find(ParseResult words) => words.GetValue(_book) is { } text ? AddressSchemes.Parse(text) : null;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the place is no node.</exception>
     public BookOperations Connect(ParseResult words) => Find(words) is BookAddress.AtNode node
-        ? BookOperations.Of(node.Page, words.GetValue(_token))
+        ? BookOperations.Of(node.Page, _token.Find(words))
         : throw new DaybookException(ErrorCode.InvalidArgument,
             $"The ledgers of a book do not show this. Name a node that runs it as http://HOST:PORT{orElse}.");
 }

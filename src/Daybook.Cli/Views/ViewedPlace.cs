@@ -11,19 +11,19 @@ namespace Daybook.Cli.Views;
 internal sealed class ViewedPlace(Func<string, string?> variable)
 {
     private readonly BookPlace _place = new(", or http://HOST:PORT for one that a node there shows on its dashboard");
-    private readonly Option<string?> _token = NodeOptions.Token(variable);
+    private readonly TokenOption _token = new(variable);
 
     public void AddTo(Command command)
     {
         _place.AddTo(command);
-        command.Options.Add(_token);
+        command.Options.Add(_token.Option);
     }
 
     /// <inheritdoc cref="BookPlace.OpenAsync"/>
     public async Task<BookOperations> OpenAsync(ParseResult words, CancellationToken cancellationToken, bool readsAll = true)
     {
         if (AddressSchemes.Parse(_place.Name(words)!) is BookAddress.AtNode node)
-            return BookOperations.Of(node.Page, words.GetValue(_token));
+            return BookOperations.Of(node.Page, _token.Find(words));
         try
         {
             var book = await _place.OpenAsync(words, cancellationToken, readsAll).ConfigureAwait(false);
