@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
-using Daybook.Embedded;
 using Daybook.Tiering;
 
 namespace Daybook.Cli.Backups;
@@ -27,21 +26,28 @@ internal static class PromoteCommand
             await book.Stored.CountPartitionsAsync(token).ConfigureAwait(false); // empty stores would be given an id, and be moved
             var reactions = await SinkProgress.ReadAsync(words, book, source, token).ConfigureAwait(false);
             var stored = book.Stored.Adopting(reactions, TimeProvider.System);
+            var (keys, advice) = (source.OpenKeys()?.Store, await KeysAdviceAsync(source, target, token).ConfigureAwait(false));
             await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Ledgers, null, token), async meter =>
             {
                 await PromotionExtensions.PromoteClosedAsync(
-                    stored with { Ledgers = new MeteredLedgers(book.Ledgers, meter) }, target.Choose(), token).ConfigureAwait(false);
+                    stored with { Ledgers = new MeteredLedgers(book.Ledgers, meter) }, keys, target.Choose(), token).ConfigureAwait(false);
                 return meter.Done;
             }).ConfigureAwait(false);
             await words.InvocationConfiguration.Output
-                .WriteLineAsync($"The book has moved. Open it with {target.Method} from now on.{KeysAdvice(source)}").ConfigureAwait(false);
+                .WriteLineAsync($"The book has moved. Open it with {target.Method} from now on.{advice}").ConfigureAwait(false);
         });
         return command;
     }
 
-    private static string KeysAdvice(BookAddress.Stored source) =>
-        source is BookAddress.InFolder { Folder: var folder } && Path.Combine(folder, ReadOnlyFolder.KeysFile) is var keys
-            && File.Exists(keys)
-            ? $" First copy the keys of personal data from '{keys}' with 'daybook keys copy'."
-            : "";
+    private static async Task<string> KeysAdviceAsync(
+        BookAddress.Stored source, BookAddress.Stored target, CancellationToken cancellationToken)
+    {
+        if (source.OpenKeys() is not var (keys, place) || await keys.ListAsync("", cancellationToken).ConfigureAwait(false) is [])
+            return "";
+        return target.OpenKeys() is var (_, copy)
+            ? $" The keys of personal data were copied to {copy}. Delete those in {place} once the book works, because forgetting a " +
+                "person does not erase them."
+            : $" The keys of personal data are still in {place}, and the book does not open without them. Choose a shared store with " +
+                "UseSubjectKeys; 'daybook keys copy' fills a new one.";
+    }
 }

@@ -22,9 +22,6 @@ internal sealed record AttachedBook(StoredBook Stored) : IAsyncDisposable
     /// <summary>Its under-store; null for none.</summary>
     public IUnderStore? Under { get; private init; }
 
-    /// <summary>The folder of a book that was opened to be read; null for a book on a server.</summary>
-    public string? Folder { get; private init; }
-
     /// <summary>Opens a book to read it. Nothing can be written to one in a folder.</summary>
     /// <exception cref="DaybookException">There is no book, or it is open elsewhere or damaged.</exception>
     public static async Task<AttachedBook> OpenAsync(BookAddress.Stored address, CancellationToken cancellationToken)
@@ -35,7 +32,7 @@ internal sealed record AttachedBook(StoredBook Stored) : IAsyncDisposable
         return new AttachedBook(await StoredBook.AttachAsync(
             _ => new(ReadOnlyFolder.OpenLedgers(Path.Combine(folder, "ledgers"))),
             async _ => await ReadOnlyFolder.OpenCoordinatorAsync(Path.Combine(folder, "coordination")).ConfigureAwait(false),
-            cancellationToken).ConfigureAwait(false)) { Folder = folder };
+            cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Opens a book for a command that changes it. One in a folder is recovered and raised to the current format.</summary>

@@ -1,6 +1,7 @@
 using Daybook.BookKeeper;
 using Daybook.Embedded;
 using Daybook.Postgres;
+using Daybook.Subjects;
 
 namespace Daybook.Cli.Books;
 
@@ -16,6 +17,9 @@ internal abstract record BookAddress
 
         /// <summary>Chooses the stores of a book that must exist already.</summary>
         public virtual DaybookBuilder ChooseExisting() => Choose();
+
+        /// <summary>The default key store of a book there, read-only, and its place for messages; null if there is none.</summary>
+        public virtual (ISubjectKeyStore Store, string Place)? OpenKeys() => null;
     }
 
     /// <summary>A book in a folder.</summary>
@@ -29,6 +33,12 @@ internal abstract record BookAddress
             BookFolder.ExpectBookIn(Folder);
             return Choose();
         }
+
+        public override (ISubjectKeyStore Store, string Place)? OpenKeys()
+        {
+            var file = Path.Combine(Folder, ReadOnlyFolder.KeysFile);
+            return (ReadOnlyFolder.OpenKeys(file), $"'{file}'");
+        }
     }
 
     /// <summary>A book in PostgreSQL.</summary>
@@ -37,6 +47,9 @@ internal abstract record BookAddress
         public override DaybookBuilder Choose() => new DaybookBuilder().UsePostgres(Database.Options);
 
         public override DaybookBuilder ChooseExisting() => new DaybookBuilder().UsePostgres(Database.Options with { MustExist = true });
+
+        public override (ISubjectKeyStore Store, string Place)? OpenKeys() =>
+            (Database.OpenKeys(isReadOnly: true), $"the schema '{Database.Options.KeysSchema}'");
     }
 
     /// <summary>A book on bookies.</summary>

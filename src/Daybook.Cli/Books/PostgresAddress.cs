@@ -1,6 +1,8 @@
 using System.Data.Common;
 using System.Text.RegularExpressions;
 using Daybook.Postgres;
+using Daybook.Postgres.Store;
+using Daybook.Postgres.Subjects;
 using Npgsql;
 
 namespace Daybook.Cli.Books;
@@ -33,6 +35,12 @@ internal sealed partial class PostgresAddress
     public PostgresOptions Options => Schema is null
         ? new() { ConnectionString = ConnectionString }
         : new() { ConnectionString = ConnectionString, Schema = Schema };
+
+    /// <summary>The keys of personal data, on the primary if there are several hosts.</summary>
+    /// <param name="isReadOnly">Whether they are only read, so that nothing is created.</param>
+    /// <param name="schema">Their schema; null for that of the book.</param>
+    public PostgresSubjectKeyStore OpenKeys(bool isReadOnly, string? schema = null) =>
+        new(StoreSource.SettingsOf(Options).ConnectionString, schema ?? Options.KeysSchema) { IsReadOnly = isReadOnly };
 
     /// <summary>Whether the text is meant as such an address. An existing folder is none, whatever its name.</summary>
     public static bool Matches(string text) => Scheme().IsMatch(text) || (ConnectionKey().IsMatch(text) && !Directory.Exists(text));

@@ -3,7 +3,6 @@ using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Embedded;
 using Daybook.Embedded.Subjects;
-using Daybook.Postgres.Subjects;
 using Daybook.Subjects;
 
 namespace Daybook.Cli.Keys;
@@ -26,8 +25,8 @@ internal static class KeyCommands
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"File '{Path.GetFullPath(source)}' does not exist. The keys of an embedded book are in 'subject-keys.db' in its " +
                     "folder, once it has some.");
-            var keys = IsDatabase(source) ? Open(source, place) : ReadOnlyFolder.OpenKeys(source);
-            var count = await keys.CopyToAsync(Open(words.GetRequiredValue(to), place), token).ConfigureAwait(false);
+            var count = await Open(source, place, isReadOnly: true)
+                .CopyToAsync(Open(words.GetRequiredValue(to), place, isReadOnly: false), token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(
                 string.Create(CultureInfo.InvariantCulture,
                     $"The keys of {count:N0} data subjects were copied, with a note of each that was erased.")).ConfigureAwait(false);
@@ -35,13 +34,10 @@ internal static class KeyCommands
         return new Command("keys", "Copy the keys of personal data.") { copy };
     }
 
-    private static ISubjectKeyStore Open(string place, string? schema)
-    {
-        if (!IsDatabase(place))
-            return new SqliteSubjectKeyStore(place);
-        var database = PostgresAddress.Parse(place);
-        return new PostgresSubjectKeyStore(database.ConnectionString, schema ?? database.Options.KeysSchema);
-    }
+    private static ISubjectKeyStore Open(string place, string? schema, bool isReadOnly) =>
+        IsDatabase(place) ? PostgresAddress.Parse(place).OpenKeys(isReadOnly, schema)
+        : isReadOnly ? ReadOnlyFolder.OpenKeys(place)
+        : new SqliteSubjectKeyStore(place);
 
     /// <summary>A mistyped scheme must not become the name of a file that gets the keys.</summary>
     private static bool IsDatabase(string place) => (!AddressSchemes.IsFolder(place) || place.Contains('=')) && !File.Exists(place);

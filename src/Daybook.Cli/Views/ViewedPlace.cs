@@ -2,7 +2,6 @@ using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
 using Daybook.Core.Operations;
-using Daybook.Embedded;
 
 namespace Daybook.Cli.Views;
 
@@ -27,8 +26,7 @@ internal sealed class ViewedPlace(Func<string, string?> variable)
         try
         {
             var book = await _place.OpenAsync(words, cancellationToken, readsAll).ConfigureAwait(false);
-            var keys = book.Folder is { } folder ? Path.Combine(folder, ReadOnlyFolder.KeysFile) : null;
-            return BookOperations.Of(book.Stored, keys, ReadOnlyFolder.OpenKeys, book.ExpectReadableAsync);
+            return BookOperations.Of(book.Stored, _place.Find(words)!.OpenKeys(), book.ExpectReadableAsync);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.AlreadyInUse)
         {

@@ -24,13 +24,11 @@ internal abstract class BookOperations : IAsyncDisposable
 
     /// <summary>Reads the stores. Takes ownership of the book.</summary>
     /// <param name="book">The book.</param>
-    /// <param name="keysFile">The file with the keys of its data subjects; null if it has none.</param>
-    /// <param name="openKeys">Opens that file read-only.</param>
+    /// <param name="keys">The keys of its data subjects, read-only, and their place for messages; null if that is not known.</param>
     /// <param name="explainMissingLedger">May throw a better error when a journal's last ledger is not found.</param>
     public static BookOperations Of(
-        StoredBook book, string? keysFile, Func<string, ISubjectKeyStore> openKeys,
-        Func<CancellationToken, ValueTask> explainMissingLedger) =>
-        new StoredOperations(book, new KeysFile(keysFile, openKeys), explainMissingLedger);
+        StoredBook book, (ISubjectKeyStore Store, string Place)? keys, Func<CancellationToken, ValueTask> explainMissingLedger) =>
+        new StoredOperations(book, new KeySource(keys?.Store ?? new MemorySubjectKeyStore(), keys?.Place), explainMissingLedger);
 
     /// <summary>Runs the query that produces a type of report.</summary>
     public Task<TReport> QueryAsync<TReport>(CancellationToken cancellationToken, params (string Name, string? Value)[] arguments) =>

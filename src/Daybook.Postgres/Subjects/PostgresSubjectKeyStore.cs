@@ -37,6 +37,9 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     /// keys, set it to false and schedule <c>VACUUM FULL</c>: until that runs, erased keys can be found in the table's file.</summary>
     public bool RewritesTable { get; init; } = true;
 
+    /// <summary>For the tool. A missing table is not created, and reads as empty.</summary>
+    internal bool IsReadOnly { get; init; }
+
     private string Table => $"{_schema}.subject_keys";
 
     private string Select => $"select subject, key, forgotten_at from {Table}";
@@ -55,7 +58,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(subjects);
-        return await RunAsync(connection => FindAsync(connection, [.. subjects], cancellationToken),
+        return await ReadAsync(connection => FindAsync(connection, [.. subjects], cancellationToken),
             cancellationToken).ConfigureAwait(false);
     }
 
@@ -87,14 +90,14 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default) =>
-        await RunAsync(
+        await ReadAsync(
             connection => connection.QueryAsync(
                 $"{Select} where subject > $1 order by subject limit {Listed}", KeyOf, cancellationToken, after), cancellationToken)
             .ConfigureAwait(false);
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<SubjectKey>> ForgottenAsync(int after, CancellationToken cancellationToken = default) =>
-        await RunAsync(
+        await ReadAsync(
             connection => connection.QueryAsync($"{Select} where number > $1 order by number", KeyOf, cancellationToken, (long)after),
             cancellationToken)
             .ConfigureAwait(false);
@@ -145,6 +148,16 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         ? new SubjectKey(row.GetString(0), row.GetFieldValue<byte[]>(1))
         : new SubjectKey(row.GetString(0), default, new DateTimeOffset(row.GetInt64(2), TimeSpan.Zero));
 
+    private Task<List<SubjectKey>> ReadAsync(Func<NpgsqlConnection, Task<List<SubjectKey>>> read, CancellationToken cancellationToken) =>
+        RunAsync(
+            async connection => IsReadOnly && !await ExistsAsync(connection, cancellationToken).ConfigureAwait(false)
+                ? []
+                : await read(connection).ConfigureAwait(false),
+            cancellationToken);
+
+    private async Task<bool> ExistsAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
+        await connection.ScalarAsync("select to_regclass($1)::text", cancellationToken, Table).ConfigureAwait(false) is not null;
+
     private async Task<T> RunAsync<T>(Func<NpgsqlConnection, Task<T>> run, CancellationToken cancellationToken)
     {
         try
@@ -152,7 +165,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
             var opening = _source?.OpenPrimaryAsync(cancellationToken)
                 ?? Connections.OpenAsync(new NpgsqlConnection(connectionString), cancellationToken);
             await using var connection = await opening.ConfigureAwait(false);
-            if (!_exists)
+            if (!_exists && !IsReadOnly)
                 await CreateAsync(connection, cancellationToken).ConfigureAwait(false);
             _exists = true;
             return await run(connection).ConfigureAwait(false);
@@ -166,7 +179,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
 
     private async Task CreateAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {
-        if (await connection.ScalarAsync("select to_regclass($1)::text", cancellationToken, Table).ConfigureAwait(false) is not null)
+        if (await ExistsAsync(connection, cancellationToken).ConfigureAwait(false))
             return;
         var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
         await using var ending = transaction.ConfigureAwait(false);

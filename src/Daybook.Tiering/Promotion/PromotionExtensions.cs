@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Subjects;
 
 namespace Daybook.Tiering;
 
@@ -11,7 +12,8 @@ public static class PromotionExtensions
     /// book: positions, outcomes of commands, subscriptions and the progress of reactions stay, and read models in PostgreSQL continue.
     /// </summary>
     /// <remarks>On PostgreSQL, other processes may own partitions. They lose them for good when the book has moved, and get them back when
-    /// this fails.</remarks>
+    /// this fails. The keys of personal data are copied to a target in PostgreSQL, unless either side has called <c>UseSubjectKeys</c>.
+    /// </remarks>
     /// <param name="book">The book. It is closed when the task completes,
     /// also when it fails after the partitions have stopped.</param>
     /// <param name="target">Chooses the new stores, which have no book yet.</param>
@@ -27,19 +29,24 @@ public static class PromotionExtensions
         ExpectMovable(leaving.Storage);
         var stores = await target.Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
         await using var opened = stores.ConfigureAwait(false);
-        await leaving.Storage.PromoteAsync(stores, leaving.PrepareAsync, leaving.StopAsync, cancellationToken).ConfigureAwait(false);
+        var copyKeys = await KeyTransfer.PrepareAsync(leaving.DefaultKeys, target, cancellationToken).ConfigureAwait(false);
+        await leaving.Storage.PromoteAsync(stores, leaving.PrepareAsync, leaving.StopAsync, copyKeys, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>The same for a book that is not open in this process. A promotion that was interrupted at its last step is only finished.
     /// </summary>
-    internal static async ValueTask PromoteClosedAsync(StoredBook closed, DaybookBuilder target, CancellationToken cancellationToken)
+    internal static async ValueTask PromoteClosedAsync(
+        StoredBook closed, ISubjectKeyStore? keys, DaybookBuilder target, CancellationToken cancellationToken)
     {
         ExpectMovable(closed);
         var stores = await target.Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
         await using var opened = stores.ConfigureAwait(false);
-        if (await closed.ResumeMoveAsync(stores, target.Scheduler, cancellationToken).ConfigureAwait(false) is { } book)
-            await book.PromoteAsync(stores, static () => Task.CompletedTask, static () => Task.CompletedTask, cancellationToken)
-                .ConfigureAwait(false);
+        if (await closed.ResumeMoveAsync(stores, target.Scheduler, cancellationToken).ConfigureAwait(false) is not { } book)
+            return;
+        var copyKeys = await KeyTransfer.PrepareAsync(keys, target, cancellationToken).ConfigureAwait(false);
+        await book.PromoteAsync(stores, static () => Task.CompletedTask, static () => Task.CompletedTask, copyKeys, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private static void ExpectMovable(StoredBook book)

@@ -68,7 +68,7 @@ public sealed class PromotionTests : IDisposable
         await Assert.ThrowsAsync<DaybookException>(async () => await _books.Book().OpenAsync());
         await Assert.ThrowsAsync<DaybookException>(async () => await _books.Book("larger").OpenAsync());
         await using (var old = await _books.Book().Setup.OpenStoresAsync(default))
-            await PromotionExtensions.PromoteClosedAsync(new(old.Ledgers, old.Coordinator), _books.Book("larger"), default);
+            await PromotionExtensions.PromoteClosedAsync(new(old.Ledgers, old.Coordinator), keys: null, _books.Book("larger"), default);
         Assert.Equal(JarBooks.Jars * JarBooks.Each, await JarBooks.SumAsync(_books.Book("larger")));
     }
 

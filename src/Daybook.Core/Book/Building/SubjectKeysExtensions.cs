@@ -17,6 +17,7 @@ public static class SubjectKeysExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(store);
         var keys = new SubjectKeyRing(wrappedBy is null ? store : new WrappedSubjectKeys(store, wrappedBy));
+        builder.Setup.SubjectKeys = keys;
         return builder.Register(model => model.Feature<PersonalDataFeature>().Keys = keys);
     }
 
@@ -35,7 +36,8 @@ public static class SubjectKeysExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(store);
-        var keys = new SubjectKeyRing(store);
+        var keys = new SubjectKeyRing(store) { IsDefault = true };
+        builder.Setup.SubjectKeys ??= keys;
         return builder.Register(model => model.Feature<PersonalDataFeature>().Keys ??= keys);
     }
 }

@@ -2,10 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
+using Daybook.Subjects;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -30,6 +32,12 @@ internal sealed class BookSetup(DaybookBuilder builder)
 
     /// <inheritdoc cref="DaybookBuilder.DocumentJson"/>
     public JsonSerializerOptions DocumentJson => builder.DocumentJson;
+
+    /// <summary>The keys of personal data that were chosen; null for none.</summary>
+    public SubjectKeyRing? SubjectKeys { get; set; }
+
+    /// <summary>The key store that comes with the chosen server; null if there is none, or the application has chosen its own.</summary>
+    public ISubjectKeyStore? ServerKeys => SubjectKeys is { IsDefault: true, Store: { IsShared: true } store } ? store : null;
 
     /// <summary>Puts tiers under the ledgers; null for none.</summary>
     public TierFactory? Tiers { get; private set; }

@@ -1,7 +1,9 @@
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
+using Daybook.Subjects;
 
 namespace Daybook;
 
@@ -23,6 +25,9 @@ internal sealed class HostedStorage : IAsyncDisposable
     public Scheduler Scheduler => _book.Scheduler;
 
     public TimeProvider Time => _book.Time;
+
+    /// <summary>The key store that came with the storage; null if there is none, or the application has chosen its own.</summary>
+    public ISubjectKeyStore? DefaultKeys => _book.Client.Models.First.Codec.Personal.Keys is { IsDefault: true } keys ? keys.Store : null;
 
     /// <summary>Waits until the stores are open.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos.</exception>

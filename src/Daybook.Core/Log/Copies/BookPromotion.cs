@@ -8,7 +8,8 @@ namespace Daybook.Core.Log;
 /// </summary>
 /// <param name="from">The stores that have the book.</param>
 /// <param name="to">The new stores.</param>
-internal sealed class BookPromotion(StoredBook from, StoredBook to)
+/// <param name="finish">Copies what is stored outside of the book, once nothing more can be written to it.</param>
+internal sealed class BookPromotion(StoredBook from, StoredBook to, Func<Task> finish)
 {
     /// <summary>This many bytes are copied within a fraction of a second.</summary>
     private const long Little = 1 << 20;
@@ -66,6 +67,7 @@ internal sealed class BookPromotion(StoredBook from, StoredBook to)
         await book.CarryAsync(carried, move: null, cancellationToken).ConfigureAwait(false);
         foreach (var (key, journal) in journals)
             await book.WriteManifestAsync(BookKeys.PartitionOf(key), Unsealed(journal), cancellationToken).ConfigureAwait(false);
+        await finish().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         await book.ReplaceAsync(succession).ConfigureAwait(false);
     }

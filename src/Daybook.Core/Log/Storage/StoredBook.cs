@@ -231,8 +231,9 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
             : await IdentifyAsync(scheduler, cancellationToken).ConfigureAwait(false);
 
     /// <inheritdoc cref="BookPromotion"/>
-    public ValueTask PromoteAsync(StoredBook to, Func<Task> prepare, Func<Task> stop, CancellationToken cancellationToken) =>
-        new BookPromotion(this, to).RunAsync(prepare, stop, cancellationToken);
+    public ValueTask PromoteAsync(
+        StoredBook to, Func<Task> prepare, Func<Task> stop, Func<Task> finish, CancellationToken cancellationToken) =>
+        new BookPromotion(this, to, finish).RunAsync(prepare, stop, cancellationToken);
 
     public ValueTask DisposeAsync() => Parts.DisposeAsync();
 

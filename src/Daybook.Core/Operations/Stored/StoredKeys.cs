@@ -7,24 +7,22 @@ using Daybook.Subjects;
 
 namespace Daybook.Core.Operations;
 
-/// <summary>The file with the keys of a stored book's data subjects.</summary>
-/// <param name="Path">Where it is; null for a book on a cluster.</param>
-/// <param name="Open">Opens it read-only.</param>
-internal sealed record KeysFile(string? Path, Func<string, ISubjectKeyStore> Open);
+/// <summary>The keys of a stored book's data subjects.</summary>
+/// <param name="Store">Reads them.</param>
+/// <param name="Place">Where they are, for messages; null for a book on a cluster.</param>
+internal sealed record KeySource(ISubjectKeyStore Store, string? Place);
 
 /// <summary>
-/// The keys in a book's folder, opened read-only. The file may be an older copy that no process has checked yet, so the erasures that the
-/// book has recorded take precedence over it.
+/// The keys in a book's folder or database, opened read-only. They may be an older copy that no process has checked yet, so the erasures
+/// that the book has recorded take precedence.
 /// </summary>
 /// <param name="book">The book.</param>
 /// <param name="partition">The partition whose events are read; null if it never had an owner.</param>
-/// <param name="file">The file.</param>
-internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, KeysFile file) : ISubjectKeyStore
+/// <param name="source">The keys.</param>
+internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, KeySource source) : ISubjectKeyStore
 {
     /// <summary>A key that is itself encrypted is longer.</summary>
     private const int PlainKeyBytes = 32;
-
-    private readonly ISubjectKeyStore _file = file.Path is { } path ? file.Open(path) : new MemorySubjectKeyStore();
 
     private Dictionary<string, DateTimeOffset>? _erasures;
 
@@ -35,31 +33,31 @@ internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, Ke
         CancellationToken cancellationToken = default)
     {
         var erasures = _erasures ??= await ErasuresAsync(cancellationToken).ConfigureAwait(false);
-        var found = (await _file.FindAsync(subjects, cancellationToken).ConfigureAwait(false)).ToDictionary(key => key.Subject);
+        var found = (await source.Store.FindAsync(subjects, cancellationToken).ConfigureAwait(false)).ToDictionary(key => key.Subject);
         return [.. subjects.Select(subject => erasures.TryGetValue(subject, out var at)
             ? new SubjectKey(subject, default, at)
             : Usable(subject, found.GetValueOrDefault(subject)))];
     }
 
     public ValueTask<IReadOnlyList<SubjectKey>> AddAsync(IReadOnlyCollection<SubjectKey> keys,
-        CancellationToken cancellationToken = default) => _file.AddAsync(keys, cancellationToken);
+        CancellationToken cancellationToken = default) => source.Store.AddAsync(keys, cancellationToken);
 
     public ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken = default) =>
-        _file.EraseAsync(subject, at, cancellationToken);
+        source.Store.EraseAsync(subject, at, cancellationToken);
 
     public ValueTask<IReadOnlyList<SubjectKey>> ListAsync(string after, CancellationToken cancellationToken = default) =>
-        _file.ListAsync(after, cancellationToken);
+        source.Store.ListAsync(after, cancellationToken);
 
     public ValueTask<IReadOnlyList<SubjectKey>> ForgottenAsync(int after, CancellationToken cancellationToken = default) =>
-        _file.ForgottenAsync(after, cancellationToken);
+        source.Store.ForgottenAsync(after, cancellationToken);
 
     private SubjectKey Usable(string subject, SubjectKey? key)
     {
         if (key is { ForgottenAt: not null } or { Key.Length: PlainKeyBytes })
             return key;
         var why = key is not null ? "it is encrypted with a key of the application. Ask"
-            : file.Path is null ? "the tool reads keys only from a book's folder. Ask"
-            : $"it is not in '{file.Path}'. Copy the keys there with 'daybook keys copy', or ask";
+            : source.Place is null ? "the tool reads keys only from a book's folder or database. Ask"
+            : $"it is not in {source.Place}. Copy the keys there with 'daybook keys copy', or ask";
         throw new DaybookException(ErrorCode.InvalidArgument,
             $"The key of the data subject '{subject}' cannot be read: {why} a node that serves the dashboard, with --book " +
             "http://HOST:PORT.");

@@ -8,7 +8,7 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Operations;
 
 /// <summary>Runs queries on the ledgers and records of a book. It takes nothing over and writes nothing.</summary>
-internal sealed class StoredOperations(StoredBook book, KeysFile keys, Func<CancellationToken, ValueTask> explainMissingLedger)
+internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<CancellationToken, ValueTask> explainMissingLedger)
     : BookOperations
 {
     private readonly StoredSource _source = new(book);

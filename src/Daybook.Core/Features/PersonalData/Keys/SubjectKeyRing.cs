@@ -25,6 +25,9 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
 
     public ISubjectKeyStore Store => store;
 
+    /// <summary>Whether the store came with the book's storage, and was not chosen by the application.</summary>
+    public bool IsDefault { get; init; }
+
     public static bool IsOwn(string subject) => subject.StartsWith(OwnPrefix, StringComparison.Ordinal);
 
     public static SubjectKey NewKey(string subject) => new(subject, RandomNumberGenerator.GetBytes(KeyBytes));
