@@ -50,6 +50,7 @@ public sealed class PostgresAddressTests
     [InlineData("restore --from backups --book Database=shop;Username=ada", "names no host")]
     [InlineData("keys copy --from postgre://ada:secret@db/shop --to keys.db", "address is not valid")]
     [InlineData("import marten --from Host=db;Password=se;cret=1 --map map.json --book data", "unknown key")]
+    [InlineData("import marten --from postgres://ada:secret@db --map map.json --book zookeeper://zk", "Import into a folder or")]
     [InlineData("failover accept-loss --book data", "Only a book in PostgreSQL")]
     public async Task Mistake_is_explained_without_the_password(string line, string expected)
     {

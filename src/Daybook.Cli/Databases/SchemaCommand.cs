@@ -16,7 +16,8 @@ internal static class SchemaCommand
         };
         var role = new Option<string?>("--role")
         {
-            HelpName = "ROLE", Description = "The application's role, which gets the rights that it needs. Omit it if that role runs the SQL.",
+            HelpName = "ROLE",
+            Description = "The application's role, which gets the rights that it needs. Omit it if that role runs the SQL.",
         };
         var command = new Command("schema", "Print the SQL that creates or migrates the schemas of a book in PostgreSQL.") { schema, role };
         command.SetAction((words, _) =>

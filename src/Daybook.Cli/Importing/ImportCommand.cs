@@ -6,7 +6,7 @@ using Npgsql;
 
 namespace Daybook.Cli.Importing;
 
-/// <summary><c>daybook import marten</c> copies the streams of a Marten event store into the folder of a book.</summary>
+/// <summary><c>daybook import marten</c> copies the streams of a Marten event store into a book.</summary>
 internal static class ImportCommand
 {
     private const int Equal = 0;
@@ -24,7 +24,8 @@ internal static class ImportCommand
             HelpName = "FILE", Description = "What event types and streams are called in the book. The first run writes it if it does " +
                 "not exist.", Required = true,
         };
-        var data = BookOption.Create();
+        var data = new Option<string>("--book") { HelpName = "PLACE", Required = true,
+            Description = $"The book: a folder or {PostgresAddress.Form}. No process may have it open." };
         var partitions = new Option<int>("--partitions") { HelpName = "N", Description = "For a new book.",
             DefaultValueFactory = _ => new DaybookOptions().Partitions };
         var report = new Option<string?>("--report") { HelpName = "FILE",
@@ -34,9 +35,14 @@ internal static class ImportCommand
         marten.SetAction((words, _) => RunAsync(
             new MartenSource(PostgresAddress.Parse(words.GetRequiredValue(from)), words.GetRequiredValue(schema)),
             words.GetRequiredValue(map),
-            new BookTarget(words.GetRequiredValue(data), words.GetValue(partitions), words.GetValue(report)), words));
+            new BookTarget(AddressOf(words.GetRequiredValue(data)), words.GetValue(partitions), words.GetValue(report)), words));
         return new Command("import", "Copy events into a book.") { marten };
     }
+
+    private static BookAddress.Stored AddressOf(string text) =>
+        AddressSchemes.Parse(text) is BookAddress.Stored address and not BookAddress.OnCluster ? address
+        : throw new DaybookException(ErrorCode.InvalidArgument,
+            $"Import into a folder or into {PostgresAddress.Form}. 'daybook promote' moves the book on to a cluster.");
 
     /// <exception cref="DaybookException">The import failed; the message names why.</exception>
     private static async Task<int> RunAsync(MartenSource from, string file, BookTarget to, ParseResult words)
@@ -51,7 +57,7 @@ internal static class ImportCommand
             var map = await ImportMap.ReadAsync(file).ConfigureAwait(false);
             await map.CheckAsync(store).ConfigureAwait(false);
             var streams = await CopyAsync(store, map, to, words).ConfigureAwait(false);
-            return await CompareAsync(streams, to.Folder, to.Report, output).ConfigureAwait(false);
+            return await CompareAsync(streams, to, output).ConfigureAwait(false);
         }
         catch (Exception error) when (error is NpgsqlException or ArgumentException or FormatException)
         {
@@ -75,7 +81,7 @@ internal static class ImportCommand
         ParseResult words)
     {
         var output = words.InvocationConfiguration.Output;
-        await using var book = await BookFolder.OpenAsync(to.Folder, to.Partitions).ConfigureAwait(false);
+        await using var book = await TargetBook.OpenAsync(to.Address, to.Partitions).ConfigureAwait(false);
         var (import, copied) = await ProgressBar.RunAsync(words, "events", store.CountAsync, async meter =>
         {
             var running = new MartenImport(store, map, book, meter, ProgressBar.IsShown(words) ? TextWriter.Null : output);
@@ -90,14 +96,13 @@ internal static class ImportCommand
     }
 
     /// <summary>Opens the book again, so that what is compared comes from its journals.</summary>
-    private static async Task<int> CompareAsync(IReadOnlyDictionary<string, CopiedStream> streams, string folder, string? report,
-        TextWriter output)
+    private static async Task<int> CompareAsync(IReadOnlyDictionary<string, CopiedStream> streams, BookTarget to, TextWriter output)
     {
-        await using var book = await BookFolder.OpenAsync(folder, null).ConfigureAwait(false);
+        await using var book = await TargetBook.OpenAsync(to.Address, to.Partitions).ConfigureAwait(false);
         var there = await StreamTally.OfAsync(book).ConfigureAwait(false);
         var lines = streams.OrderBy(s => s.Key, StringComparer.Ordinal)
             .Select(s => (s.Key, Marten: s.Value.Tally, Book: there.GetValueOrDefault(s.Key))).ToList();
-        if (report is not null)
+        if (to.Report is { } report)
             await File.WriteAllLinesAsync(report, lines.Select(l => Line(l.Key, l.Marten, l.Book)).Prepend(Headline)).ConfigureAwait(false);
         var different = lines.FindAll(l => l.Marten != l.Book);
         foreach (var (stream, marten, copy) in different.Take(MostDifferences))
@@ -116,5 +121,5 @@ internal static class ImportCommand
 
     private sealed record MartenSource(PostgresAddress Database, string Schema);
 
-    private sealed record BookTarget(string Folder, int Partitions, string? Report);
+    private sealed record BookTarget(BookAddress.Stored Address, int Partitions, string? Report);
 }

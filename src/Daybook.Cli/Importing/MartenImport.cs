@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
 
 namespace Daybook.Cli.Importing;
@@ -9,7 +8,7 @@ namespace Daybook.Cli.Importing;
 /// Appends the events of a Marten store to a book in the order of their numbers, so each stream and each partition has them in that order.
 /// What the book has already is compared and not appended again; no other record of its progress exists.
 /// </summary>
-internal sealed class MartenImport(MartenStore store, ImportMap map, BookFolder book, Meter meter, TextWriter output)
+internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook book, Meter meter, TextWriter output)
 {
     /// <summary>When Marten appended the event, as a header; the book's own time is that of the import.</summary>
     public const string TimeHeader = "marten-time";
@@ -62,7 +61,7 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, BookFolder 
             if (skipped.Contains(recorded.Metadata.CommandId.Value))
                 throw new DaybookException(ErrorCode.VersionMismatch,
                     $"An earlier import has copied version {recorded.Version} of stream '{recorded.Stream}', which is marked as skipped " +
-                    "in Marten. Import into a new folder.");
+                    "in Marten. Import into a new book.");
         }
     }
 
@@ -83,7 +82,7 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, BookFolder 
                     stream, ExpectedVersion.Exactly(new StreamVersion(copied.Tally.Events - 1)), new[] { new EventData(type, e.Json) },
                     new CommandId(e.Id), metadata).AsTask();
             return copied.Tally == found ? null : throw new DaybookException(ErrorCode.VersionMismatch,
-                $"the stream '{stream}' of the book has other events. Import into a new folder, or with the mapping file of the first " +
+                $"the stream '{stream}' of the book has other events. Import into a new book, or with the mapping file of the first " +
                 "import.");
         }
         catch (DaybookException error)

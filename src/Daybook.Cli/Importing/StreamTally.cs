@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using Daybook.Cli.Books;
 
 namespace Daybook.Cli.Importing;
 
@@ -31,7 +30,7 @@ internal readonly record struct StreamTally(long Events, UInt128 Checksum)
     }
 
     /// <summary>Counts all events of a book.</summary>
-    public static async Task<Dictionary<string, StreamTally>> OfAsync(BookFolder book)
+    public static async Task<Dictionary<string, StreamTally>> OfAsync(TargetBook book)
     {
         var tallies = new Dictionary<string, StreamTally>();
         await foreach (var recorded in book.ReadAsync().ConfigureAwait(false))

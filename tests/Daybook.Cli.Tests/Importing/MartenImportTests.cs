@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Daybook.Cli.Books;
+using Daybook.Cli.Importing;
 using Daybook.Embedded;
+using Daybook.Postgres;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
@@ -13,7 +15,8 @@ using Weasel.Core;
 
 namespace Daybook.Cli.Tests.Importing;
 
-public sealed class SharedPostgres() : SharedServer<PostgresServer>(() => PostgresServer.StartAsync()), IAsyncLifetime;
+public sealed class SharedPostgres()
+    : SharedServer<PostgresServer>(() => PostgresServer.StartAsync(new() { Fsync = true })), IAsyncLifetime;
 
 /// <summary>Event stores that the real Marten has made, copied by the tool.</summary>
 [Integration]
@@ -142,7 +145,7 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
         Assert.True(code == 0, output + error);
         Assert.DoesNotContain("30,000 events were copied", output, StringComparison.Ordinal);
         Assert.Contains("All 300 streams have the same events on both sides", output, StringComparison.Ordinal);
-        await using var book = await BookFolder.OpenAsync(_folder["book"], null);
+        await using var book = await TargetBook.OpenAsync(new BookAddress.InFolder(_folder["book"]), 2);
         var copied = await book.ReadAsync().ToListAsync();
         Assert.Equal(Streams * Events, copied.Count);
         await using var query = marten.QuerySession();
@@ -151,6 +154,30 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
         Assert.All(copied.GroupBy(e => e.Position.Partition), partition =>
             Assert.Equal(partition.Select(e => sequence[e.Metadata.CommandId.Value]).Order(),
                 partition.Select(e => sequence[e.Metadata.CommandId.Value])));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Book_in_the_same_database_gets_the_events_unless_it_is_in_use()
+    {
+        await using var marten = await StoreAsync("beside", _ => { });
+        await using var session = marten.LightweightSession();
+        var wallet = session.Events.StartStream<MartenWallet>(new WalletOpened("amy", s_day), new WalletChanged(1, Reason.Gift)).Id;
+        await session.SaveChangesAsync();
+        await NameAsync("wallet_opened", "wallet_changed", "marten_wallet", "wallet/{id}");
+        var database = (await postgres.StartedAsync()).ConnectionString;
+        string[] words = ["import", "marten", "--from", database, "--from-schema", "beside", "--map", _folder["map"], "--book", database];
+
+        var first = await InProcessTool.ToolAsync([.. words, "--partitions", "2"]);
+        session.Events.Append(wallet, new WalletChanged(5, Reason.Sale));
+        await session.SaveChangesAsync();
+        var second = await InProcessTool.ToolAsync(words);
+
+        Assert.True(first.Code == 0 && second.Code == 0, first.Output + second.Output);
+        Assert.Contains(" 1 events were copied", second.Output, StringComparison.Ordinal);
+        await using var book = await new DaybookBuilder().UsePostgres(database).AddHandlersFrom<Pay>().Configure(o => o.Partitions = 2)
+            .OpenAsync();
+        Assert.Equal(6, (await book.ReadAsync<Wallet>(wallet)).State!.Balance);
+        Assert.Contains("(AlreadyInUse)", (await InProcessTool.ToolAsync(words)).Output, StringComparison.Ordinal);
     }
 
     [SkippableFact(typeof(MissingToolException))]

@@ -1,0 +1,41 @@
+using Daybook.Cli.Books;
+using Daybook.Core.Log;
+
+namespace Daybook.Cli.Importing;
+
+/// <summary>The book that an import writes to, in a folder or in PostgreSQL. The tool owns it meanwhile, and has no handlers.</summary>
+internal sealed class TargetBook : IAsyncDisposable
+{
+    private TargetBook(Book book) => Book = book;
+
+    public Book Book { get; }
+
+    /// <summary>Opens the book, or creates it.</summary>
+    /// <param name="address">Where it is.</param>
+    /// <param name="partitions">The number of partitions of a new book.</param>
+    /// <exception cref="DaybookException">It is open elsewhere, or damaged.</exception>
+    public static async Task<TargetBook> OpenAsync(BookAddress.Stored address, int partitions)
+    {
+        var existing = address is BookAddress.InFolder { Folder: var folder }
+            ? await BookFolder.ReadPartitionsAsync(folder).ConfigureAwait(false)
+            : await PartitionsOfUnusedAsync(address).ConfigureAwait(false);
+        return new(await address.Choose().Configure(o => o.Partitions = existing ?? partitions).OpenAsync().ConfigureAwait(false));
+    }
+
+    /// <summary>All stored events, those of the engine included, partition by partition.</summary>
+    public IAsyncEnumerable<RecordedEvent> ReadAsync() => Book.Partitions.ToAsyncEnumerable()
+        .SelectMany(each => Book.Streams.ReadAllAsync(filter: new EventFilter { Partition = each.Partition, IncludesEngineEvents = true }))
+        .Select(stored => stored.Recorded);
+
+    public ValueTask DisposeAsync() => Book.DisposeAsync();
+
+    /// <summary>Opening a book that is in use would wait for its lease, and take it from the application at the next restart.</summary>
+    private static async Task<int?> PartitionsOfUnusedAsync(BookAddress.Stored address)
+    {
+        await using var stores = await address.Choose().Setup.OpenStoresAsync(CancellationToken.None).ConfigureAwait(false);
+        if (await stores.HolderOfAsync(new PartitionId(0), CancellationToken.None).ConfigureAwait(false) is { } owner)
+            throw new DaybookException(ErrorCode.AlreadyInUse,
+                $"The book is in use by {owner}. Stop the application first. If that process was killed, retry in a few seconds.");
+        return await StoredBook.ReadPartitionsAsync(stores.Coordinator, CancellationToken.None).ConfigureAwait(false);
+    }
+}
