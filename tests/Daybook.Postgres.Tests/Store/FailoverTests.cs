@@ -4,26 +4,36 @@ using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Postgres;
 using Daybook.Subjects;
+using Xunit.Abstractions;
 using static Daybook.Postgres.Tests.Store.OpenedParts;
 
 namespace Daybook.Postgres.Tests.Store;
 
 /// <summary>Real standbys, promoted after their primary was killed.</summary>
 [Integration, Soak]
-public sealed class FailoverTests
+public sealed class FailoverTests(ITestOutputHelper output)
 {
     [SkippableTheory(typeof(MissingToolException)), InlineData(13), InlineData(15), InlineData(18)]
     public async Task Book_continues_by_itself_after_a_synchronous_failover(int version)
     {
         await using var parts = new OpenedParts();
         var (primary, standby, options) = await StartAsync(parts, synchronous: true, version);
-        var book = parts.Own(await OpenAsync(options with { LeaseTime = TimeSpan.FromSeconds(5) }));
-        Assert.Equal(1, await book.SpeakAsync());
+        var log = new LogLines();
+        var book = parts.Own(await OpenAsync(options with { LeaseTime = TimeSpan.FromSeconds(5) }, log));
+        try
+        {
+            Assert.Equal(1, await book.SpeakAsync());
 
-        await primary.KillAsync();
-        await standby.PromoteAsync();
+            await primary.KillAsync();
+            await standby.PromoteAsync();
 
-        Assert.Equal(2, await book.SpeakAsync());
+            Assert.Equal(2, await book.SpeakAsync());
+        }
+        catch (Exception error) // closing the book may fail too, and would hide this
+        {
+            output.WriteLine($"{error}\nThe book:\n{string.Join('\n', log.Lines)}\nThe standby:\n{standby.Log}");
+            throw;
+        }
     }
 
     [SkippableTheory(typeof(MissingToolException)), InlineData(13), InlineData(15), InlineData(18)]
@@ -32,8 +42,7 @@ public sealed class FailoverTests
         await using var parts = new OpenedParts();
         var (primary, standby, options) = await StartAsync(parts, synchronous: false, version);
         var log = new LogLines();
-        var book = parts.Own(await new DaybookBuilder().UsePostgres(options with { LeaseTime = TimeSpan.FromSeconds(5) }).WithTalks()
-            .OpenAsync(logging: log));
+        var book = parts.Own(await OpenAsync(options with { LeaseTime = TimeSpan.FromSeconds(5) }, log));
         await book.SpeakAsync();
         await standby.CatchUpAsync(primary);
         await standby.KillAsync();
@@ -145,8 +154,8 @@ public sealed class FailoverTests
         async () => await primary.QueryAsync("select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep' " +
             "and backend_type = 'client backend'") == "t", "the commit's wait was cancelled");
 
-    private static Task<Book> OpenAsync(PostgresOptions options) =>
-        new DaybookBuilder().UsePostgres(options).WithTalks().OpenAsync().AsTask();
+    private static Task<Book> OpenAsync(PostgresOptions options, LogLines? log = null) =>
+        new DaybookBuilder().UsePostgres(options).WithTalks().OpenAsync(logging: log).AsTask().WaitAsync(Wait.Limit);
 
     private static async Task<(PostgresServer Primary, PostgresServer Standby, PostgresOptions Options)> StartAsync(
         OpenedParts parts, bool synchronous, int version = 15)

@@ -15,7 +15,7 @@ internal sealed class OpenedParts : IAsyncDisposable
     /// <summary>Expects an error, and that its message names the cause.</summary>
     internal static async Task<DaybookException> FailsAsync(ErrorCode code, string cause, Func<Task> call)
     {
-        var error = await Assert.ThrowsAnyAsync<DaybookException>(call);
+        var error = await Assert.ThrowsAnyAsync<DaybookException>(() => call().WaitAsync(Wait.Limit));
         Assert.Contains(cause, error.Message, StringComparison.Ordinal);
         Assert.Equal(code, error.Code);
         return error;
@@ -35,6 +35,10 @@ internal sealed class OpenedParts : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         while (_opened.TryPop(out var part))
-            await part.DisposeAsync();
+        {
+            var closing = part.DisposeAsync().AsTask();
+            await Wait.UntilAsync(() => closing.IsCompleted, $"the {part.GetType().Name} was closed");
+            await closing;
+        }
     }
 }

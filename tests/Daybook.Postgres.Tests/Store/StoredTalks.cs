@@ -43,9 +43,9 @@ internal static class StoredTalks
         var id = new CommandId(Guid.NewGuid());
         await Wait.UntilAsync(() => TryAsync(async () =>
         {
-            if (await book.SendAsync(new Speak("a", "words"), id) is not Outcome.Accepted accepted)
+            if (await book.SendAsync(new Speak("a", "words"), id).AsTask().WaitAsync(Wait.Limit) is not Outcome.Accepted accepted)
                 return false;
-            await book.Projections.WaitForAsync("spoken", accepted.Position, TalkBook.Limit);
+            await book.Projections.WaitForAsync("spoken", accepted.Position).AsTask().WaitAsync(Wait.Limit);
             return true;
         }), "the command was accepted and projected");
         Heard? heard = null;

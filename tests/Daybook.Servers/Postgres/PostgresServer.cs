@@ -49,8 +49,8 @@ public sealed class PostgresServer : IAsyncDisposable
 
     /// <summary>Runs a statement as the superuser, in the database <c>postgres</c>.</summary>
     /// <returns>The rows, one a line, with <c>|</c> between columns.</returns>
-    public async Task<string> QueryAsync(string sql) => (await Tool.RunAsync(
-        await PostgresBinaries.RequireAsync("psql", _options.Version), ["-XAtq", .. ClientArguments, "-c", sql])).Succeeded().Trim();
+    public async Task<string> QueryAsync(string sql) =>
+        (await RunAsync(await PostgresBinaries.RequireAsync("psql", _options.Version), ["-XAtq", .. ClientArguments, "-c", sql])).Trim();
 
     /// <summary>What clients connect with, to one database of the server.</summary>
     /// <param name="database">The database.</param>
@@ -63,9 +63,11 @@ public sealed class PostgresServer : IAsyncDisposable
     {
         if (_process is not { } process)
             return;
-        var children = ProcessTree.ChildrenOf(process.Id);
-        await process.DisposeAsync();
-        await ProcessTree.KillAsync(children);
+        // The children die first, or they would shut down in good order, and the wait for the end of their output would depend on that.
+        if (!process.HasExited)
+            await process.PauseAsync();
+        var children = ProcessTree.KillAsync(ProcessTree.ChildrenOf(process.Id));
+        await Task.WhenAll(process.DisposeAsync().AsTask(), children).WaitAsync(Wait.Limit);
         _process = null;
     }
 
@@ -109,7 +111,7 @@ public sealed class PostgresServer : IAsyncDisposable
             await Unprivileged.GiveAsync(server._folder.Path);
             var (program, args) = Unprivileged.Command(
                 await PostgresBinaries.RequireAsync(creator, options.Version), ["-D", server._folder["data"], .. arguments]);
-            (await Tool.RunAsync(program, args)).Succeeded();
+            await RunAsync(program, args);
             await server.RestartAsync();
             return server;
         }
@@ -117,6 +119,19 @@ public sealed class PostgresServer : IAsyncDisposable
         {
             await server.DisposeAsync();
             throw;
+        }
+    }
+
+    private static async Task<string> RunAsync(string program, IReadOnlyList<string> args)
+    {
+        using var limit = new CancellationTokenSource(Wait.Limit);
+        try
+        {
+            return (await Tool.RunAsync(program, args, limit.Token)).Succeeded();
+        }
+        catch (OperationCanceledException)
+        {
+            throw new TimeoutException($"'{program} {string.Join(' ', args)}' did not end within {Wait.Limit}.");
         }
     }
 
@@ -131,7 +146,7 @@ public sealed class PostgresServer : IAsyncDisposable
             var stream = client.GetStream();
             await stream.WriteAsync(StartupMessage());
             var kind = new byte[1];
-            return await stream.ReadAsync(kind) == 1 && kind[0] == (byte)'R';
+            return await stream.ReadAsync(kind).AsTask().WaitAsync(Wait.Limit) == 1 && kind[0] == (byte)'R';
         }
         catch (Exception error) when (error is SocketException or IOException)
         {

@@ -35,20 +35,19 @@ public static class ProcessTree
     }
 
     /// <summary>Kills processes with SIGKILL and waits until they are gone.</summary>
-    internal static async Task KillAsync(IEnumerable<int> ids)
+    internal static Task KillAsync(IEnumerable<int> ids) => Task.WhenAll(ids.Select(KillAsync));
+
+    private static async Task KillAsync(int id)
     {
-        foreach (var id in ids)
+        try
         {
-            try
-            {
-                using var process = Process.GetProcessById(id);
-                process.Kill();
-                await process.WaitForExitAsync();
-            }
-            catch (Exception gone) when (gone is ArgumentException or InvalidOperationException)
-            {
-                // It had ended by itself.
-            }
+            using var process = Process.GetProcessById(id);
+            process.Kill();
         }
+        catch (Exception gone) when (gone is ArgumentException or InvalidOperationException)
+        {
+            // It had ended by itself.
+        }
+        await Wait.UntilAsync(() => HasEnded(id), $"process {id} had ended");
     }
 }
