@@ -1,7 +1,9 @@
 using Bank.Http;
 using Bank.Import;
 using Bank.ReadModels;
+using Daybook;
 using Daybook.Dashboard;
+using Daybook.Hosting;
 using Daybook.Orleans;
 using Daybook.Projections;
 using Orleans.Configuration;
@@ -23,7 +25,7 @@ internal static class ClusterClient
         if (store.ZooKeeper is { } zooKeeper)
             AddClient(builder, zooKeeper, store.Postgres);
         else
-            SiloCommand.AddOnPostgres(builder, store.Postgres!);
+            builder.AddDaybook(book => SiloCommand.OnPostgres(book, store.Postgres!).Configure(WaitForTakeovers));
         builder.Services.AddSingleton<Delivery>().AddSingleton<Importer>().AddSingleton<Throughput>().AddSingleton<ClusterWork>()
             .AddSingleton(services => new ReadModelLine(services.GetService<IReadModel<Total>>()));
         var client = builder.Build();
@@ -34,7 +36,8 @@ internal static class ClusterClient
     private static void AddClient(WebApplicationBuilder builder, string zooKeeper, string? postgres)
     {
         builder.UseOrleansClient(client => client.UseDaybookClustering(zooKeeper).Configure<ClusterOptions>(SiloCommand.Name));
-        builder.AddDaybookClient(book => book
-            .AddBankHandlers().AddReadModels(postgres).Configure(options => options.RequestTimeout = s_patience));
+        builder.AddDaybookClient(book => book.AddBankHandlers().AddReadModels(postgres).Configure(WaitForTakeovers));
     }
+
+    private static void WaitForTakeovers(DaybookOptions options) => options.RequestTimeout = s_patience;
 }

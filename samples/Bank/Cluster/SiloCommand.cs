@@ -21,7 +21,7 @@ internal static class SiloCommand
         if (store.ZooKeeper is { } zooKeeper)
             AddOnBookKeeper(builder, zooKeeper, store.Postgres);
         else
-            AddOnPostgres(builder, store.Postgres!);
+            builder.AddDaybook(book => OnPostgres(book, store.Postgres!));
         using var host = builder.Build();
         await host.StartAsync();
         var stopping = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
@@ -34,11 +34,11 @@ internal static class SiloCommand
     /// <summary>Names the cluster; silos and clients of the same name belong together.</summary>
     public static void Name(ClusterOptions options) => options.ClusterId = options.ServiceId = "bank";
 
-    /// <summary>Makes a host a silo that needs only PostgreSQL, where the silos also find each other.</summary>
-    public static void AddOnPostgres(IHostApplicationBuilder builder, string postgres) => builder.AddDaybook(book => book
+    /// <summary>Makes the host of a book a silo that needs only PostgreSQL, where the silos also find each other.</summary>
+    public static DaybookBuilder OnPostgres(DaybookBuilder book, string postgres) => book
         .UsePostgres(postgres, options => options with { Schema = BankHost.Schema })
         .AddBankHandlers().AddClusterProjections()
-        .OnReplicas(replicas => (replicas.SpreadPartitions, replicas.Address) = (true, IPAddress.Loopback)));
+        .OnReplicas(replicas => (replicas.SpreadPartitions, replicas.Address) = (true, IPAddress.Loopback));
 
     private static void AddOnBookKeeper(HostApplicationBuilder builder, string zooKeeper, string? postgres)
     {
