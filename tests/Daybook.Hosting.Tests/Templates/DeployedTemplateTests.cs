@@ -1,12 +1,13 @@
 using Daybook.Servers.Debian;
 using Daybook.Servers.Packages;
 using Daybook.Servers.Postgres;
+using Xunit.Abstractions;
 
 namespace Daybook.Hosting.Tests.Templates;
 
 /// <summary>The application of <c>dotnet new daybook</c>, built, started and probed as its deployment files say.</summary>
 [Soak]
-public sealed class DeployedTemplateTests
+public sealed class DeployedTemplateTests(ITestOutputHelper output)
 {
     [SkippableFact(typeof(MissingToolException))]
     public async Task Replicas_replaced_and_killed_under_load_fail_and_double_no_command()
@@ -14,6 +15,32 @@ public sealed class DeployedTemplateTests
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
         using var solution = await TemplateSolution.NewAsync(ApplicationTemplateTests.Packages, "daybook", "Acme.Stock");
         await using var deployment = new Deployment(await BuildAsync(solution), server.ConnectionString);
+        try
+        {
+            await ReplaceAndKillAsync(deployment);
+        }
+        finally
+        {
+            output.WriteLine(deployment.Output);
+        }
+    }
+
+    [Fact]
+    public async Task Image_without_a_connection_string_does_not_start_and_names_the_variable()
+    {
+        using var solution = await TemplateSolution.NewAsync(ApplicationTemplateTests.Packages, "daybook", "Acme.Stock");
+        var image = await BuildAsync(solution);
+        await using var process = image.Run("ASPNETCORE_URLS=http://127.0.0.1:0");
+
+        Assert.Contains(image.ConnectionVariable, await process.ReadLineAsync("Unhandled exception").WaitAsync(Wait.Limit),
+            StringComparison.Ordinal);
+        Assert.NotEqual(0, await process.WaitForExitAsync());
+        Assert.Contains($"{image.ConnectionVariable}: Host=", await File.ReadAllTextAsync(solution["Acme.Stock/compose.yaml"]),
+            StringComparison.Ordinal);
+    }
+
+    private static async Task ReplaceAndKillAsync(Deployment deployment)
+    {
         await Task.WhenAll(deployment.AddAsync(), deployment.AddAsync());
         using var load = new StockLoad(deployment);
         await load.ContinuesAsync();
@@ -34,20 +61,6 @@ public sealed class DeployedTemplateTests
             await load.ContinuesAsync();
         }
         await load.StopAndVerifyAsync();
-    }
-
-    [Fact]
-    public async Task Image_without_a_connection_string_does_not_start_and_names_the_variable()
-    {
-        using var solution = await TemplateSolution.NewAsync(ApplicationTemplateTests.Packages, "daybook", "Acme.Stock");
-        var image = await BuildAsync(solution);
-        await using var process = image.Run("ASPNETCORE_URLS=http://127.0.0.1:0");
-
-        Assert.Contains(image.ConnectionVariable, await process.ReadLineAsync("Unhandled exception").WaitAsync(Wait.Limit),
-            StringComparison.Ordinal);
-        Assert.NotEqual(0, await process.WaitForExitAsync());
-        Assert.Contains($"{image.ConnectionVariable}: Host=", await File.ReadAllTextAsync(solution["Acme.Stock/compose.yaml"]),
-            StringComparison.Ordinal);
     }
 
     private static async Task<PublishedImage> BuildAsync(TemplateSolution solution)

@@ -13,6 +13,10 @@ internal sealed class Deployment(PublishedImage image, string connectionString) 
     /// <summary>The replicas that get requests, oldest first.</summary>
     public Pod[] Ready => Locked(_ready.ToArray);
 
+    /// <summary>The last lines of each replica that was started, for the message of a failure.</summary>
+    public string Output => string.Concat(Locked(() => _inFlight.Keys.ToArray())
+        .Select(pod => $"\n\nThe replica at {pod.Client.Http.BaseAddress} wrote:\n{pod.Process.OutputTail}"));
+
     public async Task AddAsync()
     {
         var pod = new Pod(image, connectionString);
