@@ -1,4 +1,5 @@
 using Daybook.Postgres.Store;
+using Daybook.Scheduling;
 using Npgsql;
 
 namespace Daybook.Postgres.Ledgers;
@@ -14,6 +15,11 @@ internal sealed class LedgerQueries(StoreDatabase database)
     private const int BlockEntries = 1024;
     private const int BlockBytes = 2 * 1024 * 1024;
     private const int PageLedgers = 10_000;
+
+    /// <summary>After a takeover every command reads entries. A connection for each would leave none for other replicas.</summary>
+    private const int ConcurrentReads = 16;
+
+    private readonly AsyncLock _reading = new(database.Options.Scheduler, ConcurrentReads);
 
     private readonly string _ledgers = $"""
         select {Columns}, current_setting('synchronous_standby_names') <> '' and has_table_privilege(tableoid, 'update')
@@ -59,10 +65,13 @@ internal sealed class LedgerQueries(StoreDatabase database)
 
     /// <summary>Reads the beginning of a range of entries, bounded by count and by size.</summary>
     /// <returns>No row if the ledger does not exist; one null if it has none of the entries.</returns>
-    public Task<List<StoredEntry?>> ReadEntriesAsync(
-        LedgerState ledger, EntryId first, EntryId last, CancellationToken cancellationToken) =>
-        database.ReadAsync(_entries, EntryOf, cancellationToken,
-            ledger.Id.Value, ledger.Token, first.Value, Math.Min(last.Value, first.Value + BlockEntries - 1));
+    public async Task<List<StoredEntry?>> ReadEntriesAsync(
+        LedgerState ledger, EntryId first, EntryId last, CancellationToken cancellationToken)
+    {
+        using var turn = await WaitForTurnAsync(cancellationToken).ConfigureAwait(false);
+        return await database.ReadAsync(_entries, EntryOf, cancellationToken,
+            ledger.Id.Value, ledger.Token, first.Value, Math.Min(last.Value, first.Value + BlockEntries - 1)).ConfigureAwait(false);
+    }
 
     /// <summary>The next ids in ascending order; none at the end.</summary>
     public Task<List<LedgerId>> ListAsync(long after, CancellationToken cancellationToken) => database.ReadAsync(
@@ -75,6 +84,22 @@ internal sealed class LedgerQueries(StoreDatabase database)
 
     public DaybookException Damaged(LedgerId ledger, EntryId entry, string how) =>
         new(ErrorCode.Corrupted, $"Entry {entry} of ledger {ledger} in {database} {how}. Restore the book from a backup.");
+
+    private async ValueTask<IDisposable> WaitForTurnAsync(CancellationToken cancellationToken)
+    {
+        using var late = new CancellationTokenSource(database.Options.Timeout, database.Options.Time);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        try
+        {
+            return await _reading.EnterAsync(ending.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw new DaybookException(ErrorCode.Unavailable,
+                $"The {database} did not finish earlier reads within {database.Options.Timeout}.");
+        }
+    }
 
     private static StoredEntry? EntryOf(NpgsqlDataReader row) => row.IsDBNull(0)
         ? null

@@ -5,10 +5,27 @@ using Daybook.Servers.Network;
 
 namespace Daybook.Postgres.Tests.Ledgers;
 
-/// <summary>Connections that are cut or stall during a write.</summary>
+/// <summary>How many connections a store opens, and what happens when they are cut or stall.</summary>
 [Collection(SharedPostgresCollection.Name), Integration]
 public sealed class LedgerConnectionTests(SharedPostgres postgres)
 {
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Many_concurrent_reads_share_a_few_connections()
+    {
+        var (server, name) = (await postgres.StartedAsync(), $"a{Guid.NewGuid():N}");
+        await using var stores = new LedgerStores(server.ConnectionString);
+        var store = await stores.OpenAsync(o => o with { ConnectionString = $"{server.ConnectionString};Application Name={name}" });
+        await using var writer = await store.CreateAsync();
+        await writer.AppendAsync("a");
+        var reader = await store.RecoverAsync(writer.Id);
+
+        var entries = await Task.WhenAll(Enumerable.Range(0, 200).Select(_ => reader.ReadAsync(new EntryId(0)).AsTask()));
+
+        Assert.All(entries, entry => Assert.Equal("a"u8.ToArray(), entry.Data.ToArray()));
+        Assert.Equal("few", await stores.QueryAsync(
+            $"select case when count(*) between 1 and 24 then 'few' end from pg_stat_activity where application_name = '{name}'"));
+    }
+
     [SkippableTheory(typeof(MissingToolException)), InlineData(ProxyDirection.ToServer), InlineData(ProxyDirection.ToClient)]
     public async Task A_write_whose_request_or_response_is_cut_takes_effect_once(ProxyDirection direction)
     {
