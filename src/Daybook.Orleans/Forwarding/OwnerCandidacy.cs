@@ -21,6 +21,7 @@ internal sealed class OwnerCandidacy(IBookHost host, OwnerNetwork network) : ILi
 
     private async Task StopAsync(CancellationToken cancellationToken)
     {
+        network.Leave();
         if (_node is { } node)
             await node.StopAllAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
     }

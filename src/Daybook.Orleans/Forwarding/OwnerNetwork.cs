@@ -15,6 +15,7 @@ internal sealed class OwnerNetwork : IPartitionNetwork, IDisposable
     private readonly Outbox<Letter> _outbox;
     private readonly ITimer _timer;
     private volatile bool _hasSent;
+    private volatile bool _isMember;
 
     public OwnerNetwork(OwnerLocator locator, GrainServices<IOwnerService> silos, ILocalSiloDetails self, SendLog log,
         Scheduler scheduler, TimeProvider time)
@@ -32,8 +33,17 @@ internal sealed class OwnerNetwork : IPartitionNetwork, IDisposable
 
     public bool ReachesOwner => _locator.WasFoundRecently;
 
+    public bool IsMember => _isMember;
+
     /// <summary>Starts looking for the owner. The silo must be able to send.</summary>
-    public void Start() => _timer.Change(TimeSpan.Zero, OpenQuestions.Soonest);
+    public void Start()
+    {
+        _isMember = true;
+        _timer.Change(TimeSpan.Zero, OpenQuestions.Soonest);
+    }
+
+    /// <summary>Makes the replica report that it is not ready. It keeps forwarding what still arrives.</summary>
+    public void Leave() => _isMember = false;
 
     public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
     {

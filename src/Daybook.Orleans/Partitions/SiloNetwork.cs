@@ -10,11 +10,17 @@ namespace Daybook.Orleans.Partitions;
 /// <param name="grains">Reaches partitions by their grains.</param>
 /// <param name="partitions">Knows the silo of each.</param>
 /// <param name="silos">Reaches the silos.</param>
+/// <param name="members">Knows the status of each silo.</param>
+/// <param name="self">This silo.</param>
 /// <param name="scheduler">Runs the sending.</param>
-internal sealed class SiloNetwork(GrainNetwork grains, SiloPartitions partitions, RemoteSilos silos, Scheduler scheduler)
+internal sealed class SiloNetwork(
+    GrainNetwork grains, SiloPartitions partitions, RemoteSilos silos, IClusterMembershipService members, ILocalSiloDetails self,
+    Scheduler scheduler)
     : IPartitionNetwork
 {
     private readonly ConcurrentDictionary<SiloAddress, Outbox<PartitionMessage>> _messages = new();
+
+    public bool IsMember => members.CurrentSnapshot.GetSiloStatus(self.SiloAddress) == SiloStatus.Active;
 
     public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout) =>
         grains.AskAsync(partition, request, timeout);

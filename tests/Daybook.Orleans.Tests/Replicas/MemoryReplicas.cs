@@ -21,13 +21,14 @@ internal sealed class MemoryReplicas : IAsyncDisposable
 
     public MemoryCoordinator Coordinator { get; } = new();
 
-    public async Task<IHost> AddAsync(bool spreads = false)
+    public async Task<IHost> AddAsync(bool spreads = false, Action<IServiceCollection>? services = null)
     {
         var builder = Host.CreateApplicationBuilder();
         _log.Capture(builder.Logging, $"replica {_started++}");
         builder.AddDaybook(book => book.UseLedgers(_ => new(Ledgers)).UseCoordinator(_ => new(Coordinator))
             .OnReplicas(options => (options.SpreadPartitions, options.Address) = (spreads, IPAddress.Loopback))
             .Configure(options => options.RequestTimeout = options.HandlerTimeout = Wait.Limit).AddHandlers(typeof(PurseHandlers)));
+        services?.Invoke(builder.Services);
         var host = builder.Build();
         try
         {

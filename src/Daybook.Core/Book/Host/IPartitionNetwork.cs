@@ -9,6 +9,9 @@ internal interface IPartitionNetwork
     /// <summary>Whether that process has responded recently.</summary>
     bool ReachesOwner => false;
 
+    /// <summary>Whether this process has joined the cluster and not begun to leave it.</summary>
+    bool IsMember => true;
+
     /// <summary>Sends a request to the process that owns a partition, and returns its response.</summary>
     /// <exception cref="DaybookException">No response came within the timeout. The request may still have been received.</exception>
     ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout);

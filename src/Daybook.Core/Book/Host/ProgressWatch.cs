@@ -60,10 +60,11 @@ internal sealed class ProgressWatch(TimeProvider time)
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe();
 
     /// <summary>A host holds calls back until the first attempt to open the read models has ended, whatever its result. A book
-    /// whose read models belong to another one refuses commands.</summary>
-    /// <returns>Null if neither is the case.</returns>
-    public static string? WhyCallsWait(Book book) =>
-        book.Beginning.Refusal?.Message ?? (book.Beginning.IsOver ? null : book.ReadModelsError);
+    /// whose read models belong to another one refuses commands, and a node outside its cluster cannot forward them.</summary>
+    /// <returns>Null if none of this is the case.</returns>
+    public static string? WhyCallsWait(Book book) => book.Node.Network is { IsMember: false }
+        ? "This node has not joined its cluster yet, or is leaving it."
+        : book.Beginning.Refusal?.Message ?? (book.Beginning.IsOver ? null : book.ReadModelsError);
 
     private static void AddUnanswered(Dictionary<string, object> found, RemotePartitions remote)
     {
