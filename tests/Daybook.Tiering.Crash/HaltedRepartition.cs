@@ -23,8 +23,8 @@ internal static class HaltedRepartition
         var records = target.Coordinator!;
         target.UseCoordinator(async token => new PacedCoordinator(await records(token), written: CountAsync));
         await using var old = await new DaybookBuilder().UseBookKeeper(zooKeeper, root: $"/old-{book}").Setup.OpenStoresAsync(default);
-        await RepartitionExtensions.RepartitionAsync(old.Ledgers, new PacedCoordinator(old.Coordinator, written: CountAsync), target, 3,
-            () => Task.FromResult<IReadOnlyList<Reactions.ReactionProgress>>([]), null, default);
+        await RepartitionExtensions.RepartitionAsync(old.Ledgers, new PacedCoordinator(old.Coordinator, written: CountAsync), null,
+            target, 3, () => Task.FromResult<IReadOnlyList<Reactions.ReactionProgress>>([]), null, default);
         Console.WriteLine($"book {book} done");
 
         async Task CountAsync(string key)

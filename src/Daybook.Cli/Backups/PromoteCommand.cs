@@ -26,7 +26,7 @@ internal static class PromoteCommand
             await book.Stored.CountPartitionsAsync(token).ConfigureAwait(false); // empty stores would be given an id, and be moved
             var reactions = await SinkProgress.ReadAsync(words, book, source, token).ConfigureAwait(false);
             var stored = book.Stored.Adopting(reactions, TimeProvider.System);
-            var (keys, advice) = (source.OpenKeys()?.Store, await KeysAdviceAsync(source, target, token).ConfigureAwait(false));
+            var (keys, advice) = (source.OpenKeys()?.Store, await KeysAdvice.AfterMoveAsync(source, target, token).ConfigureAwait(false));
             await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Ledgers, null, token), async meter =>
             {
                 await PromotionExtensions.PromoteClosedAsync(
@@ -37,17 +37,5 @@ internal static class PromoteCommand
                 .WriteLineAsync($"The book has moved. Open it with {target.Method} from now on.{advice}").ConfigureAwait(false);
         });
         return command;
-    }
-
-    private static async Task<string> KeysAdviceAsync(
-        BookAddress.Stored source, BookAddress.Stored target, CancellationToken cancellationToken)
-    {
-        if (source.OpenKeys() is not var (keys, place) || await keys.ListAsync("", cancellationToken).ConfigureAwait(false) is [])
-            return "";
-        return target.OpenKeys() is var (_, copy)
-            ? $" The keys of personal data were copied to {copy}. Delete those in {place} once the book works, because forgetting a " +
-                "person does not erase them."
-            : $" The keys of personal data are still in {place}, and the book does not open without them. Choose a shared store with " +
-                "UseSubjectKeys; 'daybook keys copy' fills a new one.";
     }
 }

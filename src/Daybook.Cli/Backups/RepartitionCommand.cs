@@ -32,22 +32,23 @@ internal static class RepartitionCommand
         {
             var (place, count, output) = (words.GetRequiredValue(to), words.GetRequiredValue(partitions),
                 words.InvocationConfiguration.Output);
-            var address = from.Find(words, place);
+            var (source, address) = (from.Find(words)!, from.Find(words, place));
             await using var book = await from.OpenAsync(words, token).ConfigureAwait(false);
             var readModels = database.Find(words);
             var inFolder = readModels is null
-                ? await SinkProgress.ReadAsync(words, book, from.Find(words)!, token).ConfigureAwait(false)
+                ? await SinkProgress.ReadAsync(words, book, source, token).ConfigureAwait(false)
                 : [];
+            var (keys, advice) = (source.OpenKeys()?.Store, await KeysAdvice.AfterMoveAsync(source, address, token).ConfigureAwait(false));
             await ProgressBar.RunAsync(words, "entries", () => Meter.EntriesOfAsync(book.Ledgers, null, token), async meter =>
             {
                 await RepartitionExtensions.RepartitionAsync(
-                    new MeteredLedgers(book.Ledgers, meter), book.Coordinator, address.Choose(), count,
+                    new MeteredLedgers(book.Ledgers, meter), book.Coordinator, keys, address.Choose(), count,
                     () => readModels is null ? Task.FromResult(inFolder) : ReactionsAsync(book, readModels, token),
                     ProgressBar.IsShown(words) ? null : new Tenths(output), token).ConfigureAwait(false);
                 return meter.Done;
             }).ConfigureAwait(false);
             await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-                $"The book goes on in '{Passwords.Hide(place)}'. Open it there, with {count} as the option Partitions."))
+                $"The book goes on in '{Passwords.Hide(place)}'. Open it there, with {count} as the option Partitions.{advice}"))
                 .ConfigureAwait(false);
         });
         return command;

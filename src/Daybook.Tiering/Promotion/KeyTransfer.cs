@@ -2,7 +2,7 @@ using Daybook.Subjects;
 
 namespace Daybook.Tiering;
 
-/// <summary>Takes the keys of personal data along when a book is promoted to a server that stores them too. A key store that the
+/// <summary>Takes the keys of personal data along when a book moves to a server that stores them too. A key store that the
 /// application has chosen is neither read nor written: a copy that the book does not use would escape forgetting.</summary>
 internal static class KeyTransfer
 {

@@ -2,6 +2,7 @@ using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Ledgers;
 using Daybook.Reactions;
+using Daybook.Subjects;
 
 namespace Daybook.Tiering;
 
@@ -14,7 +15,8 @@ public static class RepartitionExtensions
     /// versions, outcomes of commands and timers; reactions and named subscriptions continue. Read models are made anew.
     /// </summary>
     /// <remarks>On a cluster, other processes may own partitions. They lose them for good when the new book begins,
-    /// and get them back when this fails.</remarks>
+    /// and get them back when this fails. The keys of personal data are copied to a target in PostgreSQL, unless either side has called
+    /// <c>UseSubjectKeys</c>.</remarks>
     /// <param name="book">The book. It is closed when the task completes, also when it fails after the partitions have stopped.</param>
     /// <param name="target">Chooses the stores of the new book, which have none yet.</param>
     /// <param name="partitions">The number of partitions of the new book; 1 to 4096.</param>
@@ -31,8 +33,8 @@ public static class RepartitionExtensions
         ArgumentNullException.ThrowIfNull(target);
         var leaving = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);
         await using var closing = leaving.ConfigureAwait(false);
-        await RepartitionAsync(leaving.Storage.Ledgers, leaving.Storage.Coordinator, target, partitions, StopAsync, progress,
-            cancellationToken).ConfigureAwait(false);
+        await RepartitionAsync(leaving.Storage.Ledgers, leaving.Storage.Coordinator, leaving.DefaultKeys, target, partitions, StopAsync,
+            progress, cancellationToken).ConfigureAwait(false);
 
         async Task<IReadOnlyList<ReactionProgress>> StopAsync()
         {
@@ -44,19 +46,23 @@ public static class RepartitionExtensions
     /// <summary>The same for stores that have a book. One that was interrupted at its last step is only ended.</summary>
     /// <param name="ledgers">The ledgers of the book.</param>
     /// <param name="records">Its records.</param>
+    /// <param name="keys">Its default key store; null if it has none.</param>
     /// <param name="target">As above.</param>
     /// <param name="partitions">As above.</param>
     /// <param name="stop">Ends the ownership of the partitions that this process has, and returns the sink's checkpoints.</param>
     /// <param name="progress">As above.</param>
     /// <param name="cancellationToken">As above.</param>
     internal static async ValueTask RepartitionAsync(
-        ILedgerStore ledgers, ICoordinator records, DaybookBuilder target, int partitions, Func<Task<IReadOnlyList<ReactionProgress>>> stop,
-        IProgress<RepartitionProgress>? progress, CancellationToken cancellationToken)
+        ILedgerStore ledgers, ICoordinator records, ISubjectKeyStore? keys, DaybookBuilder target, int partitions,
+        Func<Task<IReadOnlyList<ReactionProgress>>> stop, IProgress<RepartitionProgress>? progress, CancellationToken cancellationToken)
     {
         target.Configure(options => options.Partitions = partitions);
         target.Setup.Options.Validate();
         var repartition = new BookRepartition(target.Setup.Options, target.Scheduler, stop,
-            (copied, total) => progress?.Report(new RepartitionProgress(copied, total)));
+            (copied, total) => progress?.Report(new RepartitionProgress(copied, total)))
+        {
+            Finish = await KeyTransfer.PrepareAsync(keys, target, cancellationToken).ConfigureAwait(false),
+        };
         await repartition.RunAsync(new StoredBook(ledgers, records), target.Setup.OpenStoresAsync, cancellationToken)
             .ConfigureAwait(false);
     }

@@ -86,7 +86,7 @@ public sealed class InterruptedRepartitionTests
         target.UseCoordinator(async token => new PacedCoordinator(await open(token), written: written));
         await using var old = await LeavingPurses.At(from, "/daybook", 4).Setup.OpenStoresAsync(default);
         await RepartitionExtensions.RepartitionAsync(
-            old.Ledgers, old.Coordinator, target, 3, () => Task.FromResult<IReadOnlyList<Reactions.ReactionProgress>>([]), null,
+            old.Ledgers, old.Coordinator, null, target, 3, () => Task.FromResult<IReadOnlyList<Reactions.ReactionProgress>>([]), null,
             cancellationToken);
     }
 }

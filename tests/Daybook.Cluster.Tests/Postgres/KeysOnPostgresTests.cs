@@ -6,7 +6,7 @@ using Daybook.Tiering;
 
 namespace Daybook.Cluster.Tests.Postgres;
 
-/// <summary>The keys of personal data move with a promoted book, and the tool reads them.</summary>
+/// <summary>The keys of personal data move with a promoted or re-partitioned book, and the tool reads them.</summary>
 [Integration]
 public sealed class KeysOnPostgresTests(PostgresTest.SharedPostgres shared) : PostgresTest(shared)
 {
@@ -42,6 +42,28 @@ public sealed class KeysOnPostgresTests(PostgresTest.SharedPostgres shared) : Po
         }
 
         await ExpectAnnAsync(place.Book());
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Repartitioning_takes_the_keys_to_a_schema_and_says_how_to_get_them_into_a_folder()
+    {
+        var (first, second) = (await NewPlaceAsync(), await NewPlaceAsync());
+        await using (var book = await OpenAsync(InFolder()))
+        {
+            await EnrolAsync(book, "ann");
+            await book.RepartitionAsync(first.Book(), partitions: 3);
+        }
+
+        Assert.Contains($"copied to the schema '{second.Schema}_keys'",
+            await ToolAsync(0, "repartition", "--book", first.Address, "--to", second.Address, "--partitions", "4"),
+            StringComparison.Ordinal);
+        await ExpectAnnAsync(second.Book(partitions: 4));
+
+        Assert.Contains("subject-keys.db' with 'daybook keys copy'",
+            await ToolAsync(0, "repartition", "--book", second.Address, "--to", Folder["back"], "--partitions", "2"),
+            StringComparison.Ordinal);
+        await ToolAsync(0, "keys", "copy", "--from", second.Address, "--to", Path.Combine(Folder["back"], "subject-keys.db"));
+        await ExpectAnnAsync(Purses().UseEmbedded(Folder["back"]));
     }
 
     [SkippableTheory(typeof(MissingToolException)), InlineData(true), InlineData(false)]

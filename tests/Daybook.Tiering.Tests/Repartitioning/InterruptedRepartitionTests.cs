@@ -59,8 +59,8 @@ public sealed class InterruptedRepartitionTests : IDisposable
         await Assert.ThrowsAsync<DaybookException>(async () => await New().OpenAsync());
         await using (var old = await _books.Book().Setup.OpenStoresAsync(default))
             await RepartitionExtensions.RepartitionAsync(
-                old.Ledgers, old.Coordinator, _books.Book("new"), 3, () => throw new InvalidOperationException("It has been left."), null,
-                default);
+                old.Ledgers, old.Coordinator, null, _books.Book("new"), 3, () => throw new InvalidOperationException("It has been left."),
+                null, default);
         Assert.Equal(JarBooks.Jars * JarBooks.Each, await JarBooks.SumAsync(New()));
     }
 

@@ -58,7 +58,8 @@ public sealed class ShrinkingBookTests : IDisposable
             await JarBooks.TruncateAsync(book);
             var storage = book.Storage.Value!;
             await RepartitionExtensions.RepartitionAsync(new CountedLedgers(storage.Ledgers) { Opening = ReplaceAsync },
-                storage.Coordinator, _books.Forgetful("new"), 3, () => Task.FromResult<IReadOnlyList<ReactionProgress>>([]), null, default);
+                storage.Coordinator, keys: null, _books.Forgetful("new"), 3, () => Task.FromResult<IReadOnlyList<ReactionProgress>>([]),
+                progress: null, default);
 
             async Task ReplaceAsync(LedgerId ledger)
             {
@@ -86,7 +87,7 @@ public sealed class ShrinkingBookTests : IDisposable
                 await act();
         });
         await RepartitionExtensions.RepartitionAsync(
-            storage.Ledgers, records, target, partitions, () => Task.FromResult<IReadOnlyList<ReactionProgress>>([]), null, default);
+            storage.Ledgers, records, null, target, partitions, () => Task.FromResult<IReadOnlyList<ReactionProgress>>([]), null, default);
         Assert.InRange(looks, look, int.MaxValue);
     }
 

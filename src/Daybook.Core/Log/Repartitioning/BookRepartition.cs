@@ -16,6 +16,9 @@ internal sealed class BookRepartition(
 {
     private const int Attempts = 3;
 
+    /// <summary>Copies what is stored outside the book. It runs when the journals are sealed, before the old book ends.</summary>
+    public required Func<Task> Finish { private get; init; }
+
     /// <summary>Copies the book, or completes a re-partitioning that was interrupted at its last step.</summary>
     /// <param name="from">The book.</param>
     /// <param name="openTarget">Opens the stores of the new book; they are closed again at the end.</param>
@@ -33,7 +36,7 @@ internal sealed class BookRepartition(
             return;
         for (var number = 1; ; number++)
         {
-            var attempt = new RepartitionAttempt(book, partitions, to, options, scheduler, progress);
+            var attempt = new RepartitionAttempt(book, partitions, to, options, scheduler, progress) { Finish = Finish };
             try
             {
                 await attempt.RunAsync(stop, cancellationToken).ConfigureAwait(false);

@@ -22,6 +22,9 @@ internal sealed class RepartitionAttempt(
     /// <summary>Whether the book's partitions were told to stop, after which no other attempt may follow.</summary>
     public bool HasStoppedBook { get; private set; }
 
+    /// <inheritdoc cref="BookRepartition.Finish"/>
+    public required Func<Task> Finish { private get; init; }
+
     private NewBook Book => field ??= new NewBook(to, _id, CopyKind.Repartition);
 
     public async ValueTask RunAsync(Func<Task<IReadOnlyList<ReactionProgress>>> stop, CancellationToken cancellationToken)
@@ -47,6 +50,7 @@ internal sealed class RepartitionAttempt(
 
         var former = new FormerPositions { Book = from.Id, Partitions = partitions, Marks = merge.Marks };
         await WriteRecordsAsync(naming, former, merge.Starts, reactions, cancellationToken).ConfigureAwait(false);
+        await Finish().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // the last chance: the next step ends the old book
         await Book.ReplaceAsync(succession).ConfigureAwait(false);
     }

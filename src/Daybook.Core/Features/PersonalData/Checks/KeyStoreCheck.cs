@@ -184,9 +184,9 @@ internal sealed partial class KeyStoreCheck(
 
     private static DaybookException Foreign(HashSet<string> lost) => new(ErrorCode.Corrupted,
         $"The key store has none of this book's keys. Keys are missing for {lost.Count} data subjects: " +
-        $"{MissingKeys.Describe(lost)}. A restore, promotion or re-partitioning does not copy them: copy them with 'daybook keys " +
-        "copy', or choose the right store with UseSubjectKeys. If they are lost for good, open the book with AllowMissingSubjectKeys and " +
-        "forget the subjects that FindMissingSubjectKeysAsync returns.");
+        $"{MissingKeys.Describe(lost)}. Backups contain no keys, and a book takes them along only into PostgreSQL: copy them with " +
+        "'daybook keys copy', or choose the right store with UseSubjectKeys. If they are lost for good, open the book with " +
+        "AllowMissingSubjectKeys and forget the subjects that FindMissingSubjectKeysAsync returns.");
 
     [LoggerMessage(1220, LogLevel.Error,
         "The key store lacks the keys of {Count} data subjects: {Subjects}. FindMissingSubjectKeysAsync lists them all")]
