@@ -44,7 +44,7 @@ public sealed class PostgresAddressTests
     [InlineData("status --book data postgres://ada:secret@db/shop", "postgres://ada:***@db/shop")]
     [InlineData("status --bok=Host=db;Password=secret", "Password=***")]
     [InlineData("repair --book postgres://ada:secret@db/shop", "is no folder")]
-    [InlineData("repair --book Host=db;Password=secret", "is no folder")]
+    [InlineData("repair --book Host=db;Password=secret", "restore the whole database, or a backup")]
     [InlineData("verify --from postgres://ada:secret@db/shop", "is no place for objects")]
     [InlineData("promote --book postgres://ada:secret@db/shop --to data", "A book moves to PostgreSQL or to bookies")]
     [InlineData("restore --from backups --book Database=shop;Username=ada", "names no host")]

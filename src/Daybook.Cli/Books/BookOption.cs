@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Daybook.Cli.Books;
 
-/// <summary>The option that names a book in a folder, for commands that know no other.</summary>
+/// <summary>The option that names a book in a folder, for <c>repair</c>.</summary>
 internal static class BookOption
 {
     public static Option<string> Create()
@@ -15,7 +15,8 @@ internal static class BookOption
         book.Validators.Add(words =>
         {
             if (words.Tokens is [var place] && !AddressSchemes.IsFolder(place.Value))
-                words.AddError($"'{place.Value}' is no folder, and this works only on a book in one.");
+                words.AddError($"'{place.Value}' is no folder, and only a book in a folder can be repaired. On a server, " +
+                    "'daybook doctor' and 'daybook verify' find damage; restore the whole database, or a backup with 'daybook restore'.");
         });
         return book;
     }
