@@ -139,6 +139,9 @@ public sealed class PostgresProjections
     }
 
     /// <inheritdoc/>
+    public void ClaimTogether(IReadOnlyList<ProjectionId> projections) => Database.Entry = new SchemaEntry(Database, projections);
+
+    /// <inheritdoc/>
     public async ValueTask RebuildAsync(string projection, CancellationToken cancellationToken = default) =>
         await new ProjectionOperations(Database.Options, TextWriter.Null).RebuildAsync(projection, waits: false,
             cancellationToken: cancellationToken).ConfigureAwait(false);

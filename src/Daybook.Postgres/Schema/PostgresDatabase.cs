@@ -31,6 +31,9 @@ internal sealed class PostgresDatabase : IAsyncDisposable
     /// <summary>The book that checkpoints belong to; null when none was named, and then the book is not checked.</summary>
     internal string? Book { get; set; }
 
+    /// <summary>Checks the book's first claim; null if each projection is claimed separately.</summary>
+    internal SchemaEntry? Entry { get; set; }
+
     /// <summary>False until the supervisor has read which builds exist; until then no build may be written.</summary>
     internal bool AreBuildsKnown { get; set; } = true;
 

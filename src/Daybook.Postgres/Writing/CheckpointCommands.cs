@@ -23,6 +23,8 @@ internal sealed class CheckpointCommands(BuildKey build, PostgresDatabase databa
     internal async Task<JournalOffset?> ClaimAsync(NpgsqlConnection connection, PartitionId partition, Epoch epoch,
         CancellationToken cancellationToken)
     {
+        if (build.Number == 1 && database.Entry is { } entry) // a later build was ordered by an operator
+            await entry.CheckAsync(connection, cancellationToken).ConfigureAwait(false);
         var claim = At(_claim, partition, epoch.Value);
         claim.Parameters.Add(new NpgsqlParameter<string?> { TypedValue = database.Book, NpgsqlDbType = NpgsqlTypes.NpgsqlDbType.Text });
         await using var batch = new NpgsqlBatch(connection) { BatchCommands = { claim } };

@@ -1,9 +1,12 @@
+using Daybook.Embedded;
+using Daybook.Embedded.Coordination;
 using Daybook.Postgres.Tests.Builds;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Testing.Compliance;
+using Daybook.Tiering;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Daybook.Postgres.Tests.Books;
@@ -37,17 +40,14 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         for (var start = 0; start < 3; start++)
         {
             await using var withEvents = await TalkBook.OpenAsync(_folder["data"], database);
-            await StoppedAsync(withEvents, old);
-            Assert.Equal(HealthStatus.Healthy, (await withEvents.HealthAsync("daybook")).Status);
-            for (var i = 0; i < 10; i++)
-                await withEvents.SpeakAsync($"new{i}");
+            await RefusedAsync(withEvents, old);
         }
         Assert.Equal("0", await Sql.QueryAsync(database, "select count(*) from daybook.projection_heard where key like 'talk/new%'"));
 
         await Sql.ExecuteAsync(database, "drop schema daybook cascade");
         await using var third = await TalkBook.OpenAsync(_folder["data"], database);
         await third.HeardAsync(await third.SpeakAsync("new0"));
-        await Wait.UntilAsync(async () => (await third.Model.GetAsync("all"))?.Count == 32, "everything was folded again");
+        await Wait.UntilAsync(async () => (await third.Model.GetAsync("all"))?.Count == 2, "everything was folded again");
         Assert.Null(await third.Model.GetAsync("talk/old0"));
         Assert.Equal(HealthStatus.Healthy, (await third.HealthAsync()).Status);
     }
@@ -116,6 +116,80 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         await first.HeardAsync(await first.SpeakAsync("a"));
 
         static bool IsRefused(TalkBook book) => book.Projections.Status.Any(status => status.Code == ErrorCode.OtherBook);
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task C4_first_claim_of_a_book_wins_all_projections_that_are_claimed_together()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var sinks = new Sinks();
+        var (first, second) = (sinks.Open(database), sinks.Open(database));
+        foreach (var sink in new[] { first, second })
+        {
+            sink.Bind(Guid.NewGuid());
+            sink.ClaimTogether([ProjectionId.Of(typeof(CountingProjection)), ProjectionId.Of(typeof(Hearing))]);
+        }
+
+        await first.Writer(new CountingProjection()).StartAsync(default, new Epoch(1));
+        var refused = await Assert.ThrowsAsync<DaybookException>(
+            () => second.Writer(new Hearing()).StartAsync(default, new Epoch(1)).AsTask());
+        await first.Writer(new Hearing()).StartAsync(default, new Epoch(1));
+
+        Assert.Equal(ErrorCode.OtherBook, refused.Code);
+        Assert.Equal("1", await Sql.QueryAsync(database, "select count(distinct book) from daybook.checkpoints"));
+    }
+
+    [SkippableTheory(typeof(MissingToolException)), InlineData("restored"), InlineData("repartitioned"), InlineData("upgraded")]
+    public async Task C4_copy_or_book_of_an_earlier_release_accepts_commands_although_its_projections_stop(string kind)
+    {
+        var database = await postgres.DatabaseAsync();
+        await SpeakAsync(database, 1);
+        var old = await Sql.QueryAsync(database, "select distinct book from daybook.checkpoints");
+        await MakeBookAsync(kind);
+
+        for (var start = 0; start < 2; start++)
+        {
+            await using var book = await TalkBook.OpenAsync(_folder[kind], database);
+            await StoppedAsync(book, old);
+            Assert.Equal(HealthStatus.Healthy, (await book.HealthAsync("daybook")).Status);
+            await book.SpeakAsync("new");
+        }
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task C4_second_book_with_events_and_timers_refuses_commands()
+    {
+        var database = await postgres.DatabaseAsync();
+        await SpeakAsync(database, 1);
+        await MakeBookAsync("unrelated");
+
+        await using var second = await new DaybookBuilder().UseEmbedded(_folder["source"]).UsePostgresProjections(database).AddTimers()
+            .AddHandlers(typeof(TalkHandlers)).AddProjection<Hearing, Heard>().Configure(o => o.Partitions = 2).OpenAsync();
+        await Wait.UntilAsync(() => second.Projections.Status.Any(p => p.Code == ErrorCode.OtherBook), "the first book was found");
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(
+            () => second.SendAsync(new Speak("a", "words"), new CommandId(Guid.NewGuid())).AsTask());
+        Assert.Equal(ErrorCode.OtherBook, (refused.InnerException as DaybookException)?.Code);
+    }
+
+    private async Task MakeBookAsync(string kind)
+    {
+        await using (var source = await new DaybookBuilder().UseEmbedded(_folder[kind == "upgraded" ? kind : "source"])
+            .AddHandlers(typeof(TalkHandlers)).Configure(o => o.Partitions = kind == "repartitioned" ? 1 : 2).OpenAsync())
+        {
+            await source.SendAsync(new Speak("a", "words"), new CommandId(Guid.NewGuid()));
+            if (kind == "restored")
+                await source.BackUpAsync(Under.Folder(_folder["backups"]));
+            if (kind == "repartitioned")
+                await source.RepartitionAsync(new DaybookBuilder().UseEmbedded(_folder[kind]), partitions: 2);
+        }
+        if (kind == "restored")
+            await new DaybookBuilder().UseEmbedded(_folder[kind]).RestoreAsync(Under.Folder(_folder["backups"]));
+        if (kind == "upgraded") // an earlier release leaves journals without this record
+        {
+            await using var records = await LocalCoordinator.OpenAsync(Path.Combine(_folder[kind], "coordination"));
+            await records.DeleteAsync("book/naming", (await records.ReadAsync("book/naming"))!.Version);
+        }
     }
 
     [SkippableFact(typeof(MissingToolException))]

@@ -101,7 +101,7 @@ internal sealed class BookStart(
             }
             await router.Owned.ConfigureAwait(false);
             await projections.AttachedAsync().ConfigureAwait(false);
-            if (router.BeganEmpty)
+            if (router.MayBeSecond)
                 await opened.ClaimedAsync().ConfigureAwait(false);
             await Task.WhenAll(opened.Reactions.Select(reaction => reaction.StartedAsync(partitions, CancellationToken.None)))
                 .ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Microsoft.Extensions.Logging;
@@ -22,6 +23,9 @@ internal sealed record OpenProjections(
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_longestClaims = TimeSpan.FromSeconds(3);
 
+    private readonly Lock _lock = new();
+    private Task? _entering;
+
     public IEnumerable<SideEffectWriter> Reactions => Projections.Select(p => p.Writer).OfType<SideEffectWriter>();
 
     /// <summary>Names the book whose events are written, before anything is.</summary>
@@ -36,6 +40,23 @@ internal sealed record OpenProjections(
         {
             reaction.InBook = recorded.ContainsKey(reaction.Projection.Name) ? progress : null;
             reaction.Identify(book);
+        }
+    }
+
+    /// <summary>Prepares a local book for meeting another one on its database server. Await it before any claim.</summary>
+    public Task EnterAsync(StoredBook book)
+    {
+        if (Sink is not ISupervisedSink server || !book.Ledgers.ListsLocally)
+            return Task.CompletedTask;
+        lock (_lock)
+            return _entering ??= OnceAsync();
+
+        async Task OnceAsync()
+        {
+            if (!await book.IsOriginalAsync(CancellationToken.None).ConfigureAwait(false))
+                return;
+            server.ClaimTogether(Host.Registered);
+            Host.Claims!.NoteOriginal();
         }
     }
 
@@ -75,7 +96,7 @@ internal sealed record OpenProjections(
             {
                 Audiences = audiences,
                 Watch = SinkWatch.Of(sink, plan.Scheduler, time),
-                Claims = new SinkClaims(readiness.NoteConflict, plan.Scheduler),
+                Claims = new SinkClaims(readiness, plan.Scheduler),
             });
             if (sink is ISupervisedSink supervised)
                 parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));

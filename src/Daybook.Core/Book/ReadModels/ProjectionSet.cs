@@ -51,6 +51,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
         {
             var opened = await models.Opening.OpenedAsync().ConfigureAwait(false);
             opened.Identify(progress, models.Reactions);
+            await opened.EnterAsync(progress.Storage).ConfigureAwait(false);
             if (_attached[attachment.Feed.Partition] == attachment)
             {
                 var incomplete = new IncompleteRecord(progress.Storage.Coordinator, attachment.Feed.Partition);

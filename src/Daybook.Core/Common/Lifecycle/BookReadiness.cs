@@ -8,6 +8,8 @@ internal sealed class BookReadiness(Scheduler scheduler)
     private readonly Promise<DaybookException> _standingBy = new(scheduler);
     private readonly Promise<DaybookException> _failed = new(scheduler);
     private volatile DaybookException? _conflict;
+    private volatile bool _isOriginal;
+    private volatile bool _hasCheckpoints;
 
     /// <summary>Completes with the first reason to wait.</summary>
     public Task<DaybookException> StandingBy => _standingBy.Task;
@@ -21,6 +23,16 @@ internal sealed class BookReadiness(Scheduler scheduler)
 
     /// <summary>The error that showed that the read models belong to another book; null if none did.</summary>
     public DaybookException? Conflict => _conflict;
+
+    /// <summary>Whether a <see cref="Conflict"/> would show that this is the second of two unrelated books: it is no copy, and has no
+    /// checkpoint in the database that they share.</summary>
+    public bool IsNewcomer => _isOriginal && !_hasCheckpoints;
+
+    /// <summary>Notes that this is a local book with read models on a server, and neither a copy nor of an earlier release.</summary>
+    public void NoteOriginal() => _isOriginal = true;
+
+    /// <summary>Notes that a projection has claimed its checkpoint.</summary>
+    public void NoteCheckpoint() => _hasCheckpoints = true;
 
     /// <summary>Sets <see cref="Conflict"/> until the book is closed.</summary>
     public void NoteConflict(DaybookException conflict) => _conflict ??= conflict;

@@ -6,6 +6,9 @@ internal interface ISideEffectWriter : IProjectionWriter
     /// <summary>How many records it takes at a time.</summary>
     int BatchRecords { get; }
 
+    /// <summary>Whether it has a checkpoint in the sink.</summary>
+    bool HasCheckpoint { get; }
+
     /// <summary>Claims a partition as <see cref="IProjectionWriter.StartAsync"/> does.</summary>
     /// <param name="feed">Its events. A writer that shall see only what is new begins where the journal ended at the takeover.</param>
     /// <param name="cancellationToken">Stops waiting.</param>

@@ -93,7 +93,7 @@ internal sealed class ProjectionRunner
                     : new RunnerInput.Failed(error, _random.NextDouble());
             }
             if (step.Act == RunnerAct.Start)
-                _claims?.Tried(_writer.Projection, (input as RunnerInput.Failed)?.Error);
+                _claims?.Tried(_writer, (input as RunnerInput.Failed)?.Error);
             step = _machine.On(input);
             _status.Publish(step);
             Guard?.Observe(input, _status.Published);

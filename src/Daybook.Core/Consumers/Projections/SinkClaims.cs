@@ -5,11 +5,11 @@ namespace Daybook.Projections;
 
 /// <summary>
 /// Collects the results of the projections' first claims on their sink. Two books in separate folders cannot fence each other, so a shared
-/// sink is the only place where they meet: a new book that finds the other's checkpoints must accept no commands.
+/// sink is the only place where they meet: the one that finds only the other's checkpoints must accept no commands.
 /// </summary>
-/// <param name="conflict">Gets the error that names another book.</param>
+/// <param name="readiness">Gets the results.</param>
 /// <param name="scheduler">Runs those who wait.</param>
-internal sealed class SinkClaims(Action<DaybookException> conflict, Scheduler scheduler)
+internal sealed class SinkClaims(BookReadiness readiness, Scheduler scheduler)
 {
     private readonly ConcurrentDictionary<ProjectionId, bool> _tried = new();
     private readonly Signal _changed = new(scheduler);
@@ -17,12 +17,17 @@ internal sealed class SinkClaims(Action<DaybookException> conflict, Scheduler sc
     /// <summary>Whether the book's store is open in one process only. Set before the first claim.</summary>
     public bool IsBookLocal { get; set; }
 
+    /// <inheritdoc cref="BookReadiness.NoteOriginal"/>
+    public void NoteOriginal() => readiness.NoteOriginal();
+
     /// <summary>Notes the end of an attempt to start the current build of a projection on a partition.</summary>
-    public void Tried(ProjectionId projection, Exception? failure)
+    public void Tried(IProjectionWriter writer, Exception? failure)
     {
-        if (IsBookLocal && ProjectionErrors.IsForeign(failure))
-            conflict((DaybookException)failure!);
-        if (_tried.TryAdd(projection, true))
+        if (failure is null && writer is not ISideEffectWriter { HasCheckpoint: false })
+            readiness.NoteCheckpoint();
+        else if (IsBookLocal && ProjectionErrors.IsForeign(failure))
+            readiness.NoteConflict((DaybookException)failure!);
+        if (_tried.TryAdd(writer.Projection, true))
             _changed.Raise();
     }
 

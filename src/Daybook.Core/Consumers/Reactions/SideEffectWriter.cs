@@ -22,6 +22,8 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
 
     public ProjectionId Projection => id;
 
+    public virtual bool HasCheckpoint => true;
+
     /// <summary>Keeps its progress in the book; null where only the sink has it.</summary>
     internal BookProgress? InBook { get; set; }
 

@@ -21,6 +21,8 @@ internal sealed class TimerWriter(IReadModel<TimerRow> table, TimeProvider time,
 
     public override int BatchRecords => 1024;
 
+    public override bool HasCheckpoint => false;
+
     internal override EventAudience Audience => EventAudience.Timers;
 
     public override (string Reason, TimeSpan Lasting)? TroubleIn(PartitionId partition) =>

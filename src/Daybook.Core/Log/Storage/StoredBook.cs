@@ -203,6 +203,22 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
     public async ValueTask<bool> PredatesProgressAsync(CancellationToken cancellationToken) =>
         await Coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is null;
 
+    /// <summary>Whether it began empty in release 0.2.0 or later. A restored, cloned or re-partitioned book did not: it is recognized by
+    /// its raised epochs.</summary>
+    public async Task<bool> IsOriginalAsync(CancellationToken cancellationToken)
+    {
+        if (await Coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is not { } naming
+            || NamingRecord.Read(naming.Value.Span).Adopted)
+            return false;
+        foreach (var key in await Coordinator.ListAsync(BookKeys.Journals, cancellationToken).ConfigureAwait(false))
+        {
+            if (await Coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record
+                && JournalManifest.Parse(key, record.Value.Span).Epoch.Value >= NewBook.EpochGap)
+                return false;
+        }
+        return true;
+    }
+
     /// <summary>Whether an earlier release truncated it, so that only the sink has the timers that were pending then.</summary>
     public async ValueTask<bool> MayLackTimersAsync(CancellationToken cancellationToken) =>
         (await LedgerAudit.ReadManifestsAsync(Coordinator, cancellationToken).ConfigureAwait(false)).Values.Any(each => !each.HasAllTimers);

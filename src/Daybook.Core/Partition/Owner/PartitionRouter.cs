@@ -29,13 +29,14 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <summary>Ends the waits of clients when the book is closed.</summary>
     public BookClosing Closing { get; }
 
-    /// <summary>Whether no partition had a record when this process first owned it.</summary>
-    public bool BeganEmpty => Array.TrueForAll(_hosts, static host => host.BeganEmpty);
+    /// <summary>Whether read models of another book would make this one refuse commands: it is new to their database, or no partition had
+    /// a record when this process first owned it.</summary>
+    public bool MayBeSecond => _services.Readiness.IsNewcomer || Array.TrueForAll(_hosts, static host => host.BeganEmpty);
 
-    /// <summary>The error for commands to a new book whose read models belong to another book; null otherwise. A book with records of
-    /// its own, such as a restored one, is never refused.</summary>
-    public DaybookException? Refusal =>
-        _services.Readiness.Conflict is { } conflict && BeganEmpty ? PartitionErrors.SecondBook(conflict) : null;
+    /// <summary>The error for commands to the second of two books that share their read models; null otherwise.</summary>
+    public DaybookException? Refusal => _services.Readiness.Conflict is { } conflict && MayBeSecond
+        ? PartitionErrors.SecondBook(conflict)
+        : null;
 
     /// <summary>Completes when every partition has had an owner here.</summary>
     public Task Owned => Task.WhenAll(_hosts.Select(host => host.FirstOwned));

@@ -20,6 +20,15 @@ public interface ISupervisedSink
     ValueTask<IAsyncDisposable> SuperviseAsync(ProjectionHost host, TimeProvider time, ILoggerFactory logging,
         CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Keeps two books that start at the same time from claiming some of these projections each. From this call on, a book without any
+    /// checkpoint in the sink fails every claim of a first build as <see cref="ErrorCode.OtherBook"/> if one of them belongs to another
+    /// book. Called after <see cref="IProjectionSink.Bind"/> and before the first claim. Default: does nothing.
+    /// </summary>
+    void ClaimTogether(IReadOnlyList<ProjectionId> projections)
+    {
+    }
+
     /// <summary>Orders a new build of a projection beside the one that readers see, which is shown once it has caught up.
     /// Returns before it has.</summary>
     /// <param name="projection">The name of the projection.</param>
