@@ -1,4 +1,3 @@
-using Daybook.Postgres.Ledgers;
 using Daybook.Postgres.Schema;
 
 namespace Daybook.Postgres.Store;

@@ -12,6 +12,7 @@ using Xunit.Abstractions;
 namespace Daybook.Orleans.Tests.Postgres;
 
 /// <summary>The clients and the variables of <see cref="StormTests"/>, with real replicas and nothing but one PostgreSQL.</summary>
+[Integration]
 public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int TransactionsPerFault = 5_000;

@@ -34,9 +34,8 @@ public sealed class IdleBookTests
         {
             var sent = $"from pg_stat_statements where userid = '{role}'::regrole";
             var count = double.Parse(await server.QueryAsync($"select sum(calls) {sent}"), CultureInfo.InvariantCulture);
-            var rate = count / Stopwatch.GetElapsedTime(start).TotalSeconds;
-            Assert.True(rate <= 5,
-                $"{role} sent {rate:0.0} a second:\n{await server.QueryAsync($"select calls, left(query, 100) {sent}")}");
+            Assert.True(Stopwatch.GetElapsedTime(start) >= TimeSpan.FromSeconds(count / 5),
+                $"{role} sent more than five a second:\n{await server.QueryAsync($"select calls, left(query, 100) {sent}")}");
         }
     }
 

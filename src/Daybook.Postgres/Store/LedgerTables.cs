@@ -1,6 +1,6 @@
 using Daybook.Postgres.Schema;
 
-namespace Daybook.Postgres.Ledgers;
+namespace Daybook.Postgres.Store;
 
 /// <summary>The tables and functions of the ledger store, as format 1 of the schema creates them.</summary>
 internal static class LedgerTables
