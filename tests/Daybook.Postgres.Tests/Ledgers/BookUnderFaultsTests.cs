@@ -1,5 +1,4 @@
 using Daybook.Postgres.Tests.Support;
-using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
 using Daybook.Servers.Postgres;
@@ -60,17 +59,14 @@ public sealed class BookUnderFaultsTests(SharedPostgres postgres)
     public async Task The_server_is_killed_and_frozen()
     {
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
-        var log = new LogLines();
         await using var purses = await Purses.StartAsync(
-            new PostgresOptions { ConnectionString = server.ConnectionString, Timeout = TimeSpan.FromSeconds(5), Logging = log });
-        int Failures() => log.Lines.Count(line => line.Contains("all open writers", StringComparison.Ordinal));
+            new PostgresOptions { ConnectionString = server.ConnectionString, Timeout = TimeSpan.FromSeconds(5) });
         for (var i = 0; i < 3; i++)
         {
             await server.RestartAsync();
             await purses.ProgressAsync();
-            var before = Failures();
             using (await FrozenServer.FreezeAsync(server))
-                await Wait.UntilAsync(() => Failures() > before, "a commit timed out");
+                await purses.UntilFailedAsync();
             await purses.ProgressAsync();
         }
         await purses.AssertExactAsync();

@@ -13,6 +13,7 @@ internal sealed class Purses : IAsyncDisposable
     private readonly ConcurrentQueue<string> _doubts = [];
     private Task _paying = Task.CompletedTask;
     private int _paid;
+    private int _failures;
     private volatile bool _isStopping;
 
     private Purses(Book book) => _book = book;
@@ -31,11 +32,20 @@ internal sealed class Purses : IAsyncDisposable
     {
         var goal = Volatile.Read(ref _paid) + 30;
         await Wait.UntilAsync(() => Volatile.Read(ref _paid) >= goal || _paying.IsCompleted, "payments were accepted");
+        if (_paying.IsCompleted)
+            await _paying; // throws what has ended the clients
     }
 
     /// <summary>Waits until a payment is in doubt for a cause.</summary>
     internal Task UntilToldAsync(string cause) =>
         Wait.UntilAsync(() => _doubts.Any(told => told.Contains(cause, StringComparison.Ordinal)), $"a client was told '{cause}'");
+
+    /// <summary>Waits until an attempt has failed or is in doubt, whether it waited for a commit or for a takeover.</summary>
+    internal Task UntilFailedAsync()
+    {
+        var before = Volatile.Read(ref _failures);
+        return Wait.UntilAsync(() => Volatile.Read(ref _failures) > before, "an attempt failed");
+    }
 
     /// <summary>Stops the clients, and checks that each payment took effect once, in both purses.</summary>
     internal async Task AssertExactAsync()
@@ -91,10 +101,19 @@ internal sealed class Purses : IAsyncDisposable
 
     private async Task<bool> TryPayAsync(Pay payment, CommandId id)
     {
-        var outcome = await _book.SendAsync(payment, id);
-        if (outcome is Outcome.InDoubt doubt)
-            _doubts.Enqueue(doubt.Cause);
-        return outcome is Outcome.Accepted;
+        Outcome? outcome = null;
+        try
+        {
+            outcome = await _book.SendAsync(payment, id);
+            if (outcome is Outcome.InDoubt doubt)
+                _doubts.Enqueue(doubt.Cause);
+            return outcome is Outcome.Accepted;
+        }
+        finally
+        {
+            if (outcome is not Outcome.Accepted)
+                Interlocked.Increment(ref _failures);
+        }
     }
 
     [EventType("purse.changed.v1")]
