@@ -12,7 +12,7 @@ using Xunit.Abstractions;
 namespace Daybook.Orleans.Tests.Postgres;
 
 /// <summary>The clients and the variables of <see cref="StormTests"/>, with real replicas and nothing but one PostgreSQL.</summary>
-[Integration]
+[Soak]
 public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int TransactionsPerFault = 5_000;
@@ -26,7 +26,7 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
     [SkippableFact(typeof(MissingToolException))]
     public Task T1_T13_F1_F4_O3_O5_one_owner_does_everything_once_and_in_order_whatever_fails() => RunAsync(spreads: false);
 
-    [SkippableFact(typeof(MissingToolException)), Soak]
+    [SkippableFact(typeof(MissingToolException))]
     public Task T1_T13_F1_F4_O3_O5_spread_partitions_do_everything_once_and_in_order_whatever_fails() => RunAsync(spreads: true);
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -47,8 +47,8 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
 
     private async Task RunAsync(bool spreads)
     {
-        var transactions = Setting.Number("DAYBOOK_STORM", Tier.Size(1_000, soak: 50_000));
-        var postgres = await StartAsync(Tier.Size(2, soak: 3), spreads);
+        var transactions = Setting.Number("DAYBOOK_STORM", 50_000);
+        var postgres = await StartAsync(replicas: 3, spreads);
         using var book = new LoadBalancer([.. _replicas.Select(replica => replica.Port)]);
         var (payments, lists, orders) = (new Payments(book, purses: 200), new Lists(book), new Orders(book, s_patience));
         await payments.FillAsync();
