@@ -76,10 +76,10 @@ public sealed class RecordFuzzTests
     public void Newer_formats_are_refused_by_name()
     {
         var entry = (byte[])_entries[0].Bytes.Clone();
-        entry[1] = 8;
+        entry[1] = 10;
         var frame = Assert.Throws<DaybookException>(() => EntryFrame.Open(entry, new LedgerId(1), new EntryId(0)));
         Assert.Equal(ErrorCode.NewerFormat, frame.Code);
-        Assert.Contains("format 8; this version reads up to 7", frame.Message, StringComparison.Ordinal);
+        Assert.Contains("format 10; this version reads up to 9", frame.Message, StringComparison.Ordinal);
         var record = Assert.Throws<DaybookException>(() => JournalManifest.Parse("journals/3", "{\"format\":7}"u8));
         Assert.Equal(ErrorCode.NewerFormat, record.Code);
     }

@@ -21,8 +21,12 @@ internal readonly record struct EntryFrame(Epoch Epoch, JournalOffset First, int
     /// would take the ciphertext for the value.</summary>
     public const byte PersonalFormat = 6;
 
+    /// <summary>The format of entries with a <see cref="EventGroup.IsFollower">follower</see>, its commit, or the end of several
+    /// transactions in one record. It includes <see cref="PersonalFormat"/>.</summary>
+    public const byte BatchFormat = 8;
+
     /// <summary>The newest format that can be read.</summary>
-    public const byte NewestFormat = SparseEntry.PersonalFormat;
+    public const byte NewestFormat = SparseEntry.BatchFormat;
 
     public JournalOffset Next => First.Plus(Count);
 

@@ -16,8 +16,12 @@ internal readonly ref struct EventGroup(
 
     public int Count { get; } = count;
 
-    /// <summary>Where the stream's events before <see cref="FirstVersion"/> stand; none for the first.</summary>
+    /// <summary>Where the stream's events before <see cref="FirstVersion"/> stand; none for the first, and for a follower.</summary>
     public Location Previous { get; } = previous;
+
+    /// <summary>In a prepared record: whether the events before these were only prepared too, so that it could not know where they
+    /// would be committed.</summary>
+    public bool IsFollower => FirstVersion > 1 && Previous.IsNone;
 
     /// <summary>Where the events begin in the record's body: <see cref="Count"/> times a <see cref="StoredEvent"/>.</summary>
     public int EventsStart { get; } = eventsStart;
@@ -40,6 +44,13 @@ internal readonly ref struct EventGroup(
         encoder.WriteVarint(count);
         encoder.WriteLocation(previous);
         return encoder.BeginLength();
+    }
+
+    /// <summary>The same for a group that <see cref="IsFollower"/>.</summary>
+    public static int BeginFollower(RecordEncoder encoder, string stream, long firstVersion, int count)
+    {
+        encoder.Require(EntryFrame.BatchFormat);
+        return Begin(encoder, stream, firstVersion, count, Location.None);
     }
 
     public static void End(RecordEncoder encoder, int place) => encoder.EndLength(place);

@@ -69,8 +69,11 @@ internal readonly ref struct JournalRecord
 
     public TransactionStep Step { get; }
 
-    /// <summary>The transaction that <see cref="Step"/> belongs to.</summary>
+    /// <summary>The transaction that <see cref="Step"/> belongs to; the first, if the record ends several.</summary>
     public TransactionId Transaction { get; }
+
+    /// <summary>All transactions that the record ends; none in other steps than <see cref="TransactionStep.Ended"/>.</summary>
+    public EndedTransactions Ended => new(_kind == RecordKind.End ? _body : default);
 
     /// <summary>The other partitions that got events; known in the step <see cref="TransactionStep.Decided"/>.</summary>
     public Participants Participants { get; }
@@ -82,6 +85,20 @@ internal readonly ref struct JournalRecord
 
     /// <summary>The snapshot; only if <see cref="IsSnapshot"/>.</summary>
     public SnapshotRecord Snapshot => SnapshotRecord.Read(_body);
+
+    /// <summary>For the commit of a <see cref="PreparedTransaction.IsFollower">follower</see>, the previous record of the stream of each
+    /// prepared group. Empty for other commits, whose groups have it.</summary>
+    public Location[] Previous()
+    {
+        var decoder = new RecordDecoder(_body);
+        _ = (decoder.ReadTransaction(), decoder.ReadByte(), decoder.ReadLocation());
+        if (decoder.AtEnd)
+            return [];
+        var previous = new List<Location>();
+        while (!decoder.AtEnd)
+            previous.Add(decoder.ReadLocation());
+        return [.. previous];
+    }
 
     /// <summary>The command's outcome.</summary>
     /// <param name="position">The record's position.</param>

@@ -50,5 +50,20 @@ internal static class RecordBodies
         encoder.WriteLocation(preparedAt);
     }
 
-    public static void WriteEnd(RecordEncoder encoder, TransactionId transaction) => encoder.WriteTransaction(transaction);
+    /// <summary>Continues the commit of a <see cref="PreparedTransaction.IsFollower">follower</see>. Call it for each group of the
+    /// prepared record, in order, with the last record of that group's stream.</summary>
+    public static void WritePrevious(RecordEncoder encoder, Location previous)
+    {
+        encoder.Require(EntryFrame.BatchFormat);
+        encoder.WriteLocation(previous);
+    }
+
+    /// <summary>Ends one transaction or more.</summary>
+    public static void WriteEnd(RecordEncoder encoder, params ReadOnlySpan<TransactionId> transactions)
+    {
+        if (transactions.Length > 1)
+            encoder.Require(EntryFrame.BatchFormat);
+        foreach (var transaction in transactions)
+            encoder.WriteTransaction(transaction);
+    }
 }

@@ -22,7 +22,7 @@ internal enum RecordKind : byte
     /// <summary>A participant learned how a transaction ended.</summary>
     Resolved = 6,
 
-    /// <summary>All participants have durably resolved; the coordinator may forget the decision.</summary>
+    /// <summary>All participants have durably resolved; the coordinator may forget the decision, or several.</summary>
     End = 7,
 
     /// <summary>The folded state of one stream, so that loading it need not start at its first event.</summary>

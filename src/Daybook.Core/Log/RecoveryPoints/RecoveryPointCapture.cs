@@ -133,6 +133,11 @@ internal sealed class RecoveryPointCapture : IDisposable
                 _open.Encoder.WriteText(write.Stream.Value);
                 _open.Encoder.WriteVarint(write.LastVersion);
             }
+            if (prepared.IsFollower)
+            {
+                _open.Encoder.Require(EntryFrame.BatchFormat);
+                _open.Encoder.WriteByte(1);
+            }
             _open.Complete();
             TurnPageIfFull();
         }

@@ -75,7 +75,8 @@ internal sealed class RecoveryPointRestore(PartitionState state)
         var writes = new StreamWrite[decoder.ReadCountOf(LeastWriteBytes)];
         for (var i = 0; i < writes.Length; i++)
             writes[i] = StreamWrite.Recorded(decoder.ReadStream(), decoder.ReadVarint());
-        state.Prepared[transaction] = new PreparedTransaction(transaction, at, writes);
+        var isFollower = !decoder.AtEnd && decoder.ReadByte() == 1;
+        state.Prepared.Add(transaction, new PreparedTransaction(transaction, at, writes) { IsFollower = isFollower });
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

@@ -14,7 +14,7 @@ internal sealed class PartitionState(int commandWindow)
     public CommandRuns Runs { get; set; } = CommandRuns.None;
 
     /// <summary>Transactions this partition voted yes for and does not yet know the end of.</summary>
-    public Dictionary<TransactionId, PreparedTransaction> Prepared { get; } = [];
+    public PreparedTransactions Prepared { get; } = new();
 
     /// <summary>Transactions this partition decided to commit, and the participants that have not durably resolved them.</summary>
     public Dictionary<TransactionId, PartitionId[]> Decided { get; } = [];
@@ -35,6 +35,6 @@ internal sealed class PartitionState(int commandWindow)
     public void NoteFormat(byte format)
     {
         if (format >= EntryFrame.PersonalFormat) // an entry states only the highest format that it needs
-            RecoveryFormat = EntryFrame.PersonalFormat;
+            RecoveryFormat = Math.Max(RecoveryFormat, SparseEntry.FilledFormat(format));
     }
 }

@@ -6,4 +6,9 @@ namespace Daybook.Core.Log;
 /// <param name="Id">The transaction.</param>
 /// <param name="At">The prepared record: the events stand there and nowhere else.</param>
 /// <param name="Writes">What it will do to each stream once committed, by name.</param>
-internal readonly record struct PreparedTransaction(TransactionId Id, Location At, StreamWrite[] Writes);
+internal readonly record struct PreparedTransaction(TransactionId Id, Location At, StreamWrite[] Writes)
+{
+    /// <summary>Whether one of its groups <see cref="EventGroup.IsFollower"/>. The record that commits it then states where the previous
+    /// events of its streams are.</summary>
+    public bool IsFollower { get; init; }
+}

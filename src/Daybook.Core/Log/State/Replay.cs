@@ -56,7 +56,7 @@ internal sealed class Replay(PartitionState state)
         switch (record.Step)
         {
             case TransactionStep.Prepared:
-                state.Prepared[record.Transaction] = new PreparedTransaction(record.Transaction, at, WritesOf(record.Groups));
+                Prepare(record.Transaction, record.Groups, at);
                 break;
             case TransactionStep.Decided:
                 state.Decided[record.Transaction] = record.Participants.ToArray();
@@ -65,10 +65,11 @@ internal sealed class Replay(PartitionState state)
                 Commit(record.Transaction, at);
                 break;
             case TransactionStep.Aborted:
-                state.Prepared.Remove(record.Transaction);
+                state.Prepared.Remove(record.Transaction, out _);
                 break;
             case TransactionStep.Ended:
-                state.Decided.Remove(record.Transaction);
+                foreach (var transaction in record.Ended)
+                    state.Decided.Remove(transaction);
                 break;
         }
     }
@@ -98,14 +99,15 @@ internal sealed class Replay(PartitionState state)
             state.Streams.GetOrAdd(write.Stream.Value).Advance(write.LastVersion, at);
     }
 
-    private static StreamWrite[] WritesOf(EventGroups groups)
+    private void Prepare(TransactionId transaction, EventGroups groups, Location at)
     {
-        var writes = new StreamWrite[groups.Left];
+        var (writes, isFollower) = (new StreamWrite[groups.Left], false);
         for (var i = 0; i < writes.Length; i++)
         {
             var group = groups.Next();
             writes[i] = StreamWrite.Recorded(RecordDecoder.StreamOf(group.Stream), group.LastVersion);
+            isFollower |= group.IsFollower;
         }
-        return writes;
+        state.Prepared.Add(transaction, new PreparedTransaction(transaction, at, writes) { IsFollower = isFollower });
     }
 }

@@ -20,7 +20,7 @@ internal sealed class StoredPartition
     /// <summary>Reads and folds single streams.</summary>
     public EventStreamReader Reader { get; }
 
-    /// <summary>The transactions that it voted yes for and has not resolved.</summary>
+    /// <summary>The transactions that it voted yes for and has not resolved, oldest first.</summary>
     public IReadOnlyCollection<PreparedTransaction> Prepared => _state.Prepared.Values;
 
     /// <summary>The transactions that it decided to commit and that some participant may not have resolved.</summary>

@@ -31,8 +31,8 @@ internal sealed class RecordReader(JournalReader journal)
         var cursor = entry.RecordAt(at.Byte);
         var record = cursor.Read();
         return record.Step == TransactionStep.Committed
-            ? PreparedSlicesAsync(record.PreparedAt, offset, cancellationToken)
-            : new(record.IsAccepted ? Slices(entry.Data[cursor.BodyStart..], record, offset) : []);
+            ? PreparedSlicesAsync(record.PreparedAt, record.Previous(), offset, cancellationToken)
+            : new(record.IsAccepted ? Slices(entry.Data[cursor.BodyStart..], record, [], offset) : []);
     }
 
     /// <summary>A snapshot's bytes, and the shape of the state that was written.</summary>
@@ -94,18 +94,22 @@ internal sealed class RecordReader(JournalReader journal)
             : throw new DaybookException(ErrorCode.Corrupted, $"No journal record at {at}.");
     }
 
-    private async ValueTask<StreamSlice[]> PreparedSlicesAsync(Location at, JournalOffset offset, CancellationToken cancellationToken)
+    private async ValueTask<StreamSlice[]> PreparedSlicesAsync(Location at, Location[] previous, JournalOffset offset,
+        CancellationToken cancellationToken)
     {
         var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
         var cursor = entry.RecordAt(at.Byte);
         var record = cursor.Read();
-        return record.Step == TransactionStep.Prepared
-            ? Slices(entry.Data[cursor.BodyStart..], record, offset)
-            : throw new DaybookException(ErrorCode.Corrupted,
+        if (record.Step != TransactionStep.Prepared)
+            throw new DaybookException(ErrorCode.Corrupted,
                 $"A transaction points to byte {at.Byte} of entry {entry.Entry}, where nothing was prepared.");
+        return previous.Length == 0 || previous.Length == record.Groups.Left
+            ? Slices(entry.Data[cursor.BodyStart..], record, previous, offset)
+            : throw new DaybookException(ErrorCode.Corrupted,
+                $"The commit of transaction {record.Transaction} links {previous.Length} streams, but {record.Groups.Left} were prepared.");
     }
 
-    private static StreamSlice[] Slices(ReadOnlyMemory<byte> body, in JournalRecord record, JournalOffset offset)
+    private static StreamSlice[] Slices(ReadOnlyMemory<byte> body, in JournalRecord record, Location[] previous, JournalOffset offset)
     {
         var groups = record.Groups;
         var metadata = record.Command.Metadata();
@@ -114,8 +118,8 @@ internal sealed class RecordReader(JournalReader journal)
         {
             var group = groups.Next();
             var events = group.HasExpired ? default : body.Slice(group.EventsStart, group.Events.Length);
-            slices[i] = new StreamSlice(RecordDecoder.StreamOf(group.Stream), group.FirstVersion, group.Count, group.Previous, offset,
-                metadata, events);
+            slices[i] = new StreamSlice(RecordDecoder.StreamOf(group.Stream), group.FirstVersion, group.Count,
+                previous is [] ? group.Previous : previous[i], offset, metadata, events);
         }
         return slices;
     }

@@ -88,10 +88,10 @@ internal sealed class StreamSearch(JournalReader journal, string stream)
     {
         for (var record = entry.Records; record.MoveNext();)
         {
-            for (var groups = record.Read().Groups; groups.Left > 0;) // also what was only prepared names the record before it
+            for (var groups = record.Read().Groups; groups.Left > 0;) // a prepared group names the record before it too
             {
                 var group = groups.Next();
-                if (group.Stream.SequenceEqual(_stream))
+                if (!group.IsFollower && group.Stream.SequenceEqual(_stream))
                     return new StreamMark(group.Previous, group.FirstVersion - 1);
             }
         }
