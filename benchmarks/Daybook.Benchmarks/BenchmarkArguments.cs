@@ -20,6 +20,15 @@ internal sealed record BenchmarkArguments
 
     public int Accounts { get; init; } = 1000;
 
+    /// <summary>Whether each transfer also credits the last account with a fee.</summary>
+    public bool Fee { get; init; }
+
+    /// <summary>The exponent of the Zipf distribution by which transfers choose their accounts; 0 for uniform.</summary>
+    public double Zipf { get; init; }
+
+    /// <summary>How many nodes a simulated cluster has.</summary>
+    public int Nodes { get; init; } = 3;
+
     /// <summary>How many events a book is filled with; null for the scenario's own number.</summary>
     public long? Events { get; init; }
 

@@ -9,6 +9,9 @@ namespace Daybook.Benchmarks;
 /// <summary>The words that a program which measures takes.</summary>
 internal sealed class BenchmarkOptions
 {
+    /// <summary>Beyond it, nearly every draw is the same account.</summary>
+    private const double MaxZipf = 3;
+
     private static readonly BenchmarkArguments s_default = new() { Scenario = "" };
 
     private readonly Argument<string> _scenario = new("scenario") { HelpName = "scenario" };
@@ -20,6 +23,10 @@ internal sealed class BenchmarkOptions
         DefaultValueFactory = _ => s_default.Listen };
     private readonly Option<int> _inFlight = Positive("--clients", "Clients, each with one request in flight.", 0);
     private readonly Option<int> _accounts = Positive("--accounts", "How many aggregates there are.", s_default.Accounts);
+    private readonly Option<bool> _fee = new("--fee") { Description = "Each transfer also credits one fee account." };
+    private readonly Option<double> _zipf =
+        Positive("--zipf", "Transfers choose accounts by a Zipf distribution with this exponent, such as 0.99.", s_default.Zipf);
+    private readonly Option<int> _nodes = Positive("--nodes", "How many nodes a simulated cluster has.", s_default.Nodes);
     private readonly Option<long> _events = Positive("--events", "How many events a book is filled with.", 0L);
     private readonly Option<int> _partitions = Positive("--partitions", "How many partitions a book has.", s_default.Partitions);
     private readonly Option<string?> _data = new("--data") { HelpName = "DIR", Description = "Where the book is made." };
@@ -54,13 +61,21 @@ internal sealed class BenchmarkOptions
     {
         var command = new RootCommand("Measures one scenario.")
         {
-            _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _events, _partitions, _data, _zooKeeper, _ensemble,
-            _writeQuorum, _ackQuorum, _bookies,
-            _protocol, _entryBytes, _entries, _under,
+            _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
+            _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
     }
+
+    /// <summary>What is wrong with options that are each valid; null if nothing is.</summary>
+    public static string? MistakeIn(BenchmarkArguments arguments) => arguments switch
+    {
+        { Zipf: not <= MaxZipf } => $"--zipf can be at most {MaxZipf}.",
+        { Zipf: > 0 } or { Fee: true } when !arguments.Scenario.EndsWith("transfer", StringComparison.Ordinal) =>
+            "--fee and --zipf apply only to the transfer scenarios.",
+        _ => null,
+    };
 
     private BenchmarkArguments Read(ParseResult words) => new()
     {
@@ -71,6 +86,9 @@ internal sealed class BenchmarkOptions
         Listen = words.GetRequiredValue(_listen),
         InFlight = words.GetValue(_inFlight) is var clients and > 0 ? clients : null,
         Accounts = words.GetValue(_accounts),
+        Fee = words.GetValue(_fee),
+        Zipf = words.GetValue(_zipf),
+        Nodes = words.GetValue(_nodes),
         Events = words.GetValue(_events) is var events and > 0 ? events : null,
         Partitions = words.GetValue(_partitions),
         Data = words.GetValue(_data),

@@ -23,6 +23,11 @@ internal static class BenchmarkProgram
 
     private static async Task<int> MeasureAsync(BenchmarkArguments arguments, IScenario scenario)
     {
+        if (BenchmarkOptions.MistakeIn(arguments) is { } mistake)
+        {
+            Console.Error.WriteLine(mistake);
+            return 2;
+        }
         var folder = Path.Combine(arguments.Data ?? Path.GetTempPath(), $"daybook-benchmark-{Environment.ProcessId}");
         Directory.CreateDirectory(folder);
         try

@@ -2,6 +2,7 @@ using Daybook.Benchmarks;
 using Daybook.Benchmarks.Pages;
 using Daybook.Benchmarks.Scenarios;
 using Daybook.Benchmarks.Silos;
+using Daybook.Benchmarks.Simulation;
 using Daybook.Benchmarks.Tiers;
 
 if (args is [SiloProgram.Verb, .. var place])
@@ -22,6 +23,8 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["partitions"] = new PartitionsScenario(),
     ["pauses"] = new PausesScenario(),
     ["simulate"] = new SimulateScenario(),
+    ["simulated-transfer"] = new SimulatedTransferScenario(),
+    ["simulated-failover"] = new SimulatedFailoverScenario(),
     ["zookeeper"] = new ZooKeeperScenario(),
     ["zookeeper-soak"] = new ZooKeeperSoakScenario(),
     ["ledger-append"] = new LedgerAppendScenario(),

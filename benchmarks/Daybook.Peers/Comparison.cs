@@ -25,7 +25,8 @@ internal sealed class Comparison(string name, SystemUnderTest daybook, params Sy
     {
         arguments = arguments with { Accounts = Accounts ?? arguments.Accounts, InFlight = arguments.InFlight ?? Outstanding };
         var fdatasync = DeviceProbe.FdatasyncP50(folder);
-        var loads = peers.Prepend(daybook).ToDictionary(system => system, _ => new List<LoadResult>());
+        var systems = peers.Where(peer => !(arguments.Fee && peer.LacksFees)).Prepend(daybook).ToArray();
+        var loads = systems.ToDictionary(system => system, _ => new List<LoadResult>());
         for (var round = 0; round < Rounds; round++)
         {
             foreach (var (system, measured) in loads)
@@ -33,11 +34,11 @@ internal sealed class Comparison(string name, SystemUnderTest daybook, params Sy
         }
         var ours = Median(loads[daybook]);
         var onPostgres = peers.SingleOrDefault(peer => peer.Name == PostgresSystem.Name) is { } found ? Median(loads[found]) : null;
-        foreach (var system in peers.Prepend(daybook))
+        foreach (var system in systems)
         {
             var load = Median(loads[system]);
             new Report(name, arguments.Json).Add("system", system.Name).Add("storage", system.Storage)
-                .Add("in_flight", arguments.InFlight.Value)
+                .Add("in_flight", arguments.InFlight.Value).AddSkew(arguments)
                 .Add("accounts", arguments.Accounts).Add(load).Add("failed", load.Failed).Add("of_peer", ours.PerSecond / load.PerSecond)
                 .Add("postgres_of_peer", onPostgres?.PerSecond / load.PerSecond ?? double.NaN)
                 .Add("fdatasync_p50_us", fdatasync).Print();

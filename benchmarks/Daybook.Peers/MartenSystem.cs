@@ -67,7 +67,7 @@ internal static class MartenSystem
                 Change(account, account.Key == transfer.From ? -1 : 1);
             await session.SaveChangesAsync();
         };
-    });
+    }) with { LacksFees = true };
 
     private static void Change(JasperFx.Events.IEventStream<MartenAccount> account, long amount)
     {

@@ -50,7 +50,7 @@ internal static class OrleansSystem
             var (from, to) = pairs.Next();
             return new ValueTask(transfer(root, from, to));
         };
-    }) with { IsAbort = e => e is OrleansTransactionException or TimeoutException };
+    }) with { IsAbort = e => e is OrleansTransactionException or TimeoutException, LacksFees = true };
 
     private static SystemUnderTest System(string name, Func<IGrainFactory, BenchmarkArguments, Func<int, ValueTask>> operation) =>
         new(name, "memory", async (arguments, _) =>

@@ -26,6 +26,18 @@ internal static class PostgresSystem
 
     public static SystemUnderTest ForwardedTransfer { get; } = OneOfTwo(TransferScenario.Operation, forwards: true);
 
+    /// <summary>Three replicas that each own some of the partitions. The one in this process takes the load.</summary>
+    public static SystemUnderTest SpreadTransfer { get; } = new($"{Name}-spread", "disk", async (arguments, _) =>
+    {
+        var server = await StartServerAsync();
+        var settings = new ReplicaSettings(server.ConnectionString, arguments.Partitions, Spreads: true);
+        var local = await Replica.StartAsync(settings);
+        var second = await Replica.StartProcessAsync(settings, isFirst: false);
+        var third = await Replica.StartProcessAsync(settings, isFirst: false);
+        await BenchmarkBook.OpenAccountsAsync(local.Book, arguments.Accounts);
+        return new RunningSystem(TransferScenario.Operation(local.Book, arguments), server, second, third, local);
+    });
+
     /// <summary>The statement of the scenario <c>postgres-transfer</c>.</summary>
     public static SystemUnderTest SqlTransfer { get; } = new("postgres-transfer", "disk", async (arguments, _) =>
     {

@@ -19,6 +19,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["replica-command"] = new Comparison("replica-command", PostgresSystem.ForwardedCommand, PostgresSystem.OwnerCommand) { WarmUp = 15 },
     ["replica-transfer"] = new Comparison(
         "replica-transfer", PostgresSystem.ForwardedTransfer, PostgresSystem.OwnerTransfer) { WarmUp = 15 },
+    ["spread-transfer"] = new Comparison("spread-transfer", PostgresSystem.SpreadTransfer, PostgresSystem.SqlTransfer) { WarmUp = 20 },
     ["replica-kill"] = new OwnerKillScenario(),
     ["replica-idle"] = new IdleScenario(),
 });

@@ -11,6 +11,9 @@ internal sealed record SystemUnderTest(string Name, string Storage, Func<Benchma
 {
     /// <summary>Which exceptions mean that an operation was aborted, so that a client would try it again. None by default.</summary>
     public Func<Exception, bool> IsAbort { get; init; } = _ => false;
+
+    /// <summary>Whether its transfers cannot charge a fee, so that it is left out with <c>--fee</c>.</summary>
+    public bool LacksFees { get; init; }
 }
 
 /// <summary>A system that has been started.</summary>

@@ -33,6 +33,10 @@ internal sealed class Report(string scenario, bool json)
         .Add("allocated_bytes_per_op", (double)load.AllocatedBytes / load.Operations)
         .Add("gc_pause_share", load.PausedSeconds / load.Seconds);
 
+    /// <summary>Adds <c>--fee</c> and <c>--zipf</c>, if they were given.</summary>
+    public Report AddSkew(BenchmarkArguments arguments) =>
+        Add("fee_accounts", arguments.Fee ? 1 : double.NaN).Add("zipf", arguments.Zipf > 0 ? arguments.Zipf : double.NaN);
+
     public void Print()
     {
         if (json)

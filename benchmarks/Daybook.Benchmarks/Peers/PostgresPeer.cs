@@ -12,8 +12,8 @@ internal sealed class PostgresPeer : IAsyncDisposable
 
     private const string Schema = """
         create table streams (id text primary key, version bigint not null, balance bigint not null default 0);
-        create table events (position bigint generated always as identity, stream text not null, version bigint not null, type text not null, data bytea not null,
-            primary key (stream, version));
+        create table events (position bigint generated always as identity, stream text not null, version bigint not null,
+            type text not null, data bytea not null, primary key (stream, version));
         """;
 
     private const string Append = """
@@ -28,6 +28,14 @@ internal sealed class PostgresPeer : IAsyncDisposable
                 update streams set version = version + 1, balance = balance + case when id = $1 then -$3 else $3 end
                 where id in (select id from locked) and (select balance from streams where id = $1) >= $3 returning id, version)
         insert into events (stream, version, type, data) select id, version, 'bench.changed.v1', $4 from changed
+        """;
+
+    private const string Payment = """
+        with locked as (select id from streams where id in ($1, $2, $3) order by id for update),
+            changed as (
+                update streams set version = version + 1, balance = balance + case id when $1 then -$4 - $5 when $2 then $4 else $5 end
+                where id in (select id from locked) and (select balance from streams where id = $1) >= $4 + $5 returning id, version)
+        insert into events (stream, version, type, data) select id, version, 'bench.changed.v1', $6 from changed
         """;
 
     private readonly NpgsqlDataSource _source;
@@ -56,15 +64,15 @@ internal sealed class PostgresPeer : IAsyncDisposable
         return _ => RunAsync(Append, 1, streams.Next(), data);
     }
 
-    /// <summary>One transfer between two accounts: both rows locked in one order, both events, one commit.</summary>
+    /// <summary>One transfer: the rows locked in one order with the fee account last, an event for each, and one commit.</summary>
     public Func<int, ValueTask> TransferOperation(BenchmarkArguments arguments)
     {
         var data = new byte[12];
-        var pairs = TransferScenario.Pairs(arguments);
+        var (pairs, collector) = (TransferScenario.Pairs(arguments), TransferMix.CollectorOf(arguments));
         return _ =>
         {
             var (from, to) = pairs.Next();
-            return RunAsync(Transfer, 2, from, to, 1L, data);
+            return collector is null ? RunAsync(Transfer, 2, from, to, 1L, data) : RunAsync(Payment, 3, from, to, collector, 1L, 1L, data);
         };
     }
 

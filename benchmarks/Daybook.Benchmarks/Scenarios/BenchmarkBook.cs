@@ -5,6 +5,8 @@ namespace Daybook.Benchmarks.Scenarios;
 /// <summary>An embedded book in its own folder.</summary>
 internal static class BenchmarkBook
 {
+    public const long OpeningBalance = 1_000_000_000;
+
     public static ValueTask<Book> OpenAsync(string folder, BenchmarkArguments arguments, Action<DaybookOptions>? configure = null) =>
         new DaybookBuilder()
             .UseEmbedded(folder)
@@ -28,7 +30,7 @@ internal static class BenchmarkBook
         for (var first = 0; first < accounts; first += 500)
         {
             var opening = Enumerable.Range(first, Math.Min(500, accounts - first))
-                .Select(i => book.SendAsync(new OpenAccount(AccountName(i), 1_000_000_000), NewId()).AsTask());
+                .Select(i => book.SendAsync(new OpenAccount(AccountName(i), OpeningBalance), NewId()).AsTask());
             foreach (var outcome in await Task.WhenAll(opening))
                 Accepted(outcome);
         }

@@ -23,6 +23,9 @@ public sealed record Deposit(string Account, long Amount);
 
 public sealed record Transfer(string From, string To, long Amount);
 
+/// <summary>A transfer whose sender also pays a fee to a third account.</summary>
+public sealed record Payment(string From, string To, string Collector, long Amount, long Fee);
+
 /// <summary>Deposits later.</summary>
 public sealed record DepositAt(string Account, long Amount, DateTimeOffset At, string Timer);
 
@@ -41,6 +44,12 @@ public static class AccountHandlers
         from.Balance < c.Amount || to is null
             ? Decision.Reject("insufficient-funds")
             : Decision.On(c.From).Emit(new Changed(-c.Amount)).On(c.To).Emit(new Changed(c.Amount));
+
+    public static Decision Handle(Payment c, Account from, Account to, Account collector) =>
+        from.Balance < c.Amount + c.Fee || to is null || collector is null
+            ? Decision.Reject("insufficient-funds")
+            : Decision.On(c.From).Emit(new Changed(-c.Amount - c.Fee)).On(c.To).Emit(new Changed(c.Amount))
+                .On(c.Collector).Emit(new Changed(c.Fee));
 }
 
 [JsonSerializable(typeof(Opened))]

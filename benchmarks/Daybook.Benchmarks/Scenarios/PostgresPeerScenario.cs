@@ -22,7 +22,7 @@ internal sealed class PostgresPeerScenario(string name, bool transfers) : IScena
                 inFlight, arguments.Seconds, transfers ? peer.TransferOperation(arguments) : peer.AppendOperation());
             var ours = await ClosedLoop.RunAsync(
                 inFlight, arguments.Seconds, transfers ? TransferScenario.Operation(book, arguments) : AppendScenario.Operation(book));
-            new Report(name, arguments.Json).Add("in_flight", inFlight).Add("postgres_ops_per_s", theirs.PerSecond)
+            new Report(name, arguments.Json).Add("in_flight", inFlight).AddSkew(arguments).Add("postgres_ops_per_s", theirs.PerSecond)
                 .Add("postgres_p50_us", theirs.P50)
                 .Add("postgres_p99_us", theirs.P99).Add(ours).Add("of_peer", ours.PerSecond / theirs.PerSecond)
                 .Add("fdatasync_p50_us", fdatasync).Print();

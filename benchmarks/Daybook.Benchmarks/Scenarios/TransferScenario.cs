@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Daybook.Benchmarks.Measuring;
-using Daybook.Core.Log;
 
 namespace Daybook.Benchmarks.Scenarios;
 
@@ -16,40 +15,31 @@ internal sealed class TransferScenario : IScenario
         {
             var fdatasync = DeviceProbe.FdatasyncP50(folder);
             var load = await ClosedLoop.RunAsync(inFlight, arguments.Seconds, transfer);
-            new Report("transfer", arguments.Json).Add("in_flight", inFlight).Add("accounts", arguments.Accounts).Add(load)
-                .Add("fdatasync_p50_us", fdatasync).Add("p50_of_fdatasync", load.P50 / fdatasync).Print();
+            new Report("transfer", arguments.Json).Add("in_flight", inFlight).Add("accounts", arguments.Accounts).AddSkew(arguments)
+                .Add(load).Add("fdatasync_p50_us", fdatasync).Add("p50_of_fdatasync", load.P50 / fdatasync).Print();
         }
     }
 
     /// <summary>One transfer, between each pair of accounts in turn.</summary>
     public static Func<int, ValueTask> Operation(IDaybook book, BenchmarkArguments arguments)
     {
-        var pairs = Pairs(arguments);
+        var (pairs, collector) = (Pairs(arguments), TransferMix.CollectorOf(arguments));
         return SendAsync;
 
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
         async ValueTask SendAsync(int client)
         {
             var (from, to) = pairs.Next();
-            BenchmarkBook.Accepted(await book.SendAsync(new Transfer(from, to, 1), BenchmarkBook.NewId()));
+            BenchmarkBook.Accepted(await (collector is null
+                ? book.SendAsync(new Transfer(from, to, 1), BenchmarkBook.NewId())
+                : book.SendAsync(new Payment(from, to, collector, 1, 1), BenchmarkBook.NewId())));
         }
     }
 
     /// <summary>Random pairs of accounts in different partitions, made before the clock runs.</summary>
     public static InTurn<(string From, string To)> Pairs(BenchmarkArguments arguments)
     {
-        var map = new PartitionMap(arguments.Partitions);
-        if (BenchmarkBook.AccountNames(arguments.Accounts).Select(name => map.Of(StreamId.For("account", name))).Distinct().Count() < 2)
-            throw new ArgumentException("All accounts lie in one partition: take more --accounts.");
-        var random = new Random(7);
-        var pairs = new List<(string, string)>();
-        while (pairs.Count < 20_000)
-        {
-            var (from, to) = (BenchmarkBook.AccountName(random.Next(arguments.Accounts)),
-                BenchmarkBook.AccountName(random.Next(arguments.Accounts)));
-            if (map.Of(StreamId.For("account", from)) != map.Of(StreamId.For("account", to)))
-                pairs.Add((from, to));
-        }
-        return new InTurn<(string, string)>(pairs);
+        var mix = new TransferMix(arguments);
+        return new InTurn<(string, string)>(Enumerable.Range(0, 20_000).Select(_ => mix.Next()));
     }
 }

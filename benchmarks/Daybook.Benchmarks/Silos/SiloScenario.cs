@@ -26,7 +26,7 @@ internal sealed class SiloScenario(string name, Func<IDaybook, BenchmarkArgument
         var before = bench.Cpu();
         var full = await ClosedLoop.MeasureAsync(clients, arguments.Seconds, send);
         var report = new Report(name, arguments.Json).Add("clients", clients).Add("accounts", arguments.Accounts)
-            .Add("partitions", arguments.Partitions).Add(full);
+            .Add("partitions", arguments.Partitions).AddSkew(arguments).Add(full);
         bench.AddCpu(report, before, full.Operations);
         var half = await SteadyLoad.RunAsync(full.PerSecond / 2, arguments.Seconds, send);
         var overload = Stopwatch.StartNew();

@@ -15,7 +15,8 @@ namespace Daybook.Peers.Replicas;
 /// <param name="Database">The connection string.</param>
 /// <param name="Partitions">The number of partitions.</param>
 /// <param name="Projects">Whether the book has a projection.</param>
-internal sealed record ReplicaSettings(string Database, int Partitions, bool Projects = false);
+/// <param name="Spreads">Whether each replica owns some of the partitions.</param>
+internal sealed record ReplicaSettings(string Database, int Partitions, bool Projects = false, bool Spreads = false);
 
 /// <summary>A replica of a book on PostgreSQL with the default options, in this process or in a child.</summary>
 internal sealed class Replica(IHost host) : IAsyncDisposable
@@ -37,7 +38,7 @@ internal sealed class Replica(IHost host) : IAsyncDisposable
         builder.AddDaybook(book =>
         {
             book.UsePostgres(settings.Database).UseAccounts().Configure(options => options.Partitions = settings.Partitions)
-                .OnReplicas(replicas => replicas.Address = IPAddress.Loopback);
+                .OnReplicas(replicas => (replicas.Address, replicas.SpreadPartitions) = (IPAddress.Loopback, settings.Spreads));
             if (settings.Projects)
                 book.AddProjection<AccountTotals, AccountTotal>();
         });
@@ -49,8 +50,8 @@ internal sealed class Replica(IHost host) : IAsyncDisposable
     /// <summary>Starts a child process, and waits until it has joined or, if it is the first, until it owns the book.</summary>
     public static async Task<ServerProcess> StartProcessAsync(ReplicaSettings settings, bool isFirst)
     {
-        var process = ServerProcess.Start("dotnet",
-            ["exec", typeof(Replica).Assembly.Location, Verb, settings.Database, $"{settings.Partitions}", $"{settings.Projects}"]);
+        var process = ServerProcess.Start("dotnet", ["exec", typeof(Replica).Assembly.Location,
+            Verb, settings.Database, $"{settings.Partitions}", $"{settings.Projects}", $"{settings.Spreads}"]);
         await process.ReadLineAsync(isFirst ? Owns : Started);
         return process;
     }
@@ -58,7 +59,8 @@ internal sealed class Replica(IHost host) : IAsyncDisposable
     /// <summary>The child process. It runs until it is killed.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
-        var settings = new ReplicaSettings(args[0], int.Parse(args[1], CultureInfo.InvariantCulture), bool.Parse(args[2]));
+        var settings = new ReplicaSettings(args[0], int.Parse(args[1], CultureInfo.InvariantCulture), bool.Parse(args[2]),
+            bool.Parse(args[3]));
         var replica = await StartAsync(settings);
         Console.WriteLine(Started);
         while (!replica.IsOwner)

@@ -7,7 +7,7 @@ namespace Daybook.Testing.Simulation;
 
 /// <summary>
 /// Runs a program and all its background work on one thread. A seed decides which of the ready work items comes next, so the same seed
-/// gives the same run. Each work item takes 1 µs of simulated time; when none is ready, the clock moves on to the next timer.
+/// gives the same run. Each work item takes <see cref="WorkTime"/>; when none is ready, the clock moves on to the next timer.
 /// </summary>
 /// <remarks>The program takes its threads and random numbers from this scheduler, and its time from <see cref="Time"/>. What leaves the
 /// thread ends the run with a <see cref="SimulationException"/> that shows where.</remarks>
@@ -32,6 +32,19 @@ public sealed class SimulatedScheduler : Scheduler
 
     /// <summary>The clock and the timers of the program. It begins on 1 January 2026.</summary>
     public TimeProvider Time => _time;
+
+    /// <summary>The simulated time that each work item takes. Default 1 µs. With zero only timers move the clock, as if there were
+    /// unlimited processors.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">It is negative.</exception>
+    public TimeSpan WorkTime
+    {
+        get;
+        init
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(value, TimeSpan.Zero);
+            field = value;
+        }
+    } = TimeSpan.FromMicroseconds(1);
 
     /// <summary>Identifies the run so far by which work ran when. The same seed gives the same value, in every process.</summary>
     public ulong Trace => _trace.Value;
@@ -81,7 +94,7 @@ public sealed class SimulatedScheduler : Scheduler
         while (!running.IsCompleted)
         {
             _thread.ThrowIfLeft();
-            _time.Advance();
+            _time.Advance(WorkTime);
             if (_ready.Count == 0 && !_time.AdvanceToNextTimer())
                 throw _thread.Stuck();
             RunNext();

@@ -29,8 +29,7 @@ internal sealed class SimulatedTime(Scheduler scheduler, SimulatedThread thread)
         return timer;
     }
 
-    /// <summary>Lets one microsecond pass.</summary>
-    public void Advance() => AdvanceTo(_now + TimeSpan.TicksPerMicrosecond);
+    public void Advance(TimeSpan time) => AdvanceTo(_now + time.Ticks);
 
     /// <returns>False when no timer is set.</returns>
     public bool AdvanceToNextTimer()

@@ -42,6 +42,23 @@ public sealed class SimulatedSchedulerTests
         Assert.Equal([1, 12, 24], fired);
     }
 
+    [Theory, InlineData(0), InlineData(7)]
+    public void Each_work_item_takes_the_work_time(int microseconds)
+    {
+        var scheduler = new SimulatedScheduler(1) { WorkTime = TimeSpan.FromMicroseconds(microseconds) };
+        var start = scheduler.Time.GetTimestamp();
+        var elapsed = TimeSpan.MinValue;
+
+        scheduler.Run(async () =>
+        {
+            for (var i = 0; i < 3; i++)
+                await scheduler.YieldAsync().ConfigureAwait(false);
+            elapsed = scheduler.Time.GetElapsedTime(start);
+        });
+
+        Assert.Equal(TimeSpan.FromMicroseconds(3 * microseconds), elapsed);
+    }
+
     [Fact]
     public void A_periodic_timer_goes_on_until_it_is_disposed()
     {

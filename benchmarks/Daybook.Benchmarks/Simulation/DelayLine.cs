@@ -1,0 +1,17 @@
+namespace Daybook.Benchmarks.Simulation;
+
+/// <summary>Runs actions in order, each after about the same delay. Any number may be in flight, as on a TCP connection.</summary>
+/// <param name="process">Runs them.</param>
+/// <param name="delay">The mean delay.</param>
+internal sealed class DelayLine(TimedProcess process, TimeSpan delay)
+{
+    private DateTimeOffset _last;
+
+    public void Add(Action action)
+    {
+        var now = process.Time.GetUtcNow();
+        var due = now + process.About(delay);
+        _last = due > _last ? due : _last.AddTicks(1); // the scheduler shuffles what is due at the same tick
+        process.After(_last - now, action);
+    }
+}
