@@ -32,8 +32,16 @@ public sealed class BackupPlace(IUnderStore under)
         var (found, needed) = (new List<string>(), new Dictionary<string, NeededLedger>(StringComparer.Ordinal));
         foreach (var (backup, isWhole) in name is null ? await _objects.ListAsync(cancellationToken).ConfigureAwait(false) : [(name, true)])
         {
-            if (isWhole)
-                await AddAsync(backup, needed, found, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                if (isWhole)
+                    await AddAsync(backup, needed, found, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchObject && name is null)
+            {
+                if (!await WereDroppedAsync([backup], cancellationToken).ConfigureAwait(false))
+                    throw;
+            }
         }
         foreach (var (ledger, copy, backups) in needed.Values)
         {
@@ -43,6 +51,8 @@ public sealed class BackupPlace(IUnderStore under)
             }
             catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchObject)
             {
+                if (name is null && await WereDroppedAsync(backups, cancellationToken).ConfigureAwait(false))
+                    continue;
                 found.Add($"Ledger {ledger} of backup {string.Join(", ", backups)}: {e.Message} Or delete the object and back up again: " +
                     "a book that has the ledger copies it anew.");
             }
@@ -61,6 +71,9 @@ public sealed class BackupPlace(IUnderStore under)
         ArgumentException.ThrowIfNullOrEmpty(name);
         return _objects.DropAsync(name, cancellationToken);
     }
+
+    private async ValueTask<bool> WereDroppedAsync(List<string> backups, CancellationToken cancellationToken) =>
+        !(await _objects.ListAsync(cancellationToken).ConfigureAwait(false)).Any(each => each.IsWhole && backups.Contains(each.Name));
 
     /// <summary>Adds what a backup needs; a manifest that cannot be read is a problem of its own.</summary>
     private async ValueTask AddAsync(string backup, Dictionary<string, NeededLedger> needed, List<string> found,

@@ -25,9 +25,23 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
         {
             if (await copies.FindAsync(ledger, cancellationToken).ConfigureAwait(false) is { } copy)
                 await CheckAsync(ledger, "While the ledger is still in its own store, the copy is made again before it leaves.", found,
-                    () => objects.VerifyAsync(copy, cancellationToken)).ConfigureAwait(false);
+                    () => VerifyCopyAsync(ledger, copy)).ConfigureAwait(false);
         }
         return found;
+
+        async ValueTask VerifyCopyAsync(LedgerId ledger, LedgerCopy copy)
+        {
+            try
+            {
+                await objects.VerifyAsync(copy, cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchObject)
+            {
+                // A running book may have deleted or replaced the copy since its record was read.
+                if ((await copies.FindAsync(ledger, cancellationToken).ConfigureAwait(false))?.Objects == copy.Objects)
+                    throw;
+            }
+        }
     }
 
     private static async ValueTask CheckAsync(LedgerId ledger, string cure, List<string> found, Func<ValueTask> read)
@@ -35,6 +49,10 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
         try
         {
             await read().ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
+        {
+            // A running book has deleted it since it was listed.
         }
         catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchObject)
         {

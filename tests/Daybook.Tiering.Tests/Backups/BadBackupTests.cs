@@ -194,6 +194,42 @@ public sealed class BadBackupTests : IDisposable
         Assert.Equal(ErrorCode.NoSuchObject, refused.Code);
     }
 
+    [Theory]
+    [InlineData("/manifest")]
+    [InlineData("/0")]
+    public async Task Backup_that_is_dropped_while_all_are_verified_is_no_damage(string reading)
+    {
+        var (name, place) = (await BackUpAsync(), new BackupPlace(_under));
+        var (reached, dropped) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        _under.Throw = read =>
+        {
+            if (read.EndsWith(reading, StringComparison.Ordinal))
+            {
+                _under.Stuck = dropped.Task;
+                reached.TrySetResult();
+            }
+            return null;
+        };
+        var verifying = place.VerifyAsync().AsTask();
+        await reached.Task.WaitAsync(Wait.Limit);
+
+        await place.DropAsync(name);
+        dropped.SetResult();
+
+        Assert.Empty(await verifying);
+    }
+
+    [Fact]
+    public async Task Ledger_that_is_deleted_while_its_book_is_verified_is_no_damage()
+    {
+        var attic = new Attic();
+        await attic.WriteAsync(entries: 1);
+        var ledgers = new CountedLedgers(attic.Ledgers) { Opening = ledger => attic.Ledgers.DeleteAsync(ledger).AsTask() };
+
+        Assert.Empty(await new BookCheck(ledgers, attic.Coordinator, under: null).RunAsync(default));
+        Assert.Equal(1, ledgers.Opened);
+    }
+
     public void Dispose() => _books.Dispose();
 
     private async Task<string> BackUpAsync()

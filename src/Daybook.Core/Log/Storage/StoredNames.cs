@@ -1,5 +1,6 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Ledgers;
 
 namespace Daybook;
 
@@ -21,7 +22,8 @@ internal static class StoredNames
         var (unused, bytes) = (names.Select(name => (Name: name, Bytes: AsStored(name))).ToList(), 0L);
         await foreach (var id in storage.Ledgers.ListAsync(cancellationToken).ConfigureAwait(false))
         {
-            var ledger = await storage.Ledgers.OpenAsync(id, cancellationToken).ConfigureAwait(false);
+            if (await storage.Ledgers.TryOpenAsync(id, cancellationToken).ConfigureAwait(false) is not { } ledger)
+                return []; // somebody has deleted it since it was listed, so the book is in use
             if (ledger.LastAddConfirmed == EntryId.None)
                 continue;
             await foreach (var entry in ledger.ReadAsync(new EntryId(0), ledger.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
