@@ -114,10 +114,17 @@ public sealed class NoTraceTests : IDisposable
 
     private static byte[] Read(FileInfo file)
     {
-        using var open = file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        var bytes = new byte[open.Length];
-        open.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-        return bytes;
+        try
+        {
+            using var open = file.Open(FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            var bytes = new byte[open.Length];
+            open.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            return bytes;
+        }
+        catch (FileNotFoundException)
+        {
+            return []; // a temporary file of the running book
+        }
     }
 
     private ValueTask<Book> OpenAsync() => new DaybookBuilder()

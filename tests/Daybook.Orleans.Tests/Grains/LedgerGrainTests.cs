@@ -105,7 +105,8 @@ public sealed class LedgerGrainTests(ITestOutputHelper output) : ClusterTest(out
     private static async Task<bool> IsWithItsOwnerAsync(MemoryCluster cluster, string purse)
     {
         var partition = new PartitionMap(8).Of(new StreamId($"purse/{purse}"));
-        var owner = cluster.Silos.Single(silo => silo.Services.GetRequiredService<IBookStatus>().Partitions[partition.Value].IsOwned);
+        if (cluster.Silos.Where(silo => MemoryCluster.StatusOf(silo)[partition.Value].IsOwned).ToList() is not [var owner])
+            return false; // the partition is moving
         var (silo, _) = await PurseOf(cluster.Silos[0], purse).ActivationAsync();
         return silo == $"{owner.Services.GetRequiredService<ILocalSiloDetails>().SiloAddress}";
     }

@@ -22,7 +22,7 @@ public sealed class ClientDashboardTests(ITestOutputHelper output) : ClusterTest
             book => book.AddProjection<Thirteens, Counted>().UseProjectionSink(_ => new(new MemoryProjections())));
         await using var app = await StartFrontEndAsync(cluster);
         using var client = new ApiClient(new Uri($"{app.Urls.Single()}/dashboard/"));
-        await Wait.UntilAsync(() => cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) > 0), "partitions on both silos");
+        await Wait.UntilAsync(() => cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) == 4), "each silo has its share");
         await Wait.UntilAsync(async () => (await OverviewAsync(client)).Owned == MemoryCluster.Map.Count, "the owners of all partitions");
         var book = app.Services.GetRequiredService<IDaybook>();
         foreach (var purse in Enumerable.Range(0, 1000).Select(number => $"p{number}").DistinctBy(MemoryCluster.PartitionOf))
@@ -48,7 +48,7 @@ public sealed class ClientDashboardTests(ITestOutputHelper output) : ClusterTest
         await using var cluster = await MemoryCluster.StartAsync(silos: 2);
         await using var app = await StartFrontEndAsync(cluster);
         using var client = new ApiClient(new Uri($"{app.Urls.Single()}/dashboard/"));
-        await Wait.UntilAsync(() => cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) > 0), "partitions on both silos");
+        await Wait.UntilAsync(() => cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) == 4), "each silo has its share");
         var (from, to) = (cluster.Silos[0], cluster.Silos[1]);
         var purse = MemoryCluster.PursesOf(from).First();
         var partition = MemoryCluster.PartitionOf(purse);

@@ -15,6 +15,7 @@ public sealed class ClientDeadLetterTests(ITestOutputHelper output) : ClusterTes
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2,
             book => book.AddReaction<Audit>().UseProjectionSink(_ => new(new MemoryProjections())));
+        await Wait.UntilAsync(() => cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) == 4), "each silo has its share");
         var client = await cluster.ConnectAsync();
         var (book, letters) = (client.Services.GetRequiredService<IDaybook>(), client.Services.GetRequiredService<IDeadLetters>());
         foreach (var purse in Enumerable.Range(0, 1000).Select(number => $"p{number}").DistinctBy(MemoryCluster.PartitionOf))

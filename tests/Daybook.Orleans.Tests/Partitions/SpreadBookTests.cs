@@ -151,8 +151,8 @@ public sealed class SpreadBookTests(ITestOutputHelper output) : ClusterTest(outp
     public async Task O1_append_whose_partition_fails_here_is_made_by_the_next_owner()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2);
+        await Wait.UntilAsync(() => cluster.Silos.All(silo => MemoryCluster.OwnedBy(silo) == 4), "each silo has its share");
         var silo = cluster.Silos[0];
-        await Wait.UntilAsync(() => MemoryCluster.OwnedBy(silo) > 0, "the silo owns partitions");
         var stream = new StreamId("notes/" + Enumerable.Range(0, 1000).First(
             number => MemoryCluster.StatusOf(silo)[MemoryCluster.Map.Of(new StreamId($"notes/{number}")).Value].IsOwned));
         cluster.Ledgers.ThrowFromAppends = () =>

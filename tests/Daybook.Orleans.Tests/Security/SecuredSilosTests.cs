@@ -90,9 +90,16 @@ public sealed class SecuredSilosTests(SharedSecuredSilos shared) : IClassFixture
 
     private static async Task WalkAsync(ZooKeeperClient client, string path, Action<string, IReadOnlyList<ZooKeeperAcl>> visit)
     {
-        visit(path, (await client.GetAclAsync(path)).Entries);
-        foreach (var child in (await client.ChildrenAsync(path)).Names)
-            await WalkAsync(client, $"{path.TrimEnd('/')}/{child}", visit);
+        try
+        {
+            visit(path, (await client.GetAclAsync(path)).Entries);
+            foreach (var child in (await client.ChildrenAsync(path)).Names)
+                await WalkAsync(client, $"{path.TrimEnd('/')}/{child}", visit);
+        }
+        catch (ZooKeeperException gone) when (gone.Error == ZooKeeperError.NoNode)
+        {
+            // The silos are running, so nodes such as those of leases come and go.
+        }
     }
 }
 

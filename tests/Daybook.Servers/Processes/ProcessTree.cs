@@ -12,7 +12,7 @@ public static class ProcessTree
         try
         {
             return [.. from thread in Directory.GetDirectories($"/proc/{id}/task")
-                       from child in File.ReadAllText(Path.Combine(thread, "children")).Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                       from child in ChildrenOfThread(thread).Split(' ', StringSplitOptions.RemoveEmptyEntries)
                        select int.Parse(child, CultureInfo.InvariantCulture)];
         }
         catch (IOException)
@@ -36,6 +36,18 @@ public static class ProcessTree
 
     /// <summary>Kills processes with SIGKILL and waits until they are gone.</summary>
     internal static Task KillAsync(IEnumerable<int> ids) => Task.WhenAll(ids.Select(KillAsync));
+
+    private static string ChildrenOfThread(string thread)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(thread, "children"));
+        }
+        catch (IOException)
+        {
+            return ""; // it has ended since it was listed
+        }
+    }
 
     private static async Task KillAsync(int id)
     {

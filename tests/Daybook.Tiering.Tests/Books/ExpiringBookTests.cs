@@ -76,7 +76,7 @@ public sealed class ExpiringBookTests : IDisposable
     }
 
     private long Bytes(string folder) => new DirectoryInfo(_folder[folder]).EnumerateFiles("*", SearchOption.AllDirectories)
-        .Sum(file => file.Length);
+        .Sum(file => file.Exists ? file.Length : 0); // the offloader deletes files meanwhile
 }
 
 [EventType("test.sensed")]
