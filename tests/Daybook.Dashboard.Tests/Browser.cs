@@ -49,6 +49,15 @@ internal sealed class Browser : IAsyncDisposable
         return page;
     }
 
+    /// <summary>Closes all pages, and forgets what they did.</summary>
+    public async Task ResetAsync()
+    {
+        foreach (var context in _browser.Contexts.ToArray())
+            await context.CloseAsync();
+        Complaints.Clear();
+        Requests.Clear();
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _browser.DisposeAsync();

@@ -6,7 +6,7 @@ namespace Daybook.Dashboard.Tests;
 
 /// <summary>The page in a real browser.</summary>
 [Integration]
-public sealed class PageTests
+public sealed class PageTests(SharedBrowser shared) : IClassFixture<SharedBrowser>
 {
     // All that reaches beyond the page, but for what scrolls in a region of its own.
     private const string SticksOut = """
@@ -20,7 +20,7 @@ public sealed class PageTests
     [SkippableFact(typeof(MissingToolException))]
     public async Task Search_that_ran_out_of_time_goes_on_until_it_finds_a_stream()
     {
-        await using var browser = await Browser.StartAsync();
+        var browser = await shared.BlankAsync();
         await using var shop = await RunningShop.StartAsync();
         await shop.SendAsync(new Order("ink", 5));
         var page = await browser.OpenAsync(shop.Address);
@@ -35,7 +35,7 @@ public sealed class PageTests
     [SkippableFact(typeof(MissingToolException))]
     public async Task First_look_shows_no_rate_that_is_not_known_yet()
     {
-        await using var browser = await Browser.StartAsync();
+        var browser = await shared.BlankAsync();
         await using var shop = await RunningShop.StartAsync();
         var first = await shop.Client.GetStringAsync("api/overview");
         var page = await browser.OpenAsync(new Uri("about:blank"));
@@ -51,7 +51,7 @@ public sealed class PageTests
     [SkippableFact(typeof(MissingToolException))]
     public async Task Stream_is_found_and_followed_back_in_time_by_keyboard()
     {
-        await using var browser = await Browser.StartAsync();
+        var browser = await shared.BlankAsync();
         await using var shop = await RunningShop.StartAsync();
         foreach (var pieces in new[] { 5, 7, 11 })
             await shop.SendAsync(new Order("ink", pieces));
@@ -75,7 +75,7 @@ public sealed class PageTests
     [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task List_of_thousands_of_partitions_has_only_the_rows_in_sight()
     {
-        await using var browser = await Browser.StartAsync();
+        var browser = await shared.BlankAsync();
         await using var shop = await RunningShop.StartAsync(partitions: 2000);
         var page = await browser.OpenAsync(shop.Address);
         var list = page.GetByRole(AriaRole.Region, new() { Name = "Partitions" }).Last;
@@ -95,7 +95,7 @@ public sealed class PageTests
     [InlineData(1280)]
     public async Task Nothing_sticks_out_of_the_page(int width)
     {
-        await using var browser = await Browser.StartAsync();
+        var browser = await shared.BlankAsync();
         await using var shop = await RunningShop.StartAsync();
         var name = new string('x', 150);
         await shop.SendAsync(new Order(name, 5));

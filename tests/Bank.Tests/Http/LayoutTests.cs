@@ -6,8 +6,8 @@ using static Microsoft.Playwright.Assertions;
 namespace Bank.Tests.Http;
 
 /// <summary>How the page looks on narrow and wide screens, measured in a real browser.</summary>
-[Integration]
-public sealed class LayoutTests
+[Collection(BrowserCollection.Name), Integration]
+public sealed class LayoutTests(Browser shared)
 {
     // All that reaches beyond its card, or beyond the page.
     private const string SticksOut = """
@@ -42,8 +42,7 @@ public sealed class LayoutTests
     public async Task Nothing_sticks_out_of_its_card_and_no_name_breaks_inside_a_word(int width)
     {
         await using var bank = await BankWithPayrollAsync();
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await Browser.LaunchAsync(playwright);
+        var browser = await shared.BlankAsync();
         var page = await PageAsync(browser, bank, width);
         await Expect(page.Locator("#entries .posting")).ToHaveCountAsync(7);
 
@@ -56,8 +55,7 @@ public sealed class LayoutTests
     {
         await using var bank = await BankWithPayrollAsync();
         await bank.PostAsync("/accounts", $$"""{"account":"{{new string('x', 150)}}","currencies":["EUR"]}""");
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await Browser.LaunchAsync(playwright);
+        var browser = await shared.BlankAsync();
         var page = await PageAsync(browser, bank, 400);
         await Expect(page.Locator(".name.long")).ToHaveCountAsync(1);
 
@@ -68,8 +66,7 @@ public sealed class LayoutTests
     public async Task An_account_of_several_currencies_shows_its_name_in_each_row()
     {
         await using var bank = await BankWithPayrollAsync();
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await Browser.LaunchAsync(playwright);
+        var browser = await shared.BlankAsync();
         var page = await PageAsync(browser, bank, 1280);
         var names = page.Locator("#balances tr[data-key^='Assets:US:Hooli:Vacation/'] .name");
 
@@ -82,8 +79,7 @@ public sealed class LayoutTests
     public async Task A_bank_that_does_not_answer_is_not_called_up_to_date()
     {
         var bank = await BankWithPayrollAsync();
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await Browser.LaunchAsync(playwright);
+        var browser = await shared.BlankAsync();
         var page = await PageAsync(browser, bank, 1280);
         await Expect(page.Locator("#lag")).ToHaveTextAsync("up to date");
 

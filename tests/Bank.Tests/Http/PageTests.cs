@@ -7,15 +7,14 @@ using static Microsoft.Playwright.Assertions;
 namespace Bank.Tests.Http;
 
 /// <summary>The page in a real browser.</summary>
-[Integration]
-public sealed class PageTests
+[Collection(BrowserCollection.Name), Integration]
+public sealed class PageTests(Browser shared)
 {
     [SkippableFact(typeof(MissingToolException))]
     public async Task A_transfer_made_on_the_page_changes_balances_entries_and_throughput()
     {
         await using var bank = await BankWithAccountsAsync();
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await Browser.LaunchAsync(playwright);
+        var browser = await shared.BlankAsync();
         var page = await browser.NewPageAsync();
         page.SetDefaultTimeout(60_000);
         await page.GotoAsync(bank.Address.ToString());
@@ -37,8 +36,7 @@ public sealed class PageTests
     public async Task A_refusal_is_shown_with_its_reason_and_nothing_moves()
     {
         await using var bank = await BankWithAccountsAsync();
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await Browser.LaunchAsync(playwright);
+        var browser = await shared.BlankAsync();
         var page = await browser.NewPageAsync();
         page.SetDefaultTimeout(60_000);
         await page.GotoAsync(bank.Address.ToString());
@@ -53,8 +51,7 @@ public sealed class PageTests
     public async Task A_balance_that_changes_after_its_movement_was_counted_is_shown()
     {
         await using var bank = await BankWithAccountsAsync();
-        using var playwright = await Playwright.CreateAsync();
-        await using var browser = await Browser.LaunchAsync(playwright);
+        var browser = await shared.BlankAsync();
         var page = await browser.NewPageAsync();
         await page.RouteAsync("**/stats", async route =>
         {

@@ -132,7 +132,7 @@ public sealed class TransactionsOnSilosTests(ITestOutputHelper output) : TwoSilo
     public async Task T8_T10_T13_payments_in_all_directions_end_and_keep_the_total()
     {
         string[] purses = [.. First, .. Second];
-        await Task.WhenAll(Enumerable.Range(0, 400).Select(async number =>
+        await Task.WhenAll(Enumerable.Range(0, Tier.Size(120, soak: 400)).Select(async number =>
         {
             var (from, to) = (number % 4, (number + 1 + (number / 4 % 3)) % 4);
             await Book.SettleAsync(new Pay(purses[from], purses[to], 1), CommandId.From("pay", $"{number}"));

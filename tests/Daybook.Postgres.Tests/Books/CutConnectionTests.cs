@@ -28,7 +28,7 @@ public sealed class CutConnectionTests(SharedPostgres postgres, ITestOutputHelpe
     {
         await postgres.StartedAsync();
         var failures = new List<string>();
-        foreach (var seeds in Enumerable.Range(1, Tier.Size(AtOnce, soak: 20)).Chunk(AtOnce))
+        foreach (var seeds in Enumerable.Range(1, Tier.Size(2, soak: 20)).Chunk(AtOnce))
             failures.AddRange((await Task.WhenAll(seeds.Select(RunAsync))).OfType<string>());
         Assert.True(failures.Count == 0, string.Join('\n', failures));
     }

@@ -10,10 +10,11 @@ namespace Daybook.Tiering.Tests.Books;
 /// </summary>
 public sealed class PowerLossTests
 {
-    private const int Losses = 40;
     private const int Least = 5;
     private TieredLedgerStore? _tiers;
     private readonly HashSet<LedgerId> _left = [];
+
+    private static int Losses => Tier.Size(20, soak: 40);
 
     public static TheoryData<int> Seeds => Tier.Range(1, 4, sample: [1]);
 
