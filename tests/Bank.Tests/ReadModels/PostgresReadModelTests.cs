@@ -40,7 +40,7 @@ public sealed class PostgresReadModelTests : IDisposable
         await host.StopAsync();
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Projections_command_shows_and_rebuilds_the_read_models_of_a_running_bank()
     {
         await using var server = await PostgresServer.StartAsync();

@@ -59,7 +59,7 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
         await TakesOverAsync(first, second, signal, sessions);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Standby_ends_promptly_and_without_an_error_on_SIGTERM()
     {
         await using var first = await ServingBank.StartAsync(_folder);

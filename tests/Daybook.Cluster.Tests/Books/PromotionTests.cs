@@ -40,7 +40,7 @@ public sealed class PromotionTests : IDisposable
         await ExpectAllAsync(cluster, 16);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task J5_closed_book_is_moved_by_the_tool()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

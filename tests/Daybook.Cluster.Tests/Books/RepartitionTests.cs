@@ -51,7 +51,7 @@ public sealed class RepartitionTests
         Assert.Contains("This needs the ledgers of the book", output.ToString(), StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task F4_owner_that_is_only_read_from_learns_that_its_book_goes_on_elsewhere()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

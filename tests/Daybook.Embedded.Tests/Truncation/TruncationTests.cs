@@ -50,7 +50,7 @@ public sealed class TruncationTests : IAsyncLifetime
         Assert.Equal([3, 2], kept);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Release_that_could_not_make_truncated_aggregates_is_found_before_it()
     {
         await _cellar.FillAsync();
@@ -101,7 +101,7 @@ public sealed class TruncationTests : IAsyncLifetime
             Assert.Null(await _cellar.ReadFromTheFirstAsync($"j{i}"));
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Snapshots_of_an_old_shape_do_not_count_as_kept_states()
     {
         await _cellar.FillAsync();

@@ -93,7 +93,7 @@ public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(
         Assert.IsType<Outcome.Accepted>(await BookOf(strict).AddAsync("nail", 2));
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Change_that_a_silo_left_unfinished_holds_up_neither_owners_nor_the_next_change()
     {
         using var folder = new PluginFolder();
@@ -110,7 +110,7 @@ public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(
         Assert.Equal("1.0", (await PluginsOf(silo).LoadAsync("stock")).Version);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Version_that_fails_when_it_takes_over_keeps_nobody_from_going_back()
     {
         using var folder = new PluginFolder();

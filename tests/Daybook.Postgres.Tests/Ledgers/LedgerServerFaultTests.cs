@@ -58,7 +58,7 @@ public sealed class LedgerServerFaultTests
         Assert.Equal("a b", await follower.RecoverWordsAsync(writer.Id));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_full_disk_is_named_stores_nothing_and_is_survived()
     {
         await using var disk = await SmallDisk.MountAsync(1 << 20);

@@ -219,7 +219,7 @@ public sealed class BackupTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Clone_reads_the_backup_where_it_is_and_leaves_it_as_it_was()
     {
         await using (var book = await _books.Forgetful().OpenAsync())

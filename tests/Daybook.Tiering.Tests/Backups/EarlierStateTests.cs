@@ -88,7 +88,7 @@ public sealed class EarlierStateTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Backup_of_a_truncated_book_can_be_restored_but_not_to_before_it_was_truncated()
     {
         BookPosition early;

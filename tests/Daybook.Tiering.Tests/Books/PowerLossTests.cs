@@ -10,6 +10,7 @@ namespace Daybook.Tiering.Tests.Books;
 /// </summary>
 public sealed class PowerLossTests
 {
+    private const int MostLosses = 800;
     private const int Least = 5;
     private TieredLedgerStore? _tiers;
     private readonly HashSet<LedgerId> _left = [];
@@ -24,7 +25,7 @@ public sealed class PowerLossTests
     {
         var run = new PowerLossRun(seed) { Prepare = AddTiers, Meanwhile = OffloadAsync };
         // on a busy machine the power often goes before a ledger could leave
-        for (var loss = 0; loss < Losses || (_left.Count < Least && loss < 20 * Losses); loss++)
+        for (var loss = 0; loss < Losses || (_left.Count < Least && loss < MostLosses); loss++)
             await run.LiveAsync();
         await run.ExpectAllAsync();
         Assert.InRange(_left.Count, Least, int.MaxValue);

@@ -7,13 +7,13 @@ namespace Daybook.Tiering.Tests.Chaos;
 /// A book with all tiers whose process and object store fail while clients use it. DAYBOOK_CHAOS sets how many processes are killed, one
 /// after the other; DAYBOOK_CHAOS_SEED sets the seed of the faults.
 /// </summary>
-[Integration]
+[Integration, Soak]
 public sealed class ChaosTests(ITestOutputHelper output)
 {
     [SkippableFact(typeof(MissingToolException))]
     public async Task K1_K3_K5_killed_book_with_all_tiers_equals_its_twin_without()
     {
-        var (kills, seed) = (Setting.Number("DAYBOOK_CHAOS", Tier.Size(1, soak: 3)), Setting.Number("DAYBOOK_CHAOS_SEED", 20_261_222));
+        var (kills, seed) = (Setting.Number("DAYBOOK_CHAOS", 3), Setting.Number("DAYBOOK_CHAOS_SEED", 20_261_222));
         await using var run = await ChaosRun.StartAsync(seed, output);
         for (var life = 0; life < kills; life++)
             await run.LiveAsync();
@@ -21,7 +21,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     }
 
     /// <summary>A comparison that finds nothing proves nothing.</summary>
-    [SkippableFact(typeof(MissingToolException)), Soak]
+    [SkippableFact(typeof(MissingToolException))]
     public async Task K5_seeded_bug_is_found_when_ledgers_leave_without_a_whole_copy()
     {
         await using var run = await ChaosRun.StartAsync(seed: 1, output);

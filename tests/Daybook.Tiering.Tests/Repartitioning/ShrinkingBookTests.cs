@@ -15,7 +15,7 @@ public sealed class ShrinkingBookTests : IDisposable
 
     private readonly JarBooks _books = new();
 
-    public static TheoryData<int> ExpiryLooks => Tier.Range(1, 8, sample: [6]);
+    public static TheoryData<int> ExpiryLooks => [.. Enumerable.Range(1, 8)];
 
     [Theory, Soak]
     [MemberData(nameof(ExpiryLooks))]
@@ -32,9 +32,9 @@ public sealed class ShrinkingBookTests : IDisposable
         await ExpectAsync(repartitioned, 2);
     }
 
-    public static TheoryData<int> TruncationLooks => Tier.Range(1, 7, sample: [5]);
+    public static TheoryData<int> TruncationLooks => [.. Enumerable.Range(1, 7)];
 
-    [Theory]
+    [Theory, Soak]
     [MemberData(nameof(TruncationLooks))]
     public async Task Book_that_is_truncated_meanwhile_has_all_states(int look)
     {
