@@ -139,8 +139,8 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         Assert.Equal("1", await Sql.QueryAsync(database, "select count(distinct book) from daybook.checkpoints"));
     }
 
-    [SkippableTheory(typeof(MissingToolException)), InlineData("restored"), InlineData("repartitioned"), InlineData("upgraded")]
-    public async Task C4_copy_or_book_of_an_earlier_release_accepts_commands_although_its_projections_stop(string kind)
+    [SkippableTheory(typeof(MissingToolException)), InlineData("restored"), InlineData("repartitioned")]
+    public async Task C4_copy_accepts_commands_although_its_projections_stop(string kind)
     {
         var database = await postgres.DatabaseAsync();
         await SpeakAsync(database, 1);
@@ -153,6 +153,25 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
             await StoppedAsync(book, old);
             Assert.Equal(HealthStatus.Healthy, (await book.HealthAsync("daybook")).Status);
             await book.SpeakAsync("new");
+        }
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task C4_of_two_books_of_an_earlier_release_only_the_one_with_the_read_models_accepts_commands()
+    {
+        var database = await postgres.DatabaseAsync();
+        await SpeakAsync(database, 1);
+        var owner = await Sql.QueryAsync(database, "select distinct book from daybook.checkpoints");
+        await MakeBookAsync("unrelated");
+        await RemoveNamingAsync("data");
+        await RemoveNamingAsync("source");
+
+        for (var start = 0; start < 2; start++)
+        {
+            await using var second = await TalkBook.OpenAsync(_folder["source"], database);
+            await using var first = await TalkBook.OpenAsync(_folder["data"], database);
+            await RefusedAsync(second, owner);
+            await first.HeardAsync(await first.SpeakAsync("new"));
         }
     }
 
@@ -174,7 +193,7 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
 
     private async Task MakeBookAsync(string kind)
     {
-        await using (var source = await new DaybookBuilder().UseEmbedded(_folder[kind == "upgraded" ? kind : "source"])
+        await using (var source = await new DaybookBuilder().UseEmbedded(_folder["source"])
             .AddHandlers(typeof(TalkHandlers)).Configure(o => o.Partitions = kind == "repartitioned" ? 1 : 2).OpenAsync())
         {
             await source.SendAsync(new Speak("a", "words"), new CommandId(Guid.NewGuid()));
@@ -185,11 +204,13 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         }
         if (kind == "restored")
             await new DaybookBuilder().UseEmbedded(_folder[kind]).RestoreAsync(Under.Folder(_folder["backups"]));
-        if (kind == "upgraded") // an earlier release leaves journals without this record
-        {
-            await using var records = await LocalCoordinator.OpenAsync(Path.Combine(_folder[kind], "coordination"));
-            await records.DeleteAsync("book/naming", (await records.ReadAsync("book/naming"))!.Version);
-        }
+    }
+
+    /// <summary>An earlier release leaves journals without this record.</summary>
+    private async Task RemoveNamingAsync(string folder)
+    {
+        await using var records = await LocalCoordinator.OpenAsync(Path.Combine(_folder[folder], "coordination"));
+        await records.DeleteAsync("book/naming", (await records.ReadAsync("book/naming"))!.Version);
     }
 
     [SkippableFact(typeof(MissingToolException))]

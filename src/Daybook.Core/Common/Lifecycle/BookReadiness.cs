@@ -28,7 +28,7 @@ internal sealed class BookReadiness(Scheduler scheduler)
     /// checkpoint in the database that they share.</summary>
     public bool IsNewcomer => _isOriginal && !_hasCheckpoints;
 
-    /// <summary>Notes that this is a local book with read models on a server, and neither a copy nor of an earlier release.</summary>
+    /// <summary>Notes that this is a local book with read models on a server, and not a copy.</summary>
     public void NoteOriginal() => _isOriginal = true;
 
     /// <summary>Notes that a projection has claimed its checkpoint.</summary>

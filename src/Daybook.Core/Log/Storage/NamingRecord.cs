@@ -18,10 +18,6 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
 {
     private const int NewestFormat = 1;
 
-    /// <summary>Whether the book had journals before it had this record, as one of an earlier release has.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool Adopted { get; init; }
-
     /// <summary>The naming of a book, from its record or from its ledgers. Writes nothing.</summary>
     public static async ValueTask<BookNaming> FindAsync(ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken)
         => await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is { } record
@@ -40,12 +36,11 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
                 ? await RecognizeAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false)
                 : (Parse(record.Value.Span), false);
             var naming = found.With(choice);
-            var adopted = record is null ? isAdopted : Read(record.Value.Span).Adopted;
             try
             {
                 if (record is null || naming != found)
-                    await SettledWrite.WriteAsync(coordinator, BookKeys.Naming, ToBytes(naming, adopted), record?.Version,
-                        cancellationToken).ConfigureAwait(false);
+                    await SettledWrite.WriteAsync(coordinator, BookKeys.Naming, ToBytes(naming), record?.Version, cancellationToken)
+                        .ConfigureAwait(false);
                 return (naming, isAdopted);
             }
             catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
@@ -55,21 +50,14 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
         }
     }
 
-    public static byte[] ToBytes(BookNaming naming, bool adopted = false) => JsonSerializer.SerializeToUtf8Bytes(
-        new(NewestFormat, naming.Chosen, naming.IsMixed) { Adopted = adopted }, NamingRecordJson.Default.NamingRecord);
+    public static byte[] ToBytes(BookNaming naming) =>
+        JsonSerializer.SerializeToUtf8Bytes(new(NewestFormat, naming.Chosen, naming.IsMixed), NamingRecordJson.Default.NamingRecord);
 
     /// <exception cref="DaybookException">The record is damaged, or of a later format.</exception>
-    public static BookNaming Parse(ReadOnlySpan<byte> bytes)
-    {
-        var record = Read(bytes);
-        return new(record.Naming, record.Mixed);
-    }
-
-    /// <inheritdoc cref="Parse"/>
-    public static NamingRecord Read(ReadOnlySpan<byte> bytes) =>
+    public static BookNaming Parse(ReadOnlySpan<byte> bytes) =>
         VersionedRecord.Parse(BookKeys.Naming, bytes, NewestFormat, NamingRecordJson.Default.NamingRecord) is
             { Format: NewestFormat } record and ({ Naming: KeyNaming.Exact or KeyNaming.Preview } or { Naming: null, Mixed: true })
-            ? record
+            ? new(record.Naming, record.Mixed)
             : throw VersionedRecord.Damaged(BookKeys.Naming, "It names no naming.");
 
     private static async ValueTask<(BookNaming Naming, bool HasJournals)> RecognizeAsync(

@@ -203,13 +203,10 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
     public async ValueTask<bool> PredatesProgressAsync(CancellationToken cancellationToken) =>
         await Coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is null;
 
-    /// <summary>Whether it began empty in release 0.2.0 or later. A restored, cloned or re-partitioned book did not: it is recognized by
-    /// its raised epochs.</summary>
+    /// <summary>Whether it began empty. A restored, cloned or re-partitioned book did not: every release raises the epochs of such a
+    /// copy.</summary>
     public async Task<bool> IsOriginalAsync(CancellationToken cancellationToken)
     {
-        if (await Coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is not { } naming
-            || NamingRecord.Read(naming.Value.Span).Adopted)
-            return false;
         foreach (var key in await Coordinator.ListAsync(BookKeys.Journals, cancellationToken).ConfigureAwait(false))
         {
             if (await Coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record
