@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net.Sockets;
 
 namespace Daybook.Hosting.Tests.Templates;
@@ -45,7 +46,8 @@ internal sealed class Deployment(PublishedImage image, string connectionString) 
         Locked(() => _ready.Remove(pod));
     }
 
-    /// <summary>Sends a command. It is sent again only if its connection went to a killed replica, never because of a response.</summary>
+    /// <summary>Sends a command. It is retried only after a kill: if its connection went to the killed replica, or if the takeover
+    /// outlasted the request timeout on a slow machine.</summary>
     public async Task<Answer> PostAsync(string path, string json, string key)
     {
         while (true)
@@ -53,7 +55,10 @@ internal sealed class Deployment(PublishedImage image, string connectionString) 
             var pod = Locked(Next);
             try
             {
-                return await pod.Client.PostAsync(path, json, key);
+                var sentAt = Stopwatch.GetTimestamp();
+                var answer = await pod.Client.PostAsync(path, json, key);
+                if (answer.Status is not (503 or 504) || !HasTimedOutAfterKill(sentAt))
+                    return answer;
             }
             catch (Exception e) when (pod.IsKilled && e is HttpRequestException or IOException or SocketException)
             {
@@ -70,6 +75,10 @@ internal sealed class Deployment(PublishedImage image, string connectionString) 
         foreach (var pod in Locked(() => _inFlight.Keys.ToArray()))
             await pod.DisposeAsync();
     }
+
+    /// <summary>A replica gives up one backoff before the timeout, which is less than a second.</summary>
+    private bool HasTimedOutAfterKill(long sentAt) => Locked(() => _inFlight.Keys.Any(pod => pod.IsKilled))
+        && Stopwatch.GetElapsedTime(sentAt) >= image.RequestTimeout - TimeSpan.FromSeconds(1);
 
     private Pod Next()
     {

@@ -15,7 +15,7 @@ internal sealed class Pod : IAsyncDisposable
         (_image, Client) = (image, new ApiClient(address));
         Process = image.Run(
             $"ASPNETCORE_URLS={address}", $"{image.ConnectionVariable}={connectionString}", $"{image.AddressVariable}=127.0.0.1",
-            $"{image.PortVariable}={_ports.Take()}", $"Daybook__RequestTimeout={Wait.Limit}", "Logging__LogLevel__Default=Warning");
+            $"{image.PortVariable}={_ports.Take()}", "Logging__LogLevel__Default=Warning");
     }
 
     public ApiClient Client { get; }

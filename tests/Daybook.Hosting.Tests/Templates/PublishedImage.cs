@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Daybook.Servers.Packages;
 using Daybook.Servers.Processes;
@@ -21,6 +22,10 @@ internal sealed class PublishedImage(string solution)
 
     /// <summary>The variable that the manifest sets to the port for other replicas.</summary>
     public string PortVariable => InManifest(@"name: (\w+)\s+value: ""\d+""");
+
+    /// <summary>The setting in the published <c>appsettings.json</c>.</summary>
+    public TimeSpan RequestTimeout => JsonNode.Parse(File.ReadAllText(Path.Combine(_app, "appsettings.json")))!
+        ["Daybook"]![nameof(RequestTimeout)].Deserialize<TimeSpan>();
 
     /// <summary>The path that a probe requests, such as <c>readiness</c>.</summary>
     public string PathOf(string probe) => InManifest($@"{probe}Probe:\s+httpGet:\s+path: (\S+)");
