@@ -72,7 +72,8 @@ public sealed class RecoveryPointWriterTests
             .RunAsync(new Epoch(1), default);
 
     private RecoveryPointWriter WriterOf(Journal journal) =>
-        new(journal, Every, Capture, e => _reports.Add($"warn {e.Code}"), e => _reports.Add($"stop {e.Code}"), _scheduler);
+        new(journal, new PartitionLimits { RecoveryPointEvery = Every }, Capture,
+            e => _reports.Add($"warn {e.Code}"), e => _reports.Add($"stop {e.Code}"), _scheduler);
 
     private void EndTurn(RecoveryPointWriter writer, long next) => writer.StartIfDue(_next = new JournalOffset(next));
 

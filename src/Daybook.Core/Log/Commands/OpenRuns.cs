@@ -109,6 +109,6 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeP
                 _unloaded ??= open;
         }
 
-        int BytesWanted(CommandRun run) => !_isDisposed && (run.Ids.Random || run.Ids.Early || run.Newest > recent) ? run.Layout.Filter : 0;
+        int BytesWanted(CommandRun run) => !_isDisposed && (run.Ids.IsUnordered || run.Newest > recent) ? run.Layout.Filter : 0;
     }
 }

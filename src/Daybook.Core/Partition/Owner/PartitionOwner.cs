@@ -55,7 +55,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         {
             Naming = services.Models.Naming ?? BookNaming.Exact,
         });
-        _recoveryPoints = new RecoveryPointWriter(journal, services.Limits.RecoveryPointEvery, Post, warn, Stop, services.Scheduler);
+        _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler);
         _entries = new EntryWriter(journal, Feed, new AppendsInFlight(services.Time, () => Post(_settled)));
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));
         _mailbox.Post(new OwnershipBegan());
@@ -115,14 +115,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     }
 
     /// <summary>Takes the next recovery point early if it is at least half due, so that the next opening replays less.</summary>
-    public Task PrepareToCloseAsync()
-    {
-        var (manifest, limits) = (Journal.Manifest, _services.Limits);
-        var records = Feed.Head.Value - (manifest.RecoveryPoint?.Offset ?? manifest.Start).Value;
-        return records < Math.Max(limits.RecoveryPointEvery / 2, limits.LeastRecordsForClosingPoint)
-            ? Task.CompletedTask
-            : PrepareToLeaveAsync().AsTask();
-    }
+    public Task PrepareToCloseAsync() => _recoveryPoints.IsDueAtClose(Feed.Head) ? PrepareToLeaveAsync().AsTask() : Task.CompletedTask;
 
     /// <summary>Stops: everything pending is answered with <paramref name="why"/> or as in doubt.</summary>
     public void Stop(DaybookException why) => Post(new OwnershipEnding(why));

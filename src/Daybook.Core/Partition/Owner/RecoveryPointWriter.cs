@@ -10,13 +10,13 @@ namespace Daybook.Core.Partition;
 /// that loses the compare-and-set has shown that there is a later owner (invariant J2).
 /// </summary>
 /// <param name="journal">The owner's journal.</param>
-/// <param name="every">The number of records after which a recovery point is due.</param>
+/// <param name="limits">When a recovery point is due.</param>
 /// <param name="post">Gives the owner work.</param>
 /// <param name="warn">Receives the failure of a recovery point.</param>
 /// <param name="stop">Stops the owner.</param>
 /// <param name="scheduler">Runs what follows the last one.</param>
 internal sealed class RecoveryPointWriter(
-    Journal journal, int every, Action<PartitionInput> post, Action<DaybookException> warn, Action<DaybookException> stop,
+    Journal journal, PartitionLimits limits, Action<PartitionInput> post, Action<DaybookException> warn, Action<DaybookException> stop,
     Scheduler scheduler)
 {
     private const int StreamsPerSlice = 1000;
@@ -25,9 +25,13 @@ internal sealed class RecoveryPointWriter(
     /// <summary>Fewer records than this are replayed faster than a recovery point is written and read.</summary>
     private const int Few = 100;
 
-    private JournalOffset _last = journal.Manifest.RecoveryPoint?.Offset ?? journal.Manifest.Start;
+    private JournalOffset _last = ReplayStart(journal.Manifest);
     private volatile Promise<bool>? _lastOne;
     private volatile bool _running;
+
+    /// <summary>Whether a book that is being closed should wait for one. One that is still being written does not count yet.</summary>
+    public bool IsDueAtClose(JournalOffset head) =>
+        head.Value - ReplayStart(journal.Manifest).Value >= Math.Max(limits.RecoveryPointEvery / 2, limits.LeastRecordsForClosingPoint);
 
     /// <summary>Has one taken at the end of the next turn, unless few records have come since the last:
     /// the owner is about to leave.</summary>
@@ -39,7 +43,7 @@ internal sealed class RecoveryPointWriter(
     {
         if (_running || _lastOne is { IsSettled: true })
             return;
-        if (next.Value - _last.Value < (_lastOne is null ? every : Few))
+        if (next.Value - _last.Value < (_lastOne is null ? limits.RecoveryPointEvery : Few))
         {
             _lastOne?.TrySetResult(false);
             return;
@@ -48,6 +52,8 @@ internal sealed class RecoveryPointWriter(
         _last = next;
         _ = RunAsync();
     }
+
+    private static JournalOffset ReplayStart(JournalManifest manifest) => manifest.RecoveryPoint?.Offset ?? manifest.Start;
 
     private async Task RunAsync()
     {
