@@ -98,6 +98,7 @@ public sealed partial class DaybookBuilder
                 [.. projections.Open(sink, new ProjectionParts(services, scheduler, time) { WrapReaction = Setup.WrapReaction })],
             Options = _projectionOptions,
             Documents = projections.Documents,
+            Names = [.. projections.Names.Select(each => each.Name)],
             Reactions = projections.Starts,
             SendsTimers = projections.SendsTimers,
             Decoder = decoder,

@@ -97,6 +97,7 @@ internal sealed class BookEngine
         Scheduler = Plan.Scheduler,
         Transport = Plan.Seams.Transport(new NetworkTransport(_codec, Send, Plan.Seams.Carry)),
         Logging = Plan.Logging,
+        Consumers = Plan.ReadModels.Names,
         Arriving = (partition, epoch, end, token) => Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
         Leaving = Progress.LeaveAsync,
     };

@@ -17,6 +17,9 @@ internal sealed record ReadModelPlan
 
     public required IReadOnlyCollection<Type> Documents { get; init; }
 
+    /// <summary>The names of the projections, reactions and outlets, as far as they are known before the sink is open.</summary>
+    public required IReadOnlyCollection<string> Names { get; init; }
+
     /// <summary>The reactions and outlets whose progress the book keeps, by name, and where each starts.</summary>
     public required IReadOnlyDictionary<string, ReactionStart> Reactions { get; init; }
 

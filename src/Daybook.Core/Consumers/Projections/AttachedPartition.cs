@@ -16,8 +16,6 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     /// <summary>Where the book notes read models that lack events; null outside a book.</summary>
     internal IncompleteRecord? Incomplete { get; init; }
 
-    private CheckpointBounds? Bounds => (feed as PartitionFeed)?.Bounds;
-
     /// <summary>Starts a runner for each build that has none, and ends those of builds that are not named.</summary>
     internal async ValueTask RunAsync(IReadOnlyCollection<ProjectionBuild> wanted, Func<Random> random)
     {
@@ -37,9 +35,9 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
         await _tail.DisposeAsync().ConfigureAwait(false);
     }
 
-    private ProjectionRunner RunnerOf(ProjectionBuild build, Random random) => build.Feed is { } other
-        ? new(build, other(feed), null, context, random) { Bounds = Bounds }
-        : new(build, feed, _tail.Join(), context, random, GuardOf(build.Writer), CompletenessOf(build.Writer)) { Bounds = Bounds };
+    private ProjectionRunner RunnerOf(ProjectionBuild build, Random random) => build.Feed is not null
+        ? new(build, feed, null, context, random)
+        : new(build, feed, _tail.Join(), context, random, GuardOf(build.Writer), CompletenessOf(build.Writer));
 
     private CheckpointGuard? GuardOf(IProjectionWriter writer) => context.Watch is { } watch && writer is not ISideEffectWriter
         ? new(watch.Sink, writer, feed, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to))

@@ -20,11 +20,12 @@ internal sealed class ProjectionRunner
     private readonly RunnerReader _reader;
     private readonly RunnerStatus _status;
     private readonly SinkClaims? _claims;
+    private readonly CheckpointBounds? _bounds;
     private volatile bool _caughtUp;
     private JournalOffset _applied;
 
     /// <param name="build">What it runs.</param>
-    /// <param name="feed">What it reads.</param>
+    /// <param name="feed">The feed of the partition, which it reads unless the build replaces it.</param>
     /// <param name="tail">Its place in what others read of the same feed; null when it reads alone.</param>
     /// <param name="context">What it shares with other runners.</param>
     /// <param name="random">Spreads its pauses.</param>
@@ -35,6 +36,8 @@ internal sealed class ProjectionRunner
     {
         if (build.Writer is ISideEffectWriter effects)
             context = context with { Options = context.Options.InBatchesOf(effects.BatchRecords) };
+        _bounds = CheckpointBounds.On(feed);
+        feed = build.Feed?.Invoke(feed) ?? feed;
         (_writer, _pace, _feed, _context, _random) = (build.Writer, build.Pace, feed, context, random);
         (Guard, Completeness, _claims) = (guard, completeness, build.IsCurrent ? context.Claims : null);
         _machine = new RunnerMachine(_writer.Projection, feed.Partition, context.Options);
@@ -48,9 +51,6 @@ internal sealed class ProjectionRunner
 
     /// <summary>Null for anything but a read model of the application in a book.</summary>
     internal Completeness? Completeness { get; }
-
-    /// <summary>Null if the feed does not come from the owner of a partition.</summary>
-    internal CheckpointBounds? Bounds { get; init; }
 
     private ProjectionPace? PaceNow => _caughtUp ? null : _pace;
 
@@ -115,7 +115,7 @@ internal sealed class ProjectionRunner
             case RunnerAct.Start:
                 _reader.Reset();
                 _applied = await StartAsync(stop).ConfigureAwait(false);
-                var lostFrom = Bounds?.Check(_writer, _applied);
+                var lostFrom = _bounds is null ? null : await _bounds.CheckAsync(_writer, _applied, stop).ConfigureAwait(false);
                 if (lostFrom is null && _feed is PartitionFeed { Recover: { } recover })
                     _applied = await recover(_writer, _applied, stop).ConfigureAwait(false);
                 var head = lostFrom ?? _feed.Head;

@@ -1,3 +1,4 @@
+using Daybook.Core.Partition;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 using static Daybook.Projections.RunnerErrors;
@@ -144,7 +145,8 @@ internal sealed class RunnerStatus
             var checkpoint = _window?.Checkpoint ?? _status.Checkpoint;
             var isHalted = _status.State == ProjectionState.Stopped || (_parked is not null && checkpoint >= _status.Checkpoint);
             var cause = _window?.HaltedBy;
-            if (!isHalted || checkpoint <= _feed.Head) // a checkpoint beyond the head counts records that the journal has lost
+            // A checkpoint beyond its bound counts records that the journal has lost.
+            if (!isHalted || checkpoint <= (CheckpointBounds.On(_feed)?.Of(_writer) ?? _feed.Head))
                 _waiters.Pass(checkpoint);
             if (isHalted || cause is not null)
                 _waiters.Halt(Halted(_window?.Show(_status) ?? _status, cause ?? _machine.Error));

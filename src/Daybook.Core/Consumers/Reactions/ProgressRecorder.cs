@@ -60,12 +60,11 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
         };
     }
 
-    /// <summary>Claims the partition in the book and then in the sink, and brings the sink forward if it is behind.</summary>
+    /// <summary>Claims the partition in the sink, after <see cref="ClaimAsync"/>, and brings the sink forward if it is behind.</summary>
     /// <returns>The sink's checkpoint. If it is beyond <paramref name="bound"/>, the book has not adopted it.</returns>
     public async ValueTask<JournalOffset> StartAsync(
-        IEventFeed feed, ReactionStart start, ICheckpoints sink, JournalOffset bound, CancellationToken cancellationToken)
+        IEventFeed feed, ICheckpoints sink, JournalOffset bound, CancellationToken cancellationToken)
     {
-        await ClaimAsync(feed.Epoch, feed.TakenOverAt, start, cancellationToken).ConfigureAwait(false);
         var cached = await sink.StartAsync(partition, feed.Epoch, Current.Next, cancellationToken).ConfigureAwait(false);
         if (cached <= bound && Volatile.Read(ref _isTentative))
             await AdoptAsync(cached, feed.Epoch, cancellationToken).ConfigureAwait(false);

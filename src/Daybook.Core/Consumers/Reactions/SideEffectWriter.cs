@@ -66,9 +66,12 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
         var recorder = InBook?.Of(id.Name, partition);
         try
         {
+            if (recorder is not null)
+                await recorder.ClaimAsync(epoch, feed.TakenOverAt, start, cancellationToken).ConfigureAwait(false);
+            CheckpointBounds.On(feed)?.Allow(this, recorder?.Current.Next ?? first);
             var checkpoint = recorder is null
                 ? await checkpoints.StartAsync(partition, epoch, first, cancellationToken).ConfigureAwait(false)
-                : await recorder.StartAsync(feed, start, checkpoints, BoundOn(feed), cancellationToken).ConfigureAwait(false);
+                : await recorder.StartAsync(feed, checkpoints, BoundOn(feed), cancellationToken).ConfigureAwait(false);
             var progress = _progress[partition] = new Progress(epoch, checkpoint) { Recorder = recorder };
             await PrepareAsync(feed, cancellationToken).ConfigureAwait(false);
             Started(partition);
@@ -119,7 +122,7 @@ internal abstract class SideEffectWriter(ProjectionId id, ReactionStart start, I
     }
 
     /// <summary>A checkpoint beyond this counts records that the journal has lost.</summary>
-    protected JournalOffset BoundOn(IEventFeed feed) => CheckpointBounds.Of(this, feed);
+    protected JournalOffset BoundOn(IEventFeed feed) => CheckpointBounds.On(feed)?.Of(this) ?? feed.Head;
 
     /// <summary>Does what must be done on a partition before the book counts as open.</summary>
     protected virtual ValueTask PrepareAsync(IEventFeed feed, CancellationToken cancellationToken) => ValueTask.CompletedTask;

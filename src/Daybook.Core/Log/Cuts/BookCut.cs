@@ -32,7 +32,10 @@ internal sealed record BookCut(
             if (manifest.Start > (point?.Offset ?? default) || lacksOutcomes)
                 throw new DaybookException(ErrorCode.Truncated,
                     $"The journal of partition {i} was truncated again and again while it was backed up. Try again later.");
-            journals[new PartitionId(i)] = manifest with { RecoveryPoint = point, Commands = commands, Truncated = null, Loose = null };
+            journals[new PartitionId(i)] = manifest with
+            {
+                RecoveryPoint = point, Commands = commands, Truncated = null, Loose = null, Unchecked = null,
+            };
             cuts[manifest.Ledgers[^1].Stored] = last;
         }
         return (moment, new BookCut(Array.ConvertAll(offsets, offset => offset.Value), journals, cuts));

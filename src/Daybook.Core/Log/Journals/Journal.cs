@@ -142,6 +142,10 @@ internal sealed class Journal(
             },
             cancellationToken);
 
+    /// <summary>Replaces <see cref="JournalManifest.Unchecked"/>.</summary>
+    public ValueTask SetUncheckedAsync(IReadOnlyDictionary<string, JournalOffset> bounds, CancellationToken cancellationToken) =>
+        ChangeAsync((r, _) => new(r with { Unchecked = bounds.Count == 0 ? null : bounds }), cancellationToken);
+
     /// <summary>Deletes a ledger beside the chain.</summary>
     public ValueTask DeleteSideLedgerAsync(LedgerId ledger, CancellationToken cancellationToken) =>
         ledgers.DeleteAsync(ledger, cancellationToken);

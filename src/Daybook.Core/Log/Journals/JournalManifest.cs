@@ -75,6 +75,11 @@ internal sealed record JournalManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LedgerId>? Loose { get; init; }
 
+    /// <summary>The consumers whose checkpoints no owner has checked since a takeover, each with the end of the journal at that takeover;
+    /// null when there are none. It needs no new format: an earlier release, whose consumers would outrun it, drops it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, JournalOffset>? Unchecked { get; init; }
+
     /// <summary>Whether its records are about to go on in another book. An owner that finds it so settles that first
     /// (<see cref="BookSuccession"/>).</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

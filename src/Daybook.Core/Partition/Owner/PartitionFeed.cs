@@ -26,7 +26,12 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
     public JournalOffset Head => new(Volatile.Read(ref _head));
 
     /// <summary>Shared by all who read this feed, because a projection can get another runner under the same owner.</summary>
-    public CheckpointBounds Bounds => _bounds ?? Interlocked.CompareExchange(ref _bounds, new(this), null) ?? _bounds;
+    public CheckpointBounds Bounds => _bounds ?? Interlocked.CompareExchange(ref _bounds, new(this, journal, scheduler), null) ?? _bounds;
+
+    /// <summary>Stops the owner when a write of the manifest for a reader loses its compare-and-set (invariant J2).</summary>
+    public Action<DaybookException>? Fenced { get; init; }
+
+    public bool IsStopped => _stopped is not null;
 
     /// <summary>Whether the timers of an earlier release's truncation are still only in the sink.</summary>
     public bool LacksTimers => !journal.Manifest.HasAllTimers;

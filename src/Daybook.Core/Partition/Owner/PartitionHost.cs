@@ -192,6 +192,7 @@ internal sealed partial class PartitionHost(
         await using var journalEnd = journal.ConfigureAwait(false);
         taking?.AddEvent(new("journal taken"));
         await journal.CollectAsync(book.Storage.Unnamed, stopping).ConfigureAwait(false);
+        await CheckpointBounds.RecordAsync(journal, services.Consumers, stopping).ConfigureAwait(false);
         if (services.Arriving is { } arriving)
             await arriving(id, journal.Epoch, journal.RecoveredNext, stopping).ConfigureAwait(false);
         var state = await services.FilterLoader.ReplayAsync(() => standby.CompleteAsync(journal, stopping)).ConfigureAwait(false);

@@ -45,7 +45,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         (Id, Journal, Index, _window, _services, _failed) = (id, journal, index, state.Commands, services, failed);
         (_sender, _gauges) = (new OutputSender(id, lease, services, send), new OwnerGauges(services.Time));
         Reads = new OwnerReads(id, journal, index.Runs, services, _ended.Token);
-        Feed = new PartitionFeed(id, journal, next, services.Scheduler);
+        Feed = new PartitionFeed(id, journal, next, services.Scheduler) { Fenced = Stop };
         if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
             OwnStreamAtTakeover = new StreamView(own.Version, own.Last, own.Snapshot, own.SnapshotVersion, null);
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,

@@ -34,6 +34,9 @@ internal sealed record PartitionServices
 
     public required ILoggerFactory Logging { get; init; }
 
+    /// <summary>The names of the program's projections, reactions and outlets, for their <see cref="CheckpointBounds"/>.</summary>
+    public IReadOnlyCollection<string> Consumers { get; init; } = [];
+
     /// <summary>Is awaited before a new owner accepts work, with its epoch and the end of its journal. If it fails, so does the
     /// takeover.</summary>
     public Func<PartitionId, Epoch, JournalOffset, CancellationToken, Task>? Arriving { get; init; }
