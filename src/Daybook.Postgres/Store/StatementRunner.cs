@@ -1,3 +1,4 @@
+using System.Data;
 using System.Runtime.CompilerServices;
 using Npgsql;
 
@@ -62,7 +63,7 @@ internal sealed class StatementRunner(StoreServer server) : IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _idle, null) is { } idle)
         {
-            if (idle.Generation == server.Generation)
+            if (idle.Generation == server.Generation && idle.IsOpen)
                 return idle;
             await DiscardAsync(idle).ConfigureAwait(false);
         }
@@ -86,8 +87,9 @@ internal sealed class StatementRunner(StoreServer server) : IAsyncDisposable
         {
             result = await statement.ExecuteAsync(link.Connection, server).ConfigureAwait(false);
         }
-        catch (Exception error)
+        catch (Exception caught)
         {
+            var error = caught is InvalidOperationException && !link.IsOpen ? StoreErrors.BrokenWhileIdle(caught) : caught;
             await DiscardAsync(link).ConfigureAwait(false);
             var isRollback = StoreErrors.IsRollback(error);
             if (!isRollback || error is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction })
@@ -117,5 +119,8 @@ internal sealed class StatementRunner(StoreServer server) : IAsyncDisposable
     {
         /// <summary>The state that its server had at the last guard.</summary>
         internal string? Guard { get; set; }
+
+        /// <summary>With <c>Keepalive</c> in the connection string, Npgsql closes an idle connection that has stopped responding.</summary>
+        internal bool IsOpen => Connection.State == ConnectionState.Open;
     }
 }

@@ -18,6 +18,10 @@ internal static class StoreErrors
     internal static bool IsBrokenConnection(DaybookException error) => error is { IsTransient: true, InnerException: NpgsqlException cause }
         && (cause is PostgresException ? !IsRollback(cause) : cause.InnerException is IOException);
 
+    /// <summary>Npgsql reports the use of a connection that a failed keepalive has closed as an invalid operation.</summary>
+    internal static NpgsqlException BrokenWhileIdle(Exception error) =>
+        new("The connection broke while it was idle", new IOException(error.Message, error));
+
     internal static bool IsDiskFull(DaybookException error) =>
         error.InnerException is PostgresException { SqlState: PostgresErrorCodes.DiskFull };
 

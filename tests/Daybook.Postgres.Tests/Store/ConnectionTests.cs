@@ -14,6 +14,8 @@ namespace Daybook.Postgres.Tests.Store;
 [Collection(SharedPostgresCollection.Name), Integration]
 public sealed class ConnectionTests(SharedPostgres postgres)
 {
+    private const string Others = "from pg_stat_activity where datname = current_database() and application_name = 'daybook'";
+
     [SkippableFact(typeof(MissingToolException))]
     public async Task Writes_outlive_the_rollback_of_an_ambient_transaction()
     {
@@ -73,9 +75,25 @@ public sealed class ConnectionTests(SharedPostgres postgres)
         await using var parts = new OpenedParts();
         var coordinator = await parts.CoordinatorAsync(database);
         await coordinator.CreateAsync("a", new byte[] { 1 });
-        const string Others = "from pg_stat_activity where datname = current_database() and application_name = 'daybook'";
 
         await Sql.ExecuteAsync(database, $"select pg_terminate_backend(pid) {Others}");
+        await Wait.UntilAsync(async () => await Sql.QueryAsync(database, $"select count(*) {Others}") == "0", "the sessions had ended");
+
+        Assert.NotNull(await coordinator.ReadAsync("a"));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Read_succeeds_after_a_failed_keepalive_has_closed_an_idle_connection()
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var parts = new OpenedParts();
+        var settings = new NpgsqlConnectionStringBuilder(database) { KeepAlive = 1 };
+        var proxy = parts.Own(FaultProxy.Start(settings.Port));
+        settings.Port = proxy.Port;
+        var coordinator = await parts.CoordinatorAsync(settings.ConnectionString);
+        await coordinator.CreateAsync("a", new byte[] { 1 });
+
+        proxy.HalfClose(ProxyDirection.ToClient); // the sessions stay until a keepalive fails
         await Wait.UntilAsync(async () => await Sql.QueryAsync(database, $"select count(*) {Others}") == "0", "the sessions had ended");
 
         Assert.NotNull(await coordinator.ReadAsync("a"));
