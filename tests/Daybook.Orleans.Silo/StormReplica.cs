@@ -17,8 +17,8 @@ public static class StormReplica
     public const string Mode = "storm";
 
     /// <summary>Every feature of these tests, on replicas.</summary>
-    public static DaybookBuilder UseStormReplicas(this DaybookBuilder book, string postgres, bool spreads) => book
-        .UsePostgres(postgres, options => options with { LeaseTime = TimeSpan.FromSeconds(3) })
+    public static DaybookBuilder UseStormReplicas(this DaybookBuilder book, string postgres, bool spreads, TimeSpan leaseTime) => book
+        .UsePostgres(postgres, options => options with { LeaseTime = leaseTime })
         .OnReplicas(replicas => replicas.SpreadPartitions = spreads)
         .AddHandlersFrom<Purse>().AddProjection<PurseTotals, PurseTotal>().AddOrders()
         .Configure(options => options.Partitions = PurseBook.Partitions);
@@ -28,7 +28,7 @@ public static class StormReplica
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls($"http://127.0.0.1:{port}");
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        builder.AddDaybook(book => book.UseStormReplicas(postgres, spreads));
+        builder.AddDaybook(book => book.UseStormReplicas(postgres, spreads, leaseTime: TimeSpan.FromSeconds(3)));
         await using var app = builder.Build();
         var book = app.Services.GetRequiredService<IDaybook>();
         app.MapPost("/{name}/{id:guid}", (string name, Guid id, JsonElement body) =>

@@ -21,7 +21,7 @@ internal sealed class PostgresStorm(PostgresServer postgres, SupervisedReplica[]
                 return $"replica {index}: killed";
             case 1:
                 process.Terminate();
-                await process.WaitForExitAsync();
+                await Wait.UntilAsync(() => process.HasExited, $"replica {index} had stopped after SIGTERM");
                 return $"replica {index}: stopped";
             case 2:
                 await process.PauseAsync();

@@ -11,8 +11,12 @@ using Xunit.Abstractions;
 
 namespace Daybook.Orleans.Tests.Postgres;
 
+/// <summary>Tests that keep all cores busy, and whose leases would expire beside other tests.</summary>
+[CollectionDefinition(nameof(WholeMachine), DisableParallelization = true)]
+public sealed class WholeMachine;
+
 /// <summary>The clients and the variables of <see cref="StormTests"/>, with real replicas and nothing but one PostgreSQL.</summary>
-[Soak]
+[Soak, Collection(nameof(WholeMachine))]
 public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const int TransactionsPerFault = 5_000;
@@ -51,8 +55,8 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
         var postgres = await StartAsync(replicas: 3, spreads);
         using var book = new LoadBalancer([.. _replicas.Select(replica => replica.Port)]);
         var (payments, lists, orders) = (new Payments(book, purses: 200), new Lists(book), new Orders(book, s_patience));
-        await payments.FillAsync();
-        await orders.PlaceBatchAsync(remindAfter: TimeSpan.FromSeconds(2)); // pending when the first faults come
+        await payments.FillAsync().WaitAsync(s_patience);
+        await orders.PlaceBatchAsync(remindAfter: TimeSpan.FromSeconds(2)).WaitAsync(s_patience); // pending when the first faults come
         using var over = new CancellationTokenSource();
         var working = Task.WhenAll(
             payments.MakeAsync(clients: 50, over.Token), lists.UseAsync(clients: 8, over.Token), orders.PlaceAsync(clients: 2, over.Token));
@@ -68,10 +72,10 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
         await working.WaitAsync(s_patience);
 
         output.WriteLine($"{payments.Made:N0} payments, {orders.Made:N0} orders and {lists.Made:N0} uses of lists");
-        var inspector = await JoinAsync(postgres, spreads);
+        var inspector = await JoinAsync(postgres, spreads).WaitAsync(s_patience);
         book.Local = inspector.Services.GetRequiredService<IDaybook>();
-        await orders.CheckAsync(inspector.Services.GetRequiredService<IReadModel<EventCount>>());
-        await payments.CheckAsync(inspector.Services.GetRequiredService<IReadModel<PurseTotal>>());
+        await orders.CheckAsync(inspector.Services.GetRequiredService<IReadModel<EventCount>>()).WaitAsync(3 * s_patience);
+        await payments.CheckAsync(inspector.Services.GetRequiredService<IReadModel<PurseTotal>>()).WaitAsync(s_patience);
         await lists.CheckAsync();
 
         int Made() => payments.Made + lists.Made;
@@ -93,16 +97,16 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
         return _postgres;
     }
 
-    /// <summary>A replica in this process, for the checks. It joins after the storm, because one that is declared dead ends its process.
-    /// </summary>
+    /// <summary>A replica in this process, for the checks. It joins after the storm and has a long lease, because one that is declared
+    /// dead ends its process.</summary>
     private async Task<IHost> JoinAsync(PostgresServer postgres, bool spreads)
     {
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        builder.AddDaybook(book => book.UseStormReplicas(postgres.ConnectionString, spreads));
+        builder.AddDaybook(book => book.UseStormReplicas(postgres.ConnectionString, spreads, leaseTime: Wait.Limit));
         _inspector = builder.Build();
         await _inspector.StartAsync();
-        await _inspector.Services.GetRequiredService<IBookStatus>().ReadyAsync().AsTask().WaitAsync(s_patience);
+        await _inspector.Services.GetRequiredService<IBookStatus>().ReadyAsync();
         return _inspector;
     }
 }
