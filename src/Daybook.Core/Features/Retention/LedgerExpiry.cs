@@ -41,7 +41,8 @@ internal sealed class LedgerExpiry(
         }
         if (!_expired.IsEmpty)
         {
-            await settle(owner.Id, end, cancellationToken).ConfigureAwait(false);
+            var visible = await survey.Late.EndAsync(owner.Journal.Reader, end, owner.Feed.Head, cancellationToken).ConfigureAwait(false);
+            await settle(owner.Id, visible, cancellationToken).ConfigureAwait(false);
             await new LedgerRewrite(owner.Journal, _expired, pace).RunAsync(link, end, cancellationToken).ConfigureAwait(false);
         }
         return streams.Select(stream => stream.Policy).Distinct().Select(policy => NextLook(policy, survey.Newest, now))

@@ -16,6 +16,9 @@ internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy)
     /// <summary>When the newest of those events was recorded.</summary>
     public DateTimeOffset Newest { get; private set; }
 
+    /// <summary>The transactions that are open at the end of the ledger.</summary>
+    public LateCommits Late { get; } = new();
+
     /// <summary>Surveys the entries of a ledger, and calls <paramref name="pace"/> now and then to leave time to others.</summary>
     public async ValueTask RunAsync(IAsyncEnumerable<JournalEntry> entries, Func<CancellationToken, ValueTask> pace,
         CancellationToken cancellationToken)
@@ -51,6 +54,7 @@ internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy)
         for (var cursor = entry.Records; cursor.MoveNext();)
         {
             var record = cursor.Read();
+            Late.Add(record);
             for (var groups = record.Groups; groups.Left > 0;)
             {
                 var group = groups.Next();
