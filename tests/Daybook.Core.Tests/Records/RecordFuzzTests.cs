@@ -11,7 +11,10 @@ public sealed class RecordFuzzTests
 {
     private static readonly int s_rounds = Tier.Size(1500, 100_000);
     private readonly List<(string Name, byte[] Bytes)> _entries =
-        [.. new[] { FormatOne.File, FormatThree.File, FormatFour.File }.SelectMany(file => JournalFixture.Read(file).Entries)];
+    [
+        .. new[] { FormatOne.File, FormatThree.File, FormatFour.File }.SelectMany(file => JournalFixture.Read(file).Entries),
+        .. JournalFixture.Read(Batches.FormatEightTests.File).Entries.Where(entry => entry.Name != "expired"),
+    ];
 
     [Fact]
     public void L17_flipped_bit_anywhere_in_an_entry_is_detected()
@@ -115,7 +118,10 @@ public sealed class RecordFuzzTests
         if (kind is RecordKind.Events or RecordKind.Decision or RecordKind.Rejected or RecordKind.Conflict)
             entry.RecordAt(place).Read().Outcome(default);
         if (kind == RecordKind.Resolved)
+        {
+            entry.RecordAt(place).Read().Previous();
             return;
+        }
         var reader = new RecordReader(new JournalReader(new MemoryLedgerStore(), "journals/0", new JournalManifest()));
         foreach (var slice in await reader.SlicesAsync(entry, new Location(entry.Ledger, entry.Entry, place), entry.Frame.First,
             CancellationToken.None))

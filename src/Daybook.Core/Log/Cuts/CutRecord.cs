@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Daybook.Core.Log;
 
-/// <summary>What a cut needs to know about a record.</summary>
+/// <summary>What a cut needs to know about a record. One that ends several transactions appears once for each.</summary>
 /// <param name="Offset">Its offset.</param>
 /// <param name="Time">When its command was decided; null if it has none.</param>
 /// <param name="Step">Its role in a transaction.</param>
@@ -32,11 +32,14 @@ internal readonly record struct CutRecord(JournalOffset Offset, DateTimeOffset? 
 
     public static List<CutRecord> In(JournalEntry entry)
     {
-        var records = new List<CutRecord>();
-        for (var cursor = entry.Records; cursor.MoveNext();)
+        var (records, offset) = (new List<CutRecord>(), entry.Frame.First);
+        for (var cursor = entry.Records; cursor.MoveNext(); offset = offset.Plus(1))
         {
             var record = cursor.Read();
-            records.Add(new CutRecord(entry.Frame.First.Plus(records.Count), record.Time, (record.Transaction, record.Step)));
+            if (record.Step != TransactionStep.Ended)
+                records.Add(new CutRecord(offset, record.Time, (record.Transaction, record.Step)));
+            foreach (var ended in record.Ended)
+                records.Add(new CutRecord(offset, null, (ended, TransactionStep.Ended)));
         }
         return records;
     }

@@ -25,7 +25,8 @@ internal static class JournalCheck
 
     /// <summary>
     /// Takes each partition over, as another process would, until all its transactions have ended (invariants T1, T7). Also checks that
-    /// a replay from its recovery point gives the same state as a replay of all records (J6). For a book that gets no more commands.
+    /// a replay from its recovery point gives the same state as a replay of all records (J6), and the rules of
+    /// <see cref="ChainCheck"/>. For a book that gets no more commands.
     /// </summary>
     /// <param name="ledgers">The book's ledgers.</param>
     /// <param name="coordinator">Its records.</param>
@@ -74,11 +75,14 @@ internal static class JournalCheck
     private static async Task<string?> CompareAsync(Journal journal, PartitionState recovered)
     {
         var whole = new PartitionState(CommandWindow);
-        var replay = new Replay(whole);
+        var (replay, chains) = (new Replay(whole), new ChainCheck());
         await foreach (var entry in journal.ReadAsync(default, journal.RecoveredNext, CancellationToken.None).ConfigureAwait(false))
+        {
             replay.Apply(entry, default);
+            chains.Add(entry);
+        }
         var (one, other) = (Describe(recovered), Describe(whole));
-        return one.SequenceEqual(other) ? null
+        return one.SequenceEqual(other) ? chains.Violation
             : "a recovery point and the records after it do not give what all records give. Only the first have " +
                 $"{string.Join("; ", one.Except(other))}. Only the second have {string.Join("; ", other.Except(one))}.";
     }
@@ -88,7 +92,7 @@ internal static class JournalCheck
         .. state.Streams.All.Where(head => head.Version > 0).OrderBy(head => head.Name, StringComparer.Ordinal)
             .Select(head => $"{head.Name} {head.Version} at {head.Last}, snapshot {head.SnapshotVersion} at {head.Snapshot}"),
         .. state.Commands.InOrder().Select(command => $"{command.Key} at {command.Value}"),
-        .. state.Prepared.Values.Select(prepared => $"prepared {prepared.Id} at {prepared.At}"),
+        .. state.Prepared.Values.Select(prepared => $"prepared {prepared.Id} at {prepared.At}, follower: {prepared.IsFollower}"),
         .. state.Decided.Keys.Select(decided => $"decided {decided}"),
     ];
 }

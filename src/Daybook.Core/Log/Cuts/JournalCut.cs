@@ -37,19 +37,19 @@ internal static class JournalCut
             return null;
         var (manifest, last) = await EndAsync(journal, end, cancellationToken).ConfigureAwait(false);
         if (manifest.RecoveryPoint is { } point && point.Offset <= end
-            && await HoldsAsync(manifest, last, journal, point.Ledger, cancellationToken).ConfigureAwait(false))
+            && await HoldsAsync(manifest, last, journal, end, cancellationToken).ConfigureAwait(false))
             return (manifest, last);
         return manifest.Start.Value == 0 ? (manifest with { RecoveryPoint = null }, last) : null;
     }
 
     /// <summary>Whether a recovery point shows nothing but what a journal keeps; otherwise it would bring back what was cut off.</summary>
-    private static async ValueTask<bool> HoldsAsync(JournalManifest kept, LedgerEnd last, JournalReader journal, LedgerId point,
+    private static async ValueTask<bool> HoldsAsync(JournalManifest kept, LedgerEnd last, JournalReader journal, JournalOffset end,
         CancellationToken cancellationToken)
     {
-        var state = PartitionState.ToFill(int.MaxValue);
+        var (state, point) = (PartitionState.ToFill(int.MaxValue), kept.RecoveryPoint!);
         try
         {
-            await new RecoveryPointRestore(state).ReadAsync(journal, point, cancellationToken).ConfigureAwait(false);
+            await new RecoveryPointRestore(state).ReadAsync(journal, point.Ledger, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Corrupted && kept.Start == default)
         {
@@ -58,12 +58,32 @@ internal static class JournalCut
         var (ledgers, newest) = (kept.Ledgers.Select(link => link.Id).ToHashSet(), kept.Ledgers[^1].Id);
         return state.Commands.InOrder().All(command => IsKept(command.Value))
             && state.Prepared.Values.All(prepared => IsKept(prepared.At))
-            && state.Streams.All.All(head => IsKept(head.Last) && IsKept(head.Snapshot));
+            && state.Streams.All.All(head => IsKept(head.Last) && IsKept(head.Snapshot))
+            && await HasDecisionsOfAsync(state, journal, point.Offset, end, cancellationToken).ConfigureAwait(false);
 
         // A ledger that is older than the chain was truncated, so it comes before the cut.
         bool IsKept(Location at) => at.IsNone || (at.Ledger == newest
             ? at.Entry < last.Entries || (at.Entry == last.Entries && at.Byte < last.Rest.Length)
             : ledgers.Contains(at.Ledger) || at.Ledger.Value < newest.Value);
+    }
+
+    /// <summary>
+    /// A recovery point takes its decisions some time after its offset, and they have no location. So it may show one that was cut off, or
+    /// lack one whose end was. Either would commit a transaction in some of its partitions only.
+    /// </summary>
+    private static async ValueTask<bool> HasDecisionsOfAsync(PartitionState point, JournalReader journal, JournalOffset from,
+        JournalOffset end, CancellationToken cancellationToken)
+    {
+        var later = new HashSet<TransactionId>(); // than the point's offset
+        await foreach (var (offset, _, (id, step)) in CutRecord.ReadAsync(journal, from, new(long.MaxValue), cancellationToken)
+            .ConfigureAwait(false))
+        {
+            if (step == TransactionStep.Decided && later.Add(id) && offset >= end && point.Decided.ContainsKey(id))
+                return false;
+            if (step == TransactionStep.Ended && !later.Remove(id) && offset >= end && !point.Decided.ContainsKey(id))
+                return false;
+        }
+        return true;
     }
 
     /// <summary>The first records of an entry, as an entry.</summary>

@@ -18,12 +18,4 @@ internal ref struct EndedTransactions(ReadOnlySpan<byte> body)
         Current = _decoder.ReadTransaction();
         return true;
     }
-
-    public readonly TransactionId[] ToArray()
-    {
-        var all = new List<TransactionId>();
-        foreach (var transaction in this)
-            all.Add(transaction);
-        return [.. all];
-    }
 }

@@ -19,10 +19,11 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
 {
     private readonly GroupRouting _routing = new(journals);
     private readonly PartitionMap _map = new(journals.Length);
-    private readonly Dictionary<(PartitionId Partition, TransactionId Transaction), (byte[] Body, byte Format)> _prepared = [];
+    private readonly Dictionary<(PartitionId Partition, TransactionId Transaction), Pending> _prepared = [];
     private readonly HashSet<TransactionId> _decided = [];
     private readonly HashSet<PartitionId> _wholeOwnStreams = [];
     private long _number;
+    private long _order;
 
     /// <summary>For each old partition, the new ones that may have streams of it.</summary>
     private readonly PartitionId[][] _heirs =
@@ -86,14 +87,11 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     }
 
     /// <summary>Ends the transactions that were in flight: no owner is left that could decide one,
-    /// so those without a decision are aborted (invariant T4).</summary>
+    /// so those without a decision are aborted (invariant T4). The others may follow each other on a stream.</summary>
     public void End()
     {
-        foreach (var (key, (body, format)) in _prepared)
-        {
-            if (_decided.Contains(key.Transaction))
-                Commit(body, format);
-        }
+        foreach (var (_, prepared) in _prepared.Where(each => _decided.Contains(each.Key.Transaction)).OrderBy(each => each.Value.Order))
+            Commit(prepared.Body, prepared.Format);
         _prepared.Clear();
     }
 
@@ -112,7 +110,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         switch (record.Step)
         {
             case TransactionStep.Prepared:
-                _prepared[(from.Partition, record.Transaction)] = (cursor.Body.ToArray(), format);
+                _prepared[(from.Partition, record.Transaction)] = new Pending(cursor.Body.ToArray(), format, ++_order);
                 break;
             case TransactionStep.Decided:
                 _decided.Add(record.Transaction);
@@ -124,7 +122,8 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
                 _prepared.Remove((from.Partition, record.Transaction));
                 break;
             case TransactionStep.Ended:
-                _decided.Remove(record.Transaction);
+                foreach (var ended in record.Ended)
+                    _decided.Remove(ended);
                 break;
         }
     }
@@ -233,4 +232,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
 
     private static DaybookException Refused(PartitionId partition, string why) => new(ErrorCode.InvalidArgument,
         $"The book was not re-partitioned, because partition {partition} would lose timers: {why}.");
+
+    /// <summary>A prepared record, the format of its entry, and its place in the order of preparation.</summary>
+    private readonly record struct Pending(byte[] Body, byte Format, long Order);
 }
