@@ -33,7 +33,7 @@ public sealed class BranchPoolTests
 
     [Theory]
     [InlineData(typeof(ParticipantBranch))]
-    [InlineData(typeof(CoordinatorTransaction))]
+    [InlineData(typeof(TransactionBatch))]
     public void Clearing_resets_every_field(Type type)
     {
         var branch = (Branch)Activator.CreateInstance(type)!;
@@ -54,6 +54,8 @@ public sealed class BranchPoolTests
             return Convert.ChangeType(1, type, provider: null);
         if (type.IsEnum)
             return Enum.ToObject(type, 1);
+        if (type == typeof(Queue<TransactionId>))
+            return new Queue<TransactionId>([default]);
         if (type.GetElementType() is { } element)
         {
             var array = Array.CreateInstance(element, 1);
@@ -72,6 +74,7 @@ public sealed class BranchPoolTests
     {
         null => true,
         Array array => array.Cast<object?>().All(IsBlank),
+        Queue<TransactionId> queue => queue.Count == 0,
         ValueType => value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType())),
         _ => false,
     };

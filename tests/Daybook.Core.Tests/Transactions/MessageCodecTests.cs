@@ -62,12 +62,14 @@ public sealed class MessageCodecTests
         });
 
     [Fact]
-    public void Message_of_another_book_or_a_newer_version_is_refused_by_name()
+    public void Message_of_another_book_or_version_is_refused_by_name()
     {
         var bytes = BytesOf(new QueryMessage(s_id, new PartitionId(2)));
         Assert.Equal(ErrorCode.InvalidArgument,
             Assert.Throws<DaybookException>(() => new MessageCodec(s_models, () => Guid.Empty).Read(bytes)).Code);
         bytes[1]++;
+        Assert.Equal(ErrorCode.NewerFormat, Assert.Throws<DaybookException>(() => _codec.Read(bytes)).Code);
+        bytes[1] -= 2;
         Assert.Equal(ErrorCode.NewerFormat, Assert.Throws<DaybookException>(() => _codec.Read(bytes)).Code);
     }
 
@@ -129,8 +131,7 @@ public sealed class MessageCodecTests
         var wallet = s_model.Aggregate(typeof(Wallet));
         var targets = new[] { new Target(wallet.StreamOf("a"), wallet, true), new Target(wallet.StreamOf("b"), wallet, false) };
         var to = new PartitionId(2);
-        var header = new CommandHeader(
-            CommandId, 638_000_000_000_000_000, new CommandOptions { Tenant = "tenant", TraceParent = "trace" }, 0);
+        var (options, next) = (new CommandOptions { Tenant = "tenant", TraceParent = "trace" }, s_id with { Number = 44 });
         object[] events = [new Changed(5), new TaggedEvent(new Changed(1), ["wallet/b", "wallet/a"])];
         var write = new StreamWrite(targets[0].Stream, wallet, 4, events, wallet.Form.Keep(new Wallet(5, 100)), true);
         return
@@ -138,12 +139,19 @@ public sealed class MessageCodecTests
             new LockMessage(s_id, to, targets) { IsWider = true },
             new GrantMessage(s_id, to, new Epoch(9), targets,
                 [new StreamState(wallet.Form.Keep(new Wallet(1, 2)), 4), new StreamState(null, 0)], null),
-            new PrepareMessage(s_id, to, new Epoch(9), header, [write]),
+            new PrepareMessage(s_id, to, new Epoch(9), 638_000_000_000_000_000,
+                [new(s_id, CommandId, options, [write.WithoutState()]), new(next, CommandId, options, [write with { LastVersion = 6 }])]),
             new VoteMessage(s_id, to, new DaybookException(ErrorCode.NotOwner, "no longer")),
-            new DecisionMessage(s_id, to, commit: true),
-            new AppliedMessage(s_id, to),
+            Covering(new DecisionMessage(s_id, to, commit: true), next),
+            Covering(new AppliedMessage(s_id, to), next),
             new QueryMessage(s_id, to),
         ];
+    }
+
+    private static OutcomeMessage Covering(OutcomeMessage message, TransactionId other)
+    {
+        message.Add(other);
+        return message;
     }
 
     private static CommandId CommandId { get; } = new(new Guid(1, 2, 3, [1, 2, 3, 4, 5, 6, 7, 8]));

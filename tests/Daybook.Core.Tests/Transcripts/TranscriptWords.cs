@@ -103,7 +103,8 @@ internal static class TranscriptWords
         LockMessage locks => string.Concat(locks.Targets.ToArray().Select(target => $" {Of(target.Stream.Value)}")),
         GrantMessage { Error: { } error } => $" no, {error.Code}",
         GrantMessage grant => string.Concat(grant.States.Select(stream => $" {BalanceOf(stream.State)}@{stream.Version}")),
-        PrepareMessage prepare => string.Concat(prepare.Writes.Select(Of)),
+        PrepareMessage prepare => string.Join(" |", prepare.Proposals.Select(proposal => string.Concat(proposal.Writes.Select(Of)))),
+        OutcomeMessage outcome => string.Concat(Enumerable.Range(1, outcome.Count - 1).Select(i => $" {outcome[i]}")),
         VoteMessage vote => vote.Refusal is { } refusal ? $" no, {refusal.Code}" : " yes",
         _ => "",
     };

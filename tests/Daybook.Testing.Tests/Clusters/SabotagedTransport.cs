@@ -30,13 +30,14 @@ internal sealed class SabotagedTransport(ClusterBug bug, ITransport transport) :
                 _begun.Add(message.Transaction);
                 return message;
             case (ClusterBug.ForgottenDecision, DecisionMessage decision):
-                return new DecisionMessage(decision.Transaction, decision.To, decision.Commit && _begun.Contains(decision.Transaction));
+                return decision.Commit && !_begun.Contains(decision.Transaction)
+                    ? new DecisionMessage(decision.Transaction, decision.To, commit: false)
+                    : decision;
             case (ClusterBug.StaleGrant, GrantMessage { Error: null } grant):
                 return Stale(grant);
             case (ClusterBug.LostCopy, PrepareMessage prepare):
-                var own = prepare.Writes.Where(
-                    write => !write.Events.Any(e => e is TaggedEvent tagged && tagged.Streams[0] != write.Stream.Value));
-                return new PrepareMessage(prepare.Transaction, prepare.To, prepare.Epoch, prepare.Header, [.. own]);
+                return prepare.With(writes => writes.Where(
+                    write => !write.Events.Any(e => e is TaggedEvent tagged && tagged.Streams[0] != write.Stream.Value)));
             default:
                 return message;
         }

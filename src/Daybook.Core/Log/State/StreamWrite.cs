@@ -15,6 +15,9 @@ internal readonly record struct StreamWrite(
     /// <summary>The version of its first new event.</summary>
     public long FirstVersion => LastVersion - Events.Count + 1;
 
+    /// <summary>The same events, for a receiver that does not need the state or folds it itself.</summary>
+    public StreamWrite WithoutState() => this with { State = null, StateIsKnown = false };
+
     /// <summary>A write that a record holds.</summary>
     public static StreamWrite Recorded(StreamId stream, long lastVersion) => new(stream, null, lastVersion, [], null, false);
 }

@@ -11,9 +11,6 @@ internal readonly record struct Target(StreamId Stream, AggregateModel Model, bo
     /// <summary>True when no command names it: an event belongs to it by a tag.</summary>
     public bool IsTag { get; init; }
 
-    /// <summary>Where it stands among all aggregates of its command, in the part of a transaction that lies in one partition.</summary>
-    public int Place { get; init; }
-
     /// <summary>How its key is spelled in the name of its stream.</summary>
     public KeyNaming Naming { get => (KeyNaming)_naming; init => _naming = (byte)value; }
 

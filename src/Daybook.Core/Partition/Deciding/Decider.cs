@@ -84,12 +84,27 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         Conclude(request, at, new Outcome.Accepted(request.Id, position, new StreamVersion(resultVersion)) { Result = request.Result });
     }
 
-    /// <summary>Advances streams of this partition by a record just written, or by the prepared one that it resolves.</summary>
+    /// <summary>Advances streams of this partition by a record just written.</summary>
     public void Apply(LockedWrites writes, Location at)
     {
         var batch = context.Batches.Open.Number;
         while (writes.TryNext(out var head, out var write))
             Apply(head, write, at, batch);
+    }
+
+    /// <summary>Advances streams by the prepared record that a record just written commits. It writes no snapshot.</summary>
+    /// <param name="writes">The prepared writes.</param>
+    /// <param name="at">The resolved record.</param>
+    /// <param name="isDurable">Whether the decision is known to be durable. A later owner would then learn of it, so the next transaction
+    /// need not wait for the resolved record.</param>
+    public void ApplyPrepared(LockedWrites writes, Location at, bool isDurable)
+    {
+        while (writes.TryNext(out var head, out var write))
+        {
+            Advance(head, write.LastVersion, at, context.Batches.Open.Number, write.Model, write.State, write.StateIsKnown);
+            if (isDurable)
+                head.Hot!.SafeAfter = 0;
+        }
     }
 
     private bool TryDecide(WriteRequest request, StreamHead head, in Target target, in StreamState state)

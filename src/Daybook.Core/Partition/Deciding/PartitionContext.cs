@@ -92,17 +92,19 @@ internal sealed class PartitionContext
             State.Streams.RemoveIfEmpty(head);
     }
 
-    /// <summary>Raises the format of the open entry, and of later recovery points, if it has sealed values outside events.</summary>
-    public void MarkSealedForms()
+    /// <summary>Raises the format of the open entry if it has sealed values outside events, and has later recovery points state
+    /// it.</summary>
+    public void NoteFormat()
     {
         if (Model.Codec.Transforms)
             new SealedForms(Model.Codec.Transform).Mark(Batches.Open.Entry, State);
+        State.NoteFormat(Batches.Open.Entry.Encoder.Format);
     }
 
     /// <summary>Has the open entry written.</summary>
     public void Seal()
     {
-        MarkSealedForms();
+        NoteFormat();
         Outbox.Seal();
     }
 }

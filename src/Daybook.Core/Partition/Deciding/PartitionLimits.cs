@@ -20,6 +20,15 @@ internal sealed record PartitionLimits
     /// <summary>How many streams a transaction may have.</summary>
     public int MaxStreams { get; init; } = 100;
 
+    /// <summary>A stream is contended when this many running transactions of one coordinator name it. Further ones are batched.</summary>
+    public int BatchThreshold { get; init; } = 3;
+
+    /// <summary>How many commands a batch of transactions may have.</summary>
+    public int MaxBatchCommands { get; init; } = 256;
+
+    /// <summary>How many streams a batch of several transactions may have.</summary>
+    public int MaxBatchStreams { get; init; } = 512;
+
     /// <summary>The number of events of one stream after which a snapshot is written; 0 for never.</summary>
     public int SnapshotEvery { get; init; } = 200;
 

@@ -10,6 +10,9 @@ namespace Daybook.Core.Partition;
 /// </summary>
 internal sealed class Recorder(PartitionContext context)
 {
+    /// <summary>The size limit of records that finish a decided transaction, and so must not fail.</summary>
+    private const int Unlimited = int.MaxValue;
+
     /// <summary>A command and its events in this partition, which is all of it.</summary>
     public Location Events(WriteRequest request, object? result, LockedWrites writes, long resultVersion)
     {
@@ -54,10 +57,10 @@ internal sealed class Recorder(PartitionContext context)
         return record.Commit();
     }
 
-    public Location Prepared(PrepareMessage prepare, LockedWrites writes)
+    public Location Prepared(TransactionId id, in CommandHeader header, LockedWrites writes)
     {
         using var record = Begin(RecordKind.Prepared);
-        RecordBodies.WritePrepared(record.Encoder, prepare.Transaction, prepare.Header, writes.Count);
+        RecordBodies.WritePrepared(record.Encoder, id, header, writes.Count);
         WriteGroups(record.Encoder, writes, null);
         return record.Commit();
     }
@@ -72,17 +75,27 @@ internal sealed class Recorder(PartitionContext context)
         return record.Commit();
     }
 
-    public Location Resolved(TransactionId id, bool committed, Location preparedAt)
+    /// <summary>Call it before the streams advance.</summary>
+    public Location Committed(in PreparedTransaction prepared, LockedWrites writes)
     {
-        using var record = Begin(RecordKind.Resolved);
-        RecordBodies.WriteResolved(record.Encoder, id, committed, preparedAt);
+        using var record = Begin(RecordKind.Resolved, Unlimited);
+        RecordBodies.WriteResolved(record.Encoder, prepared.Id, committed: true, prepared.At);
+        while (prepared.IsFollower && writes.TryNext(out var head, out _))
+            RecordBodies.WritePrevious(record.Encoder, head.Last);
         return record.Commit();
     }
 
-    public void End(TransactionId id)
+    public void Aborted(in PreparedTransaction prepared)
     {
-        using var record = Begin(RecordKind.End);
-        RecordBodies.WriteEnd(record.Encoder, id);
+        using var record = Begin(RecordKind.Resolved, Unlimited);
+        RecordBodies.WriteResolved(record.Encoder, prepared.Id, committed: false, prepared.At);
+        record.Commit();
+    }
+
+    public void End(ReadOnlySpan<TransactionId> ids)
+    {
+        using var record = Begin(RecordKind.End, Unlimited);
+        RecordBodies.WriteEnd(record.Encoder, ids);
         record.Commit();
     }
 
@@ -155,7 +168,9 @@ internal sealed class Recorder(PartitionContext context)
     private void WriteGroup(RecordEncoder encoder, StreamHead head, in StreamWrite write, WriteRequest? request)
     {
         var codec = write.Model?.Codec ?? context.Model.Codec; // without a model all are bytes
-        var place = EventGroup.Begin(encoder, head.Name, write.FirstVersion, write.Events.Count, head.Last);
+        var place = write.FirstVersion > head.Version + 1 // the events in between are only prepared
+            ? EventGroup.BeginFollower(encoder, head.Name, write.FirstVersion, write.Events.Count)
+            : EventGroup.Begin(encoder, head.Name, write.FirstVersion, write.Events.Count, head.Last);
         context.Watch.Enter(request);
         try
         {
@@ -176,10 +191,12 @@ internal sealed class Recorder(PartitionContext context)
     private static DaybookException Unwritable(string what, Exception e) =>
         new(ErrorCode.HandlerFailed, $"{what} cannot be serialized: {ExceptionText.Of(e)}", e);
 
-    private RecordScope Begin(RecordKind kind)
+    private RecordScope Begin(RecordKind kind) => Begin(kind, context.Limits.MaxRecordBytes);
+
+    private RecordScope Begin(RecordKind kind, int maxBytes)
     {
         if (context.Batches.Open.Entry.Encoder.Length > context.Limits.BatchBytes)
             context.Seal();
-        return new RecordScope(context.Batches.Open.Entry, kind, context.Limits.MaxRecordBytes);
+        return new RecordScope(context.Batches.Open.Entry, kind, maxBytes);
     }
 }

@@ -10,6 +10,8 @@ internal sealed class MessageBodies(CurrentModel models)
 {
     private const int LeastTargetBytes = 3;
     private const int LeastWriteBytes = 5;
+    private const int LeastTransactionBytes = 3;
+    private const int LeastProposalBytes = 29;
 
     public static void Write(RecordEncoder encoder, LockMessage message)
     {
@@ -52,36 +54,45 @@ internal sealed class MessageBodies(CurrentModel models)
     {
         encoder.WriteVarint(message.To.Value);
         encoder.WriteVarint(message.Epoch.Value);
-        message.Header.Write(encoder);
-        encoder.WriteVarint(message.Writes.Length);
-        foreach (var write in message.Writes)
+        encoder.WriteVarint(message.Proposals.Length);
+        foreach (var proposal in message.Proposals)
         {
-            encoder.WriteText(write.Stream.Value);
-            encoder.WriteVarint(write.FirstVersion);
-            encoder.WriteVarint(write.Events.Count);
-            foreach (var @event in write.Events)
-                models.Now.Codec.Write(encoder, @event);
-            encoder.WriteByte(write.StateIsKnown ? (byte)1 : (byte)0);
-            SentState.Write(encoder, write.Model, write.State);
+            encoder.WriteTransaction(proposal.Id);
+            proposal.Header(message.TimeTicks).Write(encoder);
+            WriteWrites(encoder, proposal.Writes);
         }
     }
 
     public PrepareMessage ReadPrepare(TransactionId id, ref RecordDecoder decoder)
     {
-        var (to, epoch, header) = (ReadPartition(ref decoder), new Epoch(decoder.ReadVarint()), CommandHeader.Read(ref decoder));
-        var writes = new StreamWrite[decoder.ReadCountOf(LeastWriteBytes)];
-        for (var i = 0; i < writes.Length; i++)
+        var (to, epoch, timeTicks) = (ReadPartition(ref decoder), new Epoch(decoder.ReadVarint()), 0L);
+        var proposals = new Proposal[decoder.ReadCountOf(LeastProposalBytes)];
+        for (var i = 0; i < proposals.Length; i++)
         {
-            var (stream, first, events) = (decoder.ReadStream(), decoder.ReadVarint(), ReadEvents(ref decoder));
-            var aggregate = models.Now.AggregateOf(stream);
-            var isKnown = decoder.ReadByte() == 1;
-            var state = SentState.Read(ref decoder, aggregate);
-            if (state is ForeignState)
-                (state, isKnown) = (null, false); // the participant folds it
-            writes[i] = new StreamWrite(stream, aggregate, first + events.Length - 1, events, state, isKnown);
+            var (member, header) = (decoder.ReadTransaction(), CommandHeader.Read(ref decoder));
+            (proposals[i], timeTicks) = (new Proposal(member, header.CommandId, header.Options, ReadWrites(ref decoder)), header.TimeTicks);
         }
-        return new PrepareMessage(id, to, epoch, header, writes);
+        return new PrepareMessage(id, to, epoch, timeTicks, proposals);
     }
+
+    public static void Write(RecordEncoder encoder, DecisionMessage message)
+    {
+        encoder.WriteVarint(message.To.Value);
+        encoder.WriteByte(message.Commit ? (byte)1 : (byte)0);
+        WriteOthers(encoder, message);
+    }
+
+    public static OutcomeMessage ReadDecision(TransactionId id, ref RecordDecoder decoder) =>
+        ReadOthers(new DecisionMessage(id, ReadPartition(ref decoder), decoder.ReadByte() == 1), ref decoder);
+
+    public static void Write(RecordEncoder encoder, AppliedMessage message)
+    {
+        encoder.WriteVarint(message.From.Value);
+        WriteOthers(encoder, message);
+    }
+
+    public static OutcomeMessage ReadApplied(TransactionId id, ref RecordDecoder decoder) =>
+        ReadOthers(new AppliedMessage(id, ReadPartition(ref decoder)), ref decoder);
 
     public static PartitionId ReadPartition(ref RecordDecoder decoder) => new(decoder.ReadCount());
 
@@ -94,6 +105,52 @@ internal sealed class MessageBodies(CurrentModel models)
 
     public static DaybookException? ReadError(ref RecordDecoder decoder) =>
         decoder.ReadCount() is var code and not 0 ? new DaybookException((ErrorCode)(code - 1), decoder.ReadText()) : null;
+
+    /// <summary>The frame has the first transaction.</summary>
+    private static void WriteOthers(RecordEncoder encoder, OutcomeMessage message)
+    {
+        encoder.WriteVarint(message.Count - 1);
+        for (var i = 1; i < message.Count; i++)
+            encoder.WriteTransaction(message[i]);
+    }
+
+    private static OutcomeMessage ReadOthers(OutcomeMessage message, ref RecordDecoder decoder)
+    {
+        for (var left = decoder.ReadCountOf(LeastTransactionBytes); left > 0; left--)
+            message.Add(decoder.ReadTransaction());
+        return message;
+    }
+
+    private void WriteWrites(RecordEncoder encoder, StreamWrite[] writes)
+    {
+        encoder.WriteVarint(writes.Length);
+        foreach (var write in writes)
+        {
+            encoder.WriteText(write.Stream.Value);
+            encoder.WriteVarint(write.FirstVersion);
+            encoder.WriteVarint(write.Events.Count);
+            foreach (var @event in write.Events)
+                models.Now.Codec.Write(encoder, @event);
+            encoder.WriteByte(write.StateIsKnown ? (byte)1 : (byte)0);
+            SentState.Write(encoder, write.Model, write.State);
+        }
+    }
+
+    private StreamWrite[] ReadWrites(ref RecordDecoder decoder)
+    {
+        var writes = new StreamWrite[decoder.ReadCountOf(LeastWriteBytes)];
+        for (var i = 0; i < writes.Length; i++)
+        {
+            var (stream, first, events) = (decoder.ReadStream(), decoder.ReadVarint(), ReadEvents(ref decoder));
+            var aggregate = models.Now.AggregateOf(stream);
+            var isKnown = decoder.ReadByte() == 1;
+            var state = SentState.Read(ref decoder, aggregate);
+            if (state is ForeignState)
+                (state, isKnown) = (null, false); // the participant folds it
+            writes[i] = new StreamWrite(stream, aggregate, first + events.Length - 1, events, state, isKnown);
+        }
+        return writes;
+    }
 
     private static void WriteTargets(RecordEncoder encoder, ReadOnlySpan<Target> targets)
     {

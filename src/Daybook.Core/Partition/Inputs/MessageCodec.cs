@@ -14,8 +14,12 @@ namespace Daybook.Core.Partition;
 internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
 {
     private const byte Magic = 0xDC;
-    private const byte Version = 2;
+    private const byte Version = 3;
     private const int CheckedFrom = 8;
+
+    /// <summary>Less than a network drops. A batch whose Grant or Prepare is larger is refused, and runs again in halves.</summary>
+    private const int MaxFrameBytes = 64 * 1024 * 1024;
+
     private readonly MessageBodies _bodies = new(models);
 
     private enum Kind : byte
@@ -49,12 +53,13 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
             case GrantMessage grant: MessageBodies.Write(encoder, grant); break;
             case PrepareMessage prepare: _bodies.Write(encoder, prepare); break;
             case VoteMessage vote: encoder.WriteVarint(vote.From.Value); MessageBodies.WriteError(encoder, vote.Refusal); break;
-            case DecisionMessage decision: encoder.WriteVarint(decision.To.Value); encoder.WriteByte(
-                decision.Commit ? (byte)1 : (byte)0); break;
-            case AppliedMessage applied: encoder.WriteVarint(applied.From.Value); break;
+            case DecisionMessage decision: MessageBodies.Write(encoder, decision); break;
+            case AppliedMessage applied: MessageBodies.Write(encoder, applied); break;
             case QueryMessage query: encoder.WriteVarint(query.From.Value); break;
         }
         var frame = encoder.Slice(start, encoder.Length - start);
+        if (frame.Length > MaxFrameBytes)
+            throw new DaybookException(ErrorCode.TooLarge, $"The message has {frame.Length} bytes; the limit is {MaxFrameBytes}.");
         BinaryPrimitives.WriteUInt32LittleEndian(frame[4..], Crc32C.Compute(frame[CheckedFrom..]));
     }
 
@@ -65,9 +70,9 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
     {
         if (frame.Length < CheckedFrom || frame[0] != Magic || frame[1] == 0 || frame[2] != 0 || frame[3] != 0)
             throw Damaged("it is no message between partitions");
-        if (frame[1] > Version)
+        if (frame[1] != Version)
             throw new DaybookException(ErrorCode.NewerFormat,
-                $"A message between partitions has format {frame[1]}; this version reads up to {Version}.");
+                $"A message between partitions has format {frame[1]}; this version reads only {Version}.");
         if (BinaryPrimitives.ReadUInt32LittleEndian(frame[4..]) != Crc32C.Compute(frame[CheckedFrom..]))
             throw Damaged("its checksum does not match");
         var decoder = new RecordDecoder(frame[CheckedFrom..]);
@@ -112,8 +117,8 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
         Kind.Grant => _bodies.ReadGrant(id, ref decoder),
         Kind.Prepare => _bodies.ReadPrepare(id, ref decoder),
         Kind.Vote => new VoteMessage(id, MessageBodies.ReadPartition(ref decoder), MessageBodies.ReadError(ref decoder)),
-        Kind.Decision => new DecisionMessage(id, MessageBodies.ReadPartition(ref decoder), decoder.ReadByte() == 1),
-        Kind.Applied => new AppliedMessage(id, MessageBodies.ReadPartition(ref decoder)),
+        Kind.Decision => MessageBodies.ReadDecision(id, ref decoder),
+        Kind.Applied => MessageBodies.ReadApplied(id, ref decoder),
         Kind.Query => new QueryMessage(id, MessageBodies.ReadPartition(ref decoder)),
         _ => throw Damaged($"its kind is {(byte)kind}"),
     };

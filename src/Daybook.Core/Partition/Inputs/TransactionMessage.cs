@@ -7,7 +7,7 @@ namespace Daybook.Core.Partition;
 /// A message of the two-phase commit protocol. Messages may be lost, doubled, late or out of order; each names its attempt and the epoch of
 /// the participant it was meant for, so a stale one is recognised and dropped (invariant T5).
 /// </summary>
-/// <param name="transaction">The attempt.</param>
+/// <param name="transaction">The attempt. Lock, Grant, Prepare and Vote name a batch, by its first transaction.</param>
 /// <param name="participant">The participant that it goes to or comes from. The other side is the coordinator.</param>
 internal abstract class TransactionMessage(TransactionId transaction, PartitionId participant) : PartitionInput
 {
@@ -85,23 +85,36 @@ internal sealed class GrantMessage(
 /// <param name="transaction">The attempt.</param>
 /// <param name="to">The participant.</param>
 /// <param name="epoch">The epoch in which it granted the locks.</param>
-/// <param name="header">The command's metadata. The coordinator's record alone has its fingerprint and its result.</param>
-/// <param name="writes">The events, by target.</param>
-internal sealed class PrepareMessage(
-    TransactionId transaction, PartitionId to, Epoch epoch, CommandHeader header, StreamWrite[] writes)
+/// <param name="timeTicks">The time that the events carry, in UTC ticks.</param>
+/// <param name="proposals">The members of the batch that write to this participant, in order.</param>
+internal sealed class PrepareMessage(TransactionId transaction, PartitionId to, Epoch epoch, long timeTicks, Proposal[] proposals)
     : TransactionMessage(transaction, to)
 {
-    private readonly CommandId _command = header.CommandId;
-    private readonly long _timeTicks = header.TimeTicks;
-    private readonly CommandOptions _options = header.Options;
-
     public Epoch Epoch { get; } = epoch;
 
-    public CommandHeader Header => new(_command, _timeTicks, _options, Fingerprint: 0);
+    public long TimeTicks { get; } = timeTicks;
 
-    public StreamWrite[] Writes { get; } = writes;
+    public Proposal[] Proposals { get; } = proposals;
+
+    /// <summary>The writes of all proposals.</summary>
+    public IEnumerable<StreamWrite> Writes => Proposals.SelectMany(proposal => proposal.Writes);
+
+    /// <summary>A copy in which the writes of each proposal are replaced.</summary>
+    public PrepareMessage With(Func<StreamWrite[], IEnumerable<StreamWrite>> change) =>
+        new(Transaction, To, Epoch, TimeTicks, Array.ConvertAll(Proposals, each => each with { Writes = [.. change(each.Writes)] }));
 
     public override TransactionMessage RefusedBy(DaybookException why) => new VoteMessage(Transaction, To, why);
+}
+
+/// <summary>What one transaction of a batch writes to one participant.</summary>
+/// <param name="Id">The transaction.</param>
+/// <param name="Command">The id of its command.</param>
+/// <param name="Options">The options of its command, as they are recorded.</param>
+/// <param name="Writes">The events, by stream name. Only the batch's last write to a stream has a state.</param>
+internal readonly record struct Proposal(TransactionId Id, CommandId Command, CommandOptions Options, StreamWrite[] Writes)
+{
+    /// <summary>The command's metadata. The coordinator's record alone has its fingerprint and its result.</summary>
+    public CommandHeader Header(long timeTicks) => new(Command, timeTicks, Options, Fingerprint: 0);
 }
 
 /// <summary>A participant's vote; it goes out only when its prepared record is safe.</summary>
@@ -120,8 +133,22 @@ internal sealed class VoteMessage(TransactionId transaction, PartitionId from, D
     public VoteMessage Refused(DaybookException why) => new(Transaction, From, why);
 }
 
+/// <summary>A message that says the same about one or more transactions of one coordinator.</summary>
+internal abstract class OutcomeMessage(TransactionId first, PartitionId participant) : TransactionMessage(first, participant)
+{
+    private List<TransactionId>? _others;
+
+    /// <summary>How many transactions it covers.</summary>
+    public int Count => 1 + (_others?.Count ?? 0);
+
+    public TransactionId this[int index] => index == 0 ? Transaction : _others![index - 1];
+
+    /// <summary>Covers one more. The message must not have left the machine yet.</summary>
+    public void Add(TransactionId transaction) => (_others ??= []).Add(transaction);
+}
+
 /// <summary>The coordinator sends the outcome: commit after the decision, or abort, which also releases locks before a vote.</summary>
-internal sealed class DecisionMessage(TransactionId transaction, PartitionId to, bool commit) : TransactionMessage(transaction, to)
+internal sealed class DecisionMessage(TransactionId transaction, PartitionId to, bool commit) : OutcomeMessage(transaction, to)
 {
     public bool Commit { get; } = commit;
 }
@@ -130,4 +157,9 @@ internal sealed class DecisionMessage(TransactionId transaction, PartitionId to,
 internal sealed class QueryMessage(TransactionId transaction, PartitionId from) : ParticipantMessage(transaction, from);
 
 /// <summary>A participant has durably resolved; the coordinator may forget it.</summary>
-internal sealed class AppliedMessage(TransactionId transaction, PartitionId from) : ParticipantMessage(transaction, from);
+internal sealed class AppliedMessage(TransactionId transaction, PartitionId from) : OutcomeMessage(transaction, from)
+{
+    public override PartitionId To => Transaction.Coordinator;
+
+    public override PartitionId From => Participant;
+}

@@ -13,10 +13,9 @@ internal static class Unsendable
         GrantMessage { Error: null, Targets.Length: > 0 } grant =>
             grant.Refused(Failed("state", grant.Targets.ToArray().Select(target => target.Stream), why)),
         // The participant can fold the new states from the events.
-        PrepareMessage prepare when Array.Exists(prepare.Writes, write => write.State is not null) => new PrepareMessage(
-            prepare.Transaction, prepare.To, prepare.Epoch, prepare.Header,
-            Array.ConvertAll(prepare.Writes, write => write with { State = null, StateIsKnown = false })),
-        PrepareMessage { Writes: [_, ..] } prepare =>
+        PrepareMessage prepare when prepare.Writes.Any(write => write.State is not null) =>
+            prepare.With(writes => writes.Select(write => write.WithoutState())),
+        PrepareMessage { Proposals: [_, ..] } prepare =>
             prepare.RefusedBy(Failed("events", prepare.Writes.Select(write => write.Stream), why)),
         _ => null,
     };

@@ -113,8 +113,11 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     /// <param name="timeTicks">When it was decided.</param>
     /// <param name="result">See <see cref="Verdict.RecordedResult"/>.</param>
     public CommandHeader Header(long timeTicks, object? result = null) =>
-        new(Id, timeTicks, Options.Headers is null ? Options : RecordedOptions(), Fingerprint) { Result = result };
+        new(Id, timeTicks, RecordedOptions, Fingerprint) { Result = result };
 
-    private CommandOptions RecordedOptions() =>
-        Command is { } command && First.Model.Codec is { Transforms: true } codec ? codec.Transform.ToRecord(command, Options) : Options;
+    /// <summary>The options as they are recorded, after the <see cref="IValueTransform"/>.</summary>
+    public CommandOptions RecordedOptions =>
+        Options.Headers is not null && Command is { } command && First.Model.Codec is { Transforms: true } codec
+            ? codec.Transform.ToRecord(command, Options)
+            : Options;
 }

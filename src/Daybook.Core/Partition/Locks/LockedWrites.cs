@@ -15,7 +15,7 @@ internal ref struct LockedWrites(ReadOnlySpan<StreamHead> heads, ReadOnlySpan<St
 
     public readonly int Count => _writes.Length;
 
-    /// <summary>Whether each write begins where its stream ends. One that was decided on an earlier version does not.</summary>
+    /// <summary>Whether each write begins where its stream ends.</summary>
     public readonly bool MatchCurrentVersions()
     {
         for (var rest = this; rest.TryNext(out var head, out var write);)
@@ -24,6 +24,17 @@ internal ref struct LockedWrites(ReadOnlySpan<StreamHead> heads, ReadOnlySpan<St
                 return false;
         }
         return true;
+    }
+
+    /// <summary>Whether a write was decided on an earlier version than its stream has.</summary>
+    public readonly bool OverlapRecordedVersions()
+    {
+        for (var rest = this; rest.TryNext(out var head, out var write);)
+        {
+            if (write.FirstVersion <= head.Version)
+                return true;
+        }
+        return false;
     }
 
     public bool TryNext(out StreamHead head, out StreamWrite write)

@@ -8,7 +8,7 @@ internal sealed class Maintenance(PartitionContext context)
 {
     public void Capture(CaptureRequest request)
     {
-        context.MarkSealedForms(); // the state already shows the records of the open entry
+        context.NoteFormat(); // the state already shows the records of the open entry
         var capture = request.Capture ?? new RecoveryPointCapture(context.State, context.Batches.Open.Entry.Next, request.Ledger);
         var slice = new CapturedSlice(capture, capture.Next(request.Streams, context.Epoch));
         if (slice.Entry is null)

@@ -3,7 +3,7 @@ using Daybook.Core.Log;
 namespace Daybook.Core.Partition;
 
 /// <summary>What an <see cref="InspectRequest{T}"/> sees of a partition's machine. Valid only during that call.</summary>
-internal sealed class PartitionInspector(PartitionContext context, Participant participant)
+internal sealed class PartitionInspector(PartitionContext context, Coordinator coordinator, Participant participant)
 {
     private const int MaxLockWaits = 20;
 
@@ -11,8 +11,10 @@ internal sealed class PartitionInspector(PartitionContext context, Participant p
     public PartitionState State => context.State;
 
     /// <summary>The streams with the most waiters.</summary>
-    public IReadOnlyList<LockWait> LockWaits() => context.Locks.Waits.OrderByDescending(wait => wait.Waiting).Take(MaxLockWaits)
-        .Select(wait => new LockWait(new StreamId(wait.Head.Name), wait.Holder.ToString(), wait.Waiting)).ToArray();
+    public IReadOnlyList<LockWait> LockWaits() => context.Locks.Waits
+        .Select(wait => new LockWait(new StreamId(wait.Head.Name), wait.Holder.ToString(), wait.Waiting))
+        .Concat(coordinator.Queues.Select(WaitBehind))
+        .OrderByDescending(wait => wait.Waiting).Take(MaxLockWaits).ToArray();
 
     /// <summary>The transactions that are not resolved everywhere.</summary>
     /// <param name="queriesCoordinators">Whether to ask the coordinators of the prepared ones now instead of at the next check.</param>
@@ -23,6 +25,13 @@ internal sealed class PartitionInspector(PartitionContext context, Participant p
         var prepared = State.Prepared.Values.Select(
             each => new InDoubtTransaction(each.Id, [.. each.Writes.Select(write => write.Stream.Value)]));
         return new InDoubtReport([.. prepared], [.. State.Decided.Keys]);
+    }
+
+    /// <summary>Shows a queue as waiting for the stream that most of its commands name.</summary>
+    private static LockWait WaitBehind(TransactionBatch batch)
+    {
+        var streams = batch.Queue!.SelectMany(member => member.Request.All!).CountBy(target => target.Stream);
+        return new LockWait(streams.MaxBy(stream => stream.Value).Key, ((LockHolder)batch).ToString(), batch.Queue!.Count);
     }
 }
 

@@ -38,8 +38,8 @@ internal sealed class PartitionMachine
     /// <inheritdoc cref="Participant.InDoubtSince"/>
     public long InDoubtSince => _participant.InDoubtSince;
 
-    /// <inheritdoc cref="LockTable.Waiting"/>
-    public int LockWaits => _context.Locks.Waiting;
+    /// <summary>How many wait for a stream, at its lock or behind a batch.</summary>
+    public int LockWaits => _context.Locks.Waiting + _coordinator.Queued;
 
     /// <summary>True while another partition owes an answer: the machine then needs a turn at least every
     /// <see cref="PartitionLimits.ResendAfter"/>.</summary>
@@ -124,7 +124,7 @@ internal sealed class PartitionMachine
                 Admit(grant);
             else if (_context.PendingRedecisions.TryDequeue(out var pending))
                 Redecide(pending.Request, pending.Held);
-            else
+            else if (!_coordinator.TryBeginNext())
                 return;
         }
     }
@@ -148,7 +148,7 @@ internal sealed class PartitionMachine
             case CaptureRequest capture: _maintenance.Capture(capture); break;
             case TruncationRequest truncation: _maintenance.Plan(truncation); break;
             case KeptStreamsRequest kept: _maintenance.List(kept); break;
-            case IInspection inspection: inspection.Run(new PartitionInspector(_context, _participant), _outbox); break;
+            case IInspection inspection: inspection.Run(new PartitionInspector(_context, _coordinator, _participant), _outbox); break;
             case PeerUp up: _coordinator.PeerUp(up.Peer, up.Epoch); _participant.PeerUp(up.Peer, up.Epoch); break;
             case PeerDown down: _coordinator.PeerDown(down.Peer, down.Ended); _participant.PeerDown(down.Peer, down.Ended); break;
             case LedgerAged: _roll.Begin(); break;
@@ -260,7 +260,7 @@ internal sealed class PartitionMachine
 
     private void Settle(Branch branch, bool isSettled)
     {
-        if (isSettled && branch is CoordinatorTransaction own)
+        if (isSettled && branch is TransactionBatch own)
             _coordinator.Settled(own);
         else if (isSettled && branch is ParticipantBranch other)
             _participant.Settled(other);

@@ -3,10 +3,10 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>The streams of one transaction in one partition, and how far they are locked; <see cref="BranchLocks"/> moves it on.</summary>
+/// <summary>The streams of one batch in one partition, and how far they are locked; <see cref="BranchLocks"/> moves it on.</summary>
 internal abstract class Branch
 {
-    /// <summary>The transaction.</summary>
+    /// <summary>The id of the batch, which is that of its first transaction.</summary>
     public TransactionId Id { get; private set; }
 
     /// <summary>The first partition, in the order of locks, in which the transaction is known to have streams.</summary>
@@ -64,7 +64,7 @@ internal abstract class Branch
         return new StreamState(state, Heads[target].Version);
     }
 
-    /// <summary>The batch after which a transaction may rest on these streams.</summary>
+    /// <summary>The entry after which a transaction may rest on these streams.</summary>
     public long SafeAfter()
     {
         long batch = 0;

@@ -27,11 +27,7 @@ internal sealed class BranchLocks(PartitionContext context)
     public void Hold(Branch branch)
     {
         for (; branch.Taken < branch.Targets.Length; branch.Taken++)
-        {
-            if (!TryTakeNext(branch))
-                throw new DaybookException(ErrorCode.Corrupted,
-                    $"Two prepared transactions hold the stream '{branch.Targets.Span[branch.Taken].Stream}'.");
-        }
+            TryTakeNext(branch);
     }
 
     /// <summary>Takes more streams for a branch that has its own. That is not in the one order of locks,

@@ -4,8 +4,8 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// Folds the states of a Prepare whose coordinator has another shape of their type. Otherwise each such transaction would make the
-/// participant load the stream again, and no snapshot of it would be written.
+/// Folds the states of a committed transaction whose coordinator has another shape of their type. Otherwise each such transaction would
+/// make the participant load the stream again, and no snapshot of it would be written.
 /// </summary>
 internal static class PreparedStates
 {
@@ -30,7 +30,7 @@ internal static class PreparedStates
 
     private static StreamWrite Fold(PartitionContext context, StreamHead head, StreamWrite write)
     {
-        // A state that is not storable may be changed in place, and the transaction may still abort.
+        // A state that is not storable may be changed in place, and the fold may fail halfway.
         if (write.Model is not { Dependency: null } model || !StateCache.TryGet(head, model, out var state)
             || !model.Form.IsStorable(state))
             return write;

@@ -2,16 +2,22 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>A participant's part of a transaction: locked, then granted, then prepared, then resolved.</summary>
+/// <summary>A participant's part of a batch: locked, then granted, then prepared, then resolved.</summary>
 internal sealed class ParticipantBranch : Branch
 {
     /// <summary>The streams are locked and the coordinator knows their states.</summary>
     public bool IsGranted { get; set; }
 
-    /// <summary>It has voted yes: <see cref="Log.PartitionState.Prepared"/> has what commit will do.</summary>
-    public bool IsPrepared { get; set; }
+    /// <summary>The members that are prepared here, in the order in which they must be resolved.
+    /// <see cref="Log.PartitionState.Prepared"/> has what a commit will do.</summary>
+    public Queue<TransactionId> Unresolved { get; } = [];
 
-    /// <summary>The batch of the prepared record; 0 when an earlier owner wrote it.</summary>
+    public bool IsPrepared => Unresolved.Count > 0;
+
+    /// <summary>Whether the coordinator's states were missing or unusable, so that a commit folds the events here.</summary>
+    public bool FoldsEvents { get; set; }
+
+    /// <summary>The number of the entry with the last prepared record; 0 when an earlier owner wrote it.</summary>
     public long PreparedIn { get; set; }
 
     /// <summary>When this owner prepared it, or took it over, in UTC ticks; 0 before the vote.</summary>
@@ -23,7 +29,7 @@ internal sealed class ParticipantBranch : Branch
     /// <summary>When to query the coordinator again.</summary>
     public ResendBackoff Resends;
 
-    /// <summary>Makes this the branch of a transaction.</summary>
+    /// <summary>Makes this the branch of a batch.</summary>
     public ParticipantBranch For(TransactionId id, ReadOnlyMemory<Target> targets)
     {
         Begin(id, targets);
@@ -33,6 +39,7 @@ internal sealed class ParticipantBranch : Branch
     public override void Clear()
     {
         base.Clear();
-        (IsGranted, IsPrepared, PreparedIn, PreparedSince, Resends) = (false, false, 0, 0, default);
+        Unresolved.Clear();
+        (IsGranted, FoldsEvents, PreparedIn, PreparedSince, Resends) = (false, false, 0, 0, default);
     }
 }

@@ -4,7 +4,7 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>The part of a transaction that lies in one partition, as its coordinator sees it.</summary>
+/// <summary>The part of a batch that is in one partition, as its coordinator sees it.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="targets">The targets there, by name.</param>
 internal struct TransactionPart(PartitionId partition, ReadOnlyMemory<Target> targets)
@@ -28,15 +28,15 @@ internal struct TransactionPart(PartitionId partition, ReadOnlyMemory<Target> ta
     /// <summary>The epoch in which the participant granted the locks; 0 when there is no <see cref="Grant"/>.</summary>
     public readonly Epoch Epoch => Grant?.Epoch ?? default;
 
-    /// <summary>What was decided for its streams, by name.</summary>
-    public StreamWrite[] Writes { get; private set; } = [];
+    /// <summary>What the members write to the streams of a participant, in their order.</summary>
+    public Proposal[] Proposals { get; set; } = [];
 
     /// <summary>Its vote is missing.</summary>
     public bool IsAwaited { get; set; }
 
     /// <summary>Groups targets by partition; partitions in their order, targets by name: the one global order of locks (invariant
     /// T10).</summary>
-    /// <param name="targets">In the handler's order; each gets its <see cref="Target.Place"/>.</param>
+    /// <param name="targets">In any order.</param>
     /// <param name="map">Has the partition of each.</param>
     /// <param name="reused">Takes the parts if its length fits.</param>
     public static TransactionPart[] Split(Target[] targets, PartitionMap map, TransactionPart[] reused)
@@ -44,10 +44,7 @@ internal struct TransactionPart(PartitionId partition, ReadOnlyMemory<Target> ta
         var order = t_order ??= [];
         order.Clear();
         for (var i = 0; i < targets.Length; i++)
-        {
-            targets[i] = targets[i] with { Place = i };
             order.Add(new Place(map.Of(targets[i].Stream), targets[i].Stream.Value, i));
-        }
         order.Sort();
         var places = CollectionsMarshal.AsSpan(order);
 
@@ -59,9 +56,6 @@ internal struct TransactionPart(PartitionId partition, ReadOnlyMemory<Target> ta
             parts[part] = First(places[start..], targets);
         return parts;
     }
-
-    /// <summary>The part of a partition that has one.</summary>
-    public static TransactionPart Of(PartitionId partition, TransactionPart[] parts) => parts[PlaceOf(partition, parts)];
 
     /// <summary>Where the part of a partition stands; -1 for nowhere.</summary>
     public static int PlaceOf(PartitionId partition, TransactionPart[] parts)
@@ -78,26 +72,6 @@ internal struct TransactionPart(PartitionId partition, ReadOnlyMemory<Target> ta
         IsAsked = before.IsAsked;
         if (Targets.Length == before.Targets.Length)
             (IsLocked, Grant) = (before.IsLocked, before.Grant);
-    }
-
-    /// <summary>Takes what was decided for its streams.</summary>
-    /// <param name="writes">What was decided for all.</param>
-    /// <param name="places">For each target of the transaction, which write is its own; -1 for none.</param>
-    /// <param name="reused">Takes the writes if its length fits.</param>
-    public void Take(List<StreamWrite> writes, ReadOnlySpan<int> places, StreamWrite[] reused)
-    {
-        var count = 0;
-        foreach (var target in Targets.Span)
-            count += places[target.Place] >= 0 ? 1 : 0;
-        if (count == 0)
-            return;
-        Writes = reused.Length == count ? reused : new StreamWrite[count];
-        count = 0;
-        foreach (var target in Targets.Span)
-        {
-            if (places[target.Place] >= 0)
-                Writes[count++] = writes[places[target.Place]];
-        }
     }
 
     private static TransactionPart First(ReadOnlySpan<Place> places, Target[] all)

@@ -1,5 +1,3 @@
-using Daybook.Core.Common;
-using Daybook.Core.Log;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
@@ -10,13 +8,13 @@ namespace Daybook.Core.Partition;
 /// </summary>
 internal sealed class Participant(PartitionContext context, BranchLocks locks, Decider decider, Recorder recorder)
 {
-    private readonly Dictionary<TransactionId, ParticipantBranch> _branches = [];
+    private readonly ParticipantBranches _branches = new(context, locks, decider, recorder);
+    private readonly Acknowledgements _acknowledgements = new(context);
     private readonly Dictionary<PartitionId, Epoch> _coordinators = [];
     private readonly HashSet<PartitionId> _withoutOwner = [];
-    private readonly BranchPool<ParticipantBranch> _pool = new();
 
     /// <summary>True while something is expected from a coordinator.</summary>
-    public bool IsWaiting => _branches.Count > 0;
+    public bool IsWaiting => !_branches.IsEmpty;
 
     /// <summary>Since when the oldest transaction that is prepared here waits for its decision, in UTC ticks, as of the last check; 0 for
     /// none, and from the end of that transaction until the next check (T11).</summary>
@@ -25,15 +23,8 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     /// <summary>Takes the streams of what was prepared and asks how it ended.</summary>
     public void Start()
     {
-        foreach (var prepared in context.State.Prepared.Values)
-        {
-            var targets = prepared.Writes.Select(write => new Target(write.Stream, null!, false)).ToArray();
-            var branch = _pool.Take().For(prepared.Id, targets);
-            (branch.IsPrepared, branch.PreparedSince) = (true, context.Now);
-            _branches.Add(prepared.Id, branch);
-            locks.Hold(branch);
-            Query(branch);
-        }
+        _branches.Recover();
+        QueryPrepared();
     }
 
     public void Lock(LockMessage message)
@@ -41,7 +32,7 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
         if (IsStale(message.Transaction))
             return;
         OnCoordinatorAvailable(message.Transaction.Coordinator);
-        if (_branches.TryGetValue(message.Transaction, out var known))
+        if (_branches.Find(message.Transaction) is { } known)
         {
             known.Resends.Reset();
             if (known.IsGranted && known.Targets.Length < message.Targets.Length)
@@ -51,11 +42,11 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
         }
         else if (message.IsWider)
         {
-            Widen(_pool.Take().For(message.Transaction, default), message.Targets);
+            Widen(_branches.New(message.Transaction, default), message.Targets);
         }
         else
         {
-            Acquire(_pool.Take().For(message.Transaction, message.Targets));
+            Acquire(_branches.New(message.Transaction, message.Targets));
         }
     }
 
@@ -72,47 +63,46 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
 
     public void Prepare(PrepareMessage message)
     {
-        if (!_branches.TryGetValue(message.Transaction, out var branch) || !branch.IsGranted || message.Epoch != context.Epoch
-            // it was committed before, and its messages come once more (T5)
-            || !(branch.IsPrepared || branch.Locked(message.Writes).MatchCurrentVersions()))
+        if (_branches.Find(message.Transaction) is not { IsGranted: true } branch || message.Epoch != context.Epoch
+            || (!branch.IsPrepared && IsOutdated(message, branch)))
         {
             Refuse(message.Transaction, new DaybookException(ErrorCode.NotOwner,
                 $"Partition {context.Id} no longer holds the locks of transaction {message.Transaction}; nothing was written."));
             return;
         }
         branch.Resends.Reset();
-        if (message.Writes is [])
-            context.Outbox.Send(new VoteMessage(message.Transaction, context.Id, null) { IsFromMemory = true });
-        else if (branch.IsPrepared || TryPrepare(branch, message))
-            context.Outbox.SendWhenSafe(new VoteMessage(message.Transaction, context.Id, null), branch.PreparedIn);
+        if (message.Proposals is [])
+            context.Outbox.Send(new VoteMessage(branch.Id, context.Id, null) { IsFromMemory = true });
+        else if (branch.Error is null && (branch.IsPrepared || TryPrepare(branch, message)))
+            context.Outbox.SendWhenSafe(new VoteMessage(branch.Id, context.Id, null), branch.PreparedIn);
+        else
+            Refuse(branch.Id, branch.Error!);
     }
 
     public void Resolve(DecisionMessage message)
     {
-        OnCoordinatorAvailable(message.Transaction.Coordinator);
-        if (!_branches.Remove(message.Transaction, out var branch))
+        OnCoordinatorAvailable(message.From);
+        for (var i = 0; i < message.Count; i++)
         {
-            // A repeated decision: its resolved record may still be in flight.
             if (message.Commit)
-                context.Outbox.SendWhenDurable(new AppliedMessage(message.Transaction, context.Id));
-            return;
+                Commit(message[i]);
+            else
+                Abort(message[i]);
         }
-        if (branch.IsPrepared)
-            Conclude(branch, message.Commit);
-        locks.Release(branch);
-        _pool.Return(branch);
+        if (message.Commit)
+            _acknowledgements.SendIfDue(message.From);
     }
 
     public void PeerUp(PartitionId coordinator, Epoch epoch)
     {
         _coordinators[coordinator] = epoch;
         OnCoordinatorAvailable(coordinator);
-        foreach (var branch in BranchesOf(coordinator, branch => branch.Id.CoordinatorEpoch < epoch))
+        foreach (var branch in BranchesOf(coordinator).Where(branch => branch.Id.CoordinatorEpoch < epoch))
         {
             if (branch.IsPrepared)
                 Query(branch);
             else
-                ReleaseLocks(branch);
+                Release(branch);
         }
     }
 
@@ -130,19 +120,20 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
             if (_coordinators.TryGetValue(coordinator, out var known) && known > epoch)
                 return; // a late notification about an owner before the last
             _coordinators[coordinator] = epoch.Next;
-            foreach (var branch in BranchesOf(coordinator, branch => branch.Id.CoordinatorEpoch <= epoch && !branch.IsPrepared))
-                ReleaseLocks(branch);
+            foreach (var branch in BranchesOf(coordinator).Where(branch => branch.Id.CoordinatorEpoch <= epoch && !branch.IsPrepared))
+                Release(branch);
         }
         _withoutOwner.Add(coordinator);
-        foreach (var branch in BranchesOf(coordinator, branch => branch.IsPrepared))
+        foreach (var branch in BranchesOf(coordinator).Where(branch => branch.IsPrepared))
             Suspend(branch);
     }
 
     /// <summary>Called at intervals: asks for the end of each transaction of which nothing was heard for long.</summary>
     public void QueryUnheard()
     {
+        _acknowledgements.SendAll();
         InDoubtSince = 0;
-        foreach (var branch in _branches.Values)
+        foreach (var branch in _branches.All)
         {
             if (branch.Resends.IsDue())
                 Query(branch);
@@ -154,19 +145,23 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     /// <summary>Asks for the end of each prepared transaction now, and as often as at first.</summary>
     public void QueryPrepared()
     {
-        foreach (var branch in _branches.Values.Where(branch => branch.IsPrepared))
+        foreach (var branch in _branches.All.Where(branch => branch.IsPrepared))
         {
             branch.Resends.Reset();
             Query(branch);
         }
     }
 
-    /// <inheritdoc cref="BranchPool{TBranch}.EndTurn"/>
-    public void EndTurn() => _pool.EndTurn();
+    public void EndTurn()
+    {
+        _branches.EndTurn();
+        if (_branches.IsEmpty)
+            _acknowledgements.Idle();
+    }
 
     private void Acquire(ParticipantBranch branch)
     {
-        _branches[branch.Id] = branch;
+        _branches.Add(branch);
         branch.IsGranted = false;
         if (locks.Acquire(branch))
             Settled(branch);
@@ -180,49 +175,71 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
             context.Outbox.Send(new GrantMessage(branch.Id, context.Id, context.Epoch, default, [], null));
     }
 
+    /// <summary>Whether the batch has ended, and its Lock and Prepare have arrived once more (invariant T5).</summary>
+    private static bool IsOutdated(PrepareMessage message, ParticipantBranch branch)
+    {
+        foreach (ref readonly var proposal in message.Proposals.AsSpan())
+        {
+            if (branch.Locked(proposal.Writes).OverlapRecordedVersions())
+                return true;
+        }
+        return false;
+    }
+
     private bool TryPrepare(ParticipantBranch branch, PrepareMessage message)
     {
-        var writes = PreparedStates.Complete(context, branch, message.Writes);
-        Location at;
         try
         {
-            at = recorder.Prepared(message, branch.Locked(message.Writes));
+            _branches.Prepare(branch, message);
         }
         catch (DaybookException e)
         {
-            Refuse(message.Transaction, e);
+            branch.Error = e; // a repeated Prepare must get the same answer
             return false;
         }
-        (branch.IsPrepared, branch.PreparedIn, branch.PreparedSince) = (true, context.Batches.Open.Number, context.Now);
-        context.State.Prepared.Add(message.Transaction, new PreparedTransaction(message.Transaction, at, writes));
-        if (_withoutOwner.Contains(message.Transaction.Coordinator))
+        if (_withoutOwner.Contains(message.From))
             Suspend(branch);
         return true;
     }
 
-    private void Conclude(ParticipantBranch branch, bool commit)
+    private void Commit(TransactionId id)
+    {
+        var branch = _branches.Find(id); // null if the commit is repeated
+        if (branch is null or { IsPrepared: true })
+            _acknowledgements.Add(id);
+        if (branch is { IsPrepared: true })
+            _branches.CommitUpTo(branch, id);
+        if (branch is { IsPrepared: false })
+            Release(branch);
+    }
+
+    /// <summary>
+    /// A coordinator answers "abort" for any transaction that it does not know, such as an earlier member that it has rejected or
+    /// forgotten. That says nothing about the later members. So a prepared branch accepts only the abort of its next unresolved member,
+    /// which implies that of the rest.
+    /// </summary>
+    private void Abort(TransactionId id)
+    {
+        if (_branches.Find(id) is not { } branch || (branch.Unresolved.TryPeek(out var next) && next != id))
+            return;
+        _branches.Abort(branch);
+        Release(branch);
+    }
+
+    private void Release(ParticipantBranch branch)
     {
         if (branch.PreparedSince == InDoubtSince)
             InDoubtSince = 0;
-        context.State.Prepared.Remove(branch.Id, out var prepared);
-        var at = recorder.Resolved(branch.Id, commit, prepared.At);
-        if (!commit)
-            return;
-        context.Outbox.SendWhenDurable(new AppliedMessage(branch.Id, context.Id));
-        decider.Apply(branch.Locked(prepared.Writes), at);
-        // the commit came only once it was durable, and a later owner would learn of it
-        if (!context.SharesOrder(branch.Id.Coordinator))
-            Array.ForEach(branch.Heads, static head => head.Hot!.SafeAfter = 0);
+        _branches.Release(branch);
     }
 
-    private void ReleaseLocks(ParticipantBranch branch)
+    private void Query(ParticipantBranch branch)
     {
-        _branches.Remove(branch.Id);
-        locks.Release(branch);
-        _pool.Return(branch);
+        if (!branch.IsPrepared)
+            context.Outbox.Send(new QueryMessage(branch.Id, context.Id));
+        foreach (var member in branch.Unresolved)
+            context.Outbox.Send(new QueryMessage(member, context.Id));
     }
-
-    private void Query(ParticipantBranch branch) => context.Outbox.Send(new QueryMessage(branch.Id, context.Id));
 
     private void Refuse(TransactionId transaction, DaybookException why) =>
         context.Outbox.Send(new VoteMessage(transaction, context.Id, why));
@@ -239,12 +256,12 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     {
         if (!_withoutOwner.Remove(coordinator))
             return;
-        foreach (var head in BranchesOf(coordinator, branch => branch.IsPrepared).SelectMany(branch => branch.Heads))
+        foreach (var head in BranchesOf(coordinator).Where(branch => branch.IsPrepared).SelectMany(branch => branch.Heads))
             context.Locks.Resume(head);
     }
 
-    private ParticipantBranch[] BranchesOf(PartitionId coordinator, Predicate<ParticipantBranch> which) =>
-        [.. _branches.Values.Where(branch => branch.Id.Coordinator == coordinator && which(branch))];
+    private IEnumerable<ParticipantBranch> BranchesOf(PartitionId coordinator) =>
+        _branches.All.Where(branch => branch.Id.Coordinator == coordinator);
 
     private bool IsStale(TransactionId transaction) =>
         _coordinators.TryGetValue(transaction.Coordinator, out var epoch) && transaction.CoordinatorEpoch < epoch;

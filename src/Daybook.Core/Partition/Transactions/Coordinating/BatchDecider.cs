@@ -1,0 +1,110 @@
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// Calls the handlers of a locked batch one after the other, and sorts what they decide by partition. It records and answers nothing: every
+/// result may depend on earlier members, which can still abort.
+/// </summary>
+internal sealed class BatchDecider(PartitionContext context, Decider decider)
+{
+    /// <summary>Most transactions have one participant. Nothing changes these arrays.</summary>
+    private static readonly ConcurrentDictionary<PartitionId, PartitionId[]> s_alone = new();
+
+    private readonly TentativeStates _states = new();
+    private readonly List<(int Place, int Write)> _order = [];
+    private readonly List<PartitionId> _participants = [];
+    private readonly List<(PartitionId To, Proposal Proposal)> _proposals = [];
+
+    /// <summary>Sets the status of each member, and the proposals of each part.</summary>
+    public void Decide(TransactionBatch batch)
+    {
+        _states.Begin(batch);
+        foreach (var member in batch.Members)
+            member.Status = Decide(batch, member);
+        foreach (ref var part in batch.Parts)
+            part.Proposals = ProposalsTo(part.Partition);
+        _states.Clear();
+        _proposals.Clear();
+    }
+
+    private MemberStatus Decide(TransactionBatch batch, BatchMember member)
+    {
+        var request = member.Request;
+        var states = _states.Of(request.All!, out var canBeShared);
+        if (!canBeShared && batch.Members.Length > 1)
+            return MemberStatus.NeedsOwnBatch;
+        if (!request.Allows(states[0].Version))
+            return MemberStatus.Conflicts;
+        try
+        {
+            member.Verdict = decider.Decide(request, request.All, states);
+            return member.Verdict.Kind switch
+            {
+                VerdictKind.Accepted => Accept(batch, member, states[0].Version),
+                VerdictKind.Rejected => MemberStatus.Rejected,
+                VerdictKind.NeedsStreams => MemberStatus.NeedsStreams,
+                _ => MemberStatus.NeedsLoad,
+            };
+        }
+        catch (DaybookException e)
+        {
+            member.Error = e;
+            return MemberStatus.Failed;
+        }
+    }
+
+    /// <summary>Hands the writes of a member to their partitions, and shows them to the members after it.</summary>
+    private MemberStatus Accept(TransactionBatch batch, BatchMember member, long version)
+    {
+        var (writes, options) = (member.Verdict.Writes, member.Request.RecordedOptions);
+        member.ResultVersion = writes is [var first, ..] && first.Stream == member.Request.First.Stream ? first.LastVersion : version;
+        _order.Clear();
+        for (var i = 0; i < writes.Count; i++)
+            _order.Add((_states.PlaceOf(writes[i].Stream), i));
+        _order.Sort();
+        _participants.Clear();
+        for (var rest = CollectionsMarshal.AsSpan(_order); !rest.IsEmpty;)
+        {
+            var (part, count) = (_states.PartAt(rest[0].Place), 1);
+            while (count < rest.Length && _states.PartAt(rest[count].Place) == part)
+                count++;
+            HandOver(member, options, batch.Parts[part].Partition, rest[..count]);
+            rest = rest[count..];
+        }
+        member.Participants = _participants is [var only] ? s_alone.GetOrAdd(only, static partition => [partition]) : [.. _participants];
+        return MemberStatus.Accepted;
+    }
+
+    private void HandOver(BatchMember member, CommandOptions options, PartitionId partition, ReadOnlySpan<(int Place, int Write)> order)
+    {
+        var isSent = partition != context.Id;
+        var writes = isSent ? new StreamWrite[order.Length] : member.ReserveOwnWrites(order.Length);
+        for (var i = 0; i < writes.Length; i++)
+        {
+            writes[i] = member.Verdict.Writes[order[i].Write];
+            _states.Advance(order[i].Place, writes, i, isSent);
+        }
+        if (!isSent)
+            return;
+        _participants.Add(partition);
+        _proposals.Add((partition, new Proposal(member.Id, member.Request.Id, options, writes)));
+    }
+
+    private Proposal[] ProposalsTo(PartitionId partition)
+    {
+        var count = 0;
+        foreach (ref readonly var each in CollectionsMarshal.AsSpan(_proposals))
+            count += each.To == partition ? 1 : 0;
+        var proposals = count == 0 ? [] : new Proposal[count];
+        count = 0;
+        foreach (ref readonly var each in CollectionsMarshal.AsSpan(_proposals))
+        {
+            if (each.To == partition)
+                proposals[count++] = each.Proposal;
+        }
+        return proposals;
+    }
+}

@@ -1,0 +1,83 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>What has become of a command in its batch.</summary>
+internal enum MemberStatus
+{
+    Undecided,
+    Accepted,
+    Rejected,
+
+    /// <summary>Its handler threw, or decided something that cannot be recorded.</summary>
+    Failed,
+
+    /// <inheritdoc cref="VerdictKind.NeedsStreams"/>
+    NeedsStreams,
+
+    /// <inheritdoc cref="VerdictKind.NeedsLoad"/>
+    NeedsLoad,
+
+    /// <summary>One of its states cannot be passed from one member to the next.</summary>
+    NeedsOwnBatch,
+
+    /// <summary>Its aggregate is not at the expected version.</summary>
+    Conflicts,
+
+    /// <summary>It has its answer, or starts again from the beginning.</summary>
+    Done,
+}
+
+/// <summary>A command at its coordinator, from its arrival until it is done. It is a new transaction in each batch it joins.</summary>
+internal sealed class BatchMember
+{
+    private StreamWrite[] _ownWrites = [];
+
+    /// <summary>The command. The first aggregate that it names is in the coordinator's partition.</summary>
+    public WriteRequest Request { get; set; } = null!;
+
+    /// <summary>Further requests with the same command id, which wait until this one is done; null if there are none.</summary>
+    public List<WriteRequest>? Retries { get; set; }
+
+    /// <summary>Its transaction in the current batch.</summary>
+    public TransactionId Id { get; private set; }
+
+    /// <summary>The aggregates that it had when the current batch began.</summary>
+    public Target[] Targets { get; private set; } = [];
+
+    public MemberStatus Status { get; set; }
+
+    /// <summary>What its handler decided. The writes are in <see cref="OwnWrites"/> and in the proposals to the participants.</summary>
+    public Verdict Verdict { get; set; }
+
+    /// <summary>Why it has <see cref="MemberStatus.Failed"/>.</summary>
+    public DaybookException? Error { get; set; }
+
+    /// <summary>Its writes to the coordinator's streams, by name.</summary>
+    public StreamWrite[] OwnWrites { get; private set; } = [];
+
+    /// <summary>The other partitions that get events.</summary>
+    public PartitionId[] Participants { get; set; } = [];
+
+    /// <summary>The version of its first aggregate once it is committed.</summary>
+    public long ResultVersion { get; set; }
+
+    /// <summary>Makes it a new transaction.</summary>
+    public void Begin(TransactionId id) => (Id, Targets, Status, OwnWrites) = (id, Request.All!, MemberStatus.Undecided, []);
+
+    /// <summary>Sizes <see cref="OwnWrites"/> for the caller to fill.</summary>
+    public StreamWrite[] ReserveOwnWrites(int count) =>
+        OwnWrites = _ownWrites.Length == count ? _ownWrites : _ownWrites = new StreamWrite[count];
+
+    /// <summary>Whether the command has a stream in a partition.</summary>
+    public bool Needs(PartitionId partition, PartitionMap map) => Request.All!.Any(target => map.Of(target.Stream) == partition);
+
+    /// <summary>Forgets its command, so that it can be reused.</summary>
+    public void Clear()
+    {
+        Array.Clear(_ownWrites);
+        (Request, Retries, Id, Targets, Status, Verdict, Error) = (null!, null, default, [], default, default, null);
+        (OwnWrites, Participants, ResultVersion) = ([], [], 0);
+    }
+}

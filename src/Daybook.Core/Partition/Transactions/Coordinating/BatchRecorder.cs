@@ -1,0 +1,100 @@
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// Records and answers the members of a batch in the order in which they were decided. It stops at the first one that cannot be recorded,
+/// because later ones may have seen its events. So the committed members are always a prefix of the batch, even after a crash.
+/// </summary>
+internal sealed class BatchRecorder(PartitionContext context, Decider decider, Recorder recorder, CommittedTransactions committed)
+{
+    /// <summary>Call it when all votes are in, or when no member has anything to record.</summary>
+    /// <returns>The length of the prefix: the writes of all later members are aborted.</returns>
+    public int Record(TransactionBatch batch)
+    {
+        var members = batch.Members;
+        for (var i = 0; i < members.Length; i++)
+        {
+            if (members[i].Status == MemberStatus.NeedsOwnBatch)
+                continue;
+            var canContinue = Conclude(batch, members[i]);
+            members[i].Status = MemberStatus.Done;
+            if (!canContinue)
+                return i;
+        }
+        return members.Length;
+    }
+
+    private bool Conclude(TransactionBatch batch, BatchMember member)
+    {
+        switch (member.Status)
+        {
+            case MemberStatus.Accepted or MemberStatus.Rejected:
+                return TryRecord(batch, member);
+            case MemberStatus.Failed:
+                Fail(batch, member, member.Error!);
+                break;
+            case MemberStatus.NeedsLoad:
+                context.Load(member.Request, member.Verdict.Missing);
+                break;
+            case MemberStatus.Conflicts:
+                member.Request.Shrink(); // only a command of one aggregate expects a version, and its conflict is recorded there
+                Restart(member);
+                break;
+            default:
+                Restart(member);
+                break;
+        }
+        return true;
+    }
+
+    /// <summary>Another attempt of the same command may have been recorded meanwhile.</summary>
+    private bool TryRecord(TransactionBatch batch, BatchMember member)
+    {
+        try
+        {
+            if (context.History.NeedsLoad(member.Request))
+            {
+                Restart(member);
+                return false;
+            }
+            if (context.History.AnswerFromWindow(member.Request))
+                return false;
+            Record(member, batch.Locked(member.OwnWrites));
+            return true;
+        }
+        catch (DaybookException e)
+        {
+            Fail(batch, member, e);
+            return false;
+        }
+    }
+
+    private void Record(BatchMember member, LockedWrites own)
+    {
+        if (member.Status == MemberStatus.Rejected)
+            decider.Reject(member.Request, member.Verdict);
+        else if (member.Participants is [])
+            decider.Record(member.Request, member.Verdict.RecordedResult, own, member.ResultVersion);
+        else
+            Commit(member, own);
+    }
+
+    private void Commit(BatchMember member, LockedWrites own)
+    {
+        var (request, version) = (member.Request, member.ResultVersion);
+        var at = recorder.Decision(member.Id, member.Participants, request, member.Verdict.RecordedResult, own, version);
+        committed.Add(member.Id, member.Participants);
+        decider.Accept(request, at, version);
+        decider.Apply(own, at);
+    }
+
+    /// <summary>The events of earlier members may have caused the error, so it is reported only once they are durable.</summary>
+    private void Fail(TransactionBatch batch, BatchMember member, DaybookException error)
+    {
+        if (member.Id == batch.Id)
+            context.Outbox.Fail(member.Request, error);
+        else
+            context.Outbox.FailWhenDurable(member.Request, error);
+    }
+
+    private void Restart(BatchMember member) => context.PendingRedecisions.Enqueue((member.Request, null));
+}

@@ -1,0 +1,262 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// The coordinator's side: lock a batch in one global order, decide its members, have the participants prepare, write the decisions. A
+/// transaction is committed if and only if its decision record is in this journal (invariants T1, T3); no record means abort, and only an
+/// owner that has sealed and replayed the journal may answer so (T4).
+/// </summary>
+internal sealed class Coordinator
+{
+    private readonly PartitionContext _context;
+    private readonly BranchLocks _locks;
+    private readonly CommandsInFlight _commands;
+    private readonly BatchScheduler _scheduler;
+    private readonly ActiveBatches _active;
+    private readonly BatchDecider _decider;
+    private readonly BatchRecorder _recorder;
+    private readonly BatchEnding _ending;
+    private readonly CommittedTransactions _committed;
+    private long _checkedNumber;
+
+    public Coordinator(PartitionContext context, BranchLocks locks, Decider decider, Recorder recorder)
+    {
+        (_context, _locks) = (context, locks);
+        (_commands, _scheduler, _active) = (new CommandsInFlight(context), new BatchScheduler(context), new ActiveBatches(context));
+        _committed = new CommittedTransactions(context, recorder);
+        _decider = new BatchDecider(context, decider);
+        _recorder = new BatchRecorder(context, decider, recorder, _committed);
+        _ending = new BatchEnding(context, locks, _active, _commands, _scheduler);
+    }
+
+    /// <summary>True while something is expected from a participant.</summary>
+    public bool IsWaiting => _commands.Count > 0 || _context.State.Decided.Count > 0;
+
+    /// <summary>The requests that have no answer yet.</summary>
+    public IEnumerable<WriteRequest> Undecided => _commands.Requests;
+
+    /// <inheritdoc cref="BatchScheduler.Queued"/>
+    public int Queued => _scheduler.Queued;
+
+    /// <summary>The batches that commands are queued behind.</summary>
+    public IEnumerable<TransactionBatch> Queues => _active.All.Where(batch => batch.Queue is not null);
+
+    /// <summary>Sends again what was decided and not yet resolved everywhere.</summary>
+    public void Start() => _committed.Resend(static (_, _) => true);
+
+    /// <summary>Takes a command of several aggregates. A retry of a recorded one needs no lock, and no participant's owner.</summary>
+    public void Begin(WriteRequest request, Target[] targets)
+    {
+        var check = _context.History.Check(request);
+        if (check == IdCheck.Pending)
+            _context.History.Wait(request, held: null);
+        if (check == IdCheck.New && _commands.Add(request) is { } member && !_scheduler.TryQueue(member))
+            Begin([member], targets);
+    }
+
+    /// <summary>Begins the next batch of commands whose wait is over.</summary>
+    /// <returns>False if there is none.</returns>
+    public bool TryBeginNext()
+    {
+        if (!_scheduler.HasReady)
+            return false;
+        var members = _scheduler.TakeNext(out var streams);
+        Begin(members, streams);
+        return true;
+    }
+
+    /// <summary>Makes a transaction of a command of one aggregate whose events belong to others too.</summary>
+    /// <param name="request">The command, which has the others now.</param>
+    /// <param name="held">The stream that it holds, and keeps.</param>
+    public void Widen(WriteRequest request, StreamHead held)
+    {
+        if (_commands.Add(request) is not { } member)
+        {
+            _context.Leave(held, request);
+            return;
+        }
+        var batch = _active.Add([member], [request.First]);
+        _context.Locks.Transfer(held, batch);
+        batch.Widen(batch.Targets, [held]);
+        batch.Granted(null);
+        Widen(batch);
+    }
+
+    /// <summary>The coordinator's own streams are settled (<see cref="BranchLocks"/>).</summary>
+    public void Settled(TransactionBatch batch)
+    {
+        if (batch.Error is { } error)
+            _ending.Refused(batch, _context.Id, error);
+        else
+            Granted(batch, null);
+    }
+
+    public void Granted(GrantMessage message)
+    {
+        _scheduler.Heard(message.From);
+        if (_active.Find(message.Transaction) is not { } batch)
+        {
+            // A lock that came after the end of its batch: nobody else would ever release it.
+            _committed.SendOutcome(message.Transaction, message.From);
+            return;
+        }
+        if (batch.IsLocked || batch.Locking.Partition != message.From)
+            return;
+        if (message.Error is not null)
+            _ending.Refused(batch, message.From, message.Error);
+        else if (message.Targets.Length == 0)
+            _ending.Restart(batch);
+        else if (message.Targets.Length == batch.Locking.Targets.Length) // else it is late, and has the streams that it had before
+            Granted(batch, message);
+    }
+
+    public void Voted(VoteMessage message)
+    {
+        _scheduler.Heard(message.From);
+        if (_active.Find(message.Transaction) is not { } batch)
+            return;
+        if (message.Refusal is not null)
+            _ending.Refused(batch, message.From, message.Refusal);
+        else if (batch.Voted(message.From))
+            Conclude(batch);
+    }
+
+    /// <summary>A participant does not know how a transaction ended that it has locks for.</summary>
+    public void Queried(QueryMessage message)
+    {
+        if (_active.Find(message.Transaction) is null)
+            _committed.SendOutcome(message.Transaction, message.From);
+    }
+
+    /// <inheritdoc cref="CommittedTransactions.Applied"/>
+    public void Applied(AppliedMessage message) => _committed.Applied(message);
+
+    /// <summary>A participant has a new owner: what waits for the locks or the vote of an earlier one is over; what was decided is sent
+    /// again.</summary>
+    public void PeerUp(PartitionId peer, Epoch epoch)
+    {
+        _committed.Resend((_, participant) => participant == peer);
+        FailThoseOf(peer, epoch, "changed its owner during the transaction");
+    }
+
+    /// <summary>A participant has no owner, and nobody knows for how long: what waits for its locks or its vote is over, and so are the
+    /// locks held for it. The notification may be late: what a later owner has granted continues.</summary>
+    public void PeerDown(PartitionId peer, Epoch? ended) => FailThoseOf(peer, ended?.Next, "has no owner at the moment");
+
+    /// <summary>
+    /// Called at intervals: sends again what has had no answer since the last check, after a while less often, and ends attempts that
+    /// nobody answers. A message that arrives twice has one effect (invariant T5).
+    /// </summary>
+    public void SendUnanswered()
+    {
+        foreach (var batch in _active.All)
+        {
+            if (batch.Resends.IsDue())
+                Stalled(batch);
+            else if (batch.Resends.IsExhausted)
+                _ending.Fail(batch, batch.Awaited,
+                    new DaybookException(ErrorCode.NotOwner, "A partition of the transaction does not answer; nothing was written."));
+        }
+        _committed.Resend((id, _) => id.CoordinatorEpoch < _context.Epoch || id.Number <= _checkedNumber);
+        _checkedNumber = _active.LastNumber;
+    }
+
+    /// <inheritdoc cref="BranchPool{TBranch}.EndTurn"/>
+    public void EndTurn() => _active.EndTurn();
+
+    private void Begin(ReadOnlySpan<BatchMember> members, Target[] streams)
+    {
+        var batch = _active.Add(members, streams);
+        _scheduler.Began(batch);
+        LockNext(batch);
+    }
+
+    private void Granted(TransactionBatch batch, GrantMessage? grant)
+    {
+        batch.Granted(grant);
+        LockNext(batch);
+    }
+
+    private void LockNext(TransactionBatch batch)
+    {
+        if (batch.IsLocked)
+        {
+            Decide(batch);
+            return;
+        }
+        ref var part = ref batch.Locking;
+        part.IsAsked = true;
+        if (part.Partition != _context.Id)
+            SendLock(batch);
+        else if (batch.IsWidened && !_locks.TryWiden(batch, part.Targets))
+            _ending.Restart(batch);
+        else if (_locks.Acquire(batch))
+            Settled(batch);
+    }
+
+    private void Decide(TransactionBatch batch)
+    {
+        _decider.Decide(batch);
+        if (Array.Exists(batch.Members, static member => member.Status is MemberStatus.Accepted or MemberStatus.Rejected))
+            Prepare(batch);
+        else if (batch.Members is [{ Status: MemberStatus.NeedsStreams }])
+            Widen(batch);
+        else
+            Conclude(batch);
+    }
+
+    /// <summary>Takes the further streams that the only member needs, then decides once more. It waits for none of them, so that no cycle
+    /// of waits can form (invariant T10).</summary>
+    private void Widen(TransactionBatch batch)
+    {
+        batch.Widen(TransactionPart.Split(batch.Members[0].Request.All!, _context.Map, []));
+        LockNext(batch);
+    }
+
+    /// <summary>Has every participant vote, even one that gets no event: its yes means that what was read there still stands.</summary>
+    private void Prepare(TransactionBatch batch)
+    {
+        foreach (ref var part in batch.Parts)
+            part.IsAwaited = part.Partition != _context.Id;
+        if (batch.AwaitsVote)
+            SendPrepares(batch);
+        else
+            Conclude(batch);
+    }
+
+    private void Conclude(TransactionBatch batch) => _ending.Conclude(batch, _recorder.Record(batch));
+
+    private void Stalled(TransactionBatch batch)
+    {
+        _scheduler.Stalled(batch, batch.Awaited);
+        if (_ending.TrySplit(batch, batch.Awaited))
+            return;
+        if (batch.IsLocked)
+            SendPrepares(batch);
+        else if (batch.Awaited != _context.Id)
+            SendLock(batch);
+    }
+
+    private void SendLock(TransactionBatch batch) =>
+        _context.Outbox.Send(new LockMessage(batch.Id, batch.Locking.Partition, batch.Locking.Targets) { IsWider = batch.IsWidened });
+
+    private void SendPrepares(TransactionBatch batch)
+    {
+        foreach (ref readonly var part in batch.Parts)
+        {
+            if (part.IsAwaited)
+                _context.Outbox.Send(new PrepareMessage(batch.Id, part.Partition, part.Epoch, _context.Now, part.Proposals));
+        }
+    }
+
+    /// <param name="peer">The participant.</param>
+    /// <param name="next">The first epoch whose locks are still held; null when none are.</param>
+    /// <param name="why">What happened to it.</param>
+    private void FailThoseOf(PartitionId peer, Epoch? next, string why)
+    {
+        foreach (var batch in _active.All.Where(batch => batch.HasAsked(peer, next)))
+            _ending.Fail(batch, peer, new DaybookException(ErrorCode.NotOwner, $"Partition {peer} {why}; nothing was written."));
+    }
+}

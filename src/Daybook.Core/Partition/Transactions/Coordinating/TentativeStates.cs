@@ -1,0 +1,85 @@
+using System.Runtime.InteropServices;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>
+/// The states of a batch's streams while its members are decided: each member sees the events of those before it. Nothing else sees them,
+/// since the cache changes only when a member is recorded.
+/// </summary>
+internal sealed class TentativeStates
+{
+    private readonly Dictionary<string, int> _places = [];
+    private readonly List<Tentative> _streams = []; // in the order of locks
+    private readonly List<StreamState> _shown = [];
+
+    /// <summary>Starts from the states in which the streams of a batch were locked.</summary>
+    public void Begin(TransactionBatch batch)
+    {
+        var parts = batch.Parts;
+        for (var part = 0; part < parts.Length; part++)
+        {
+            var targets = parts[part].Targets.Span;
+            for (var i = 0; i < targets.Length; i++)
+            {
+                _places.Add(targets[i].Stream.Value, _streams.Count);
+                _streams.Add(new Tentative { Part = part, State = batch.StateOf(parts[part], i), IsKnown = true });
+            }
+        }
+    }
+
+    /// <summary>Forgets the states, which may be the last thing that keeps a plugin in memory.</summary>
+    public void Clear()
+    {
+        _places.Clear();
+        _streams.Clear();
+        _shown.Clear();
+    }
+
+    /// <summary>The index of a stream in the order of locks.</summary>
+    public int PlaceOf(StreamId stream) => _places[stream.Value];
+
+    /// <summary>The index of the part that has the stream at a place.</summary>
+    public int PartAt(int place) => _streams[place].Part;
+
+    /// <summary>The states of some of the streams. They are valid until the next call.</summary>
+    /// <param name="targets">The streams.</param>
+    /// <param name="canBeShared">False if a member with these states must run alone: one of them has to be loaded first, or is not
+    /// storable. The fold may change such a state in place, so a failed or aborted member could not be undone.</param>
+    public ReadOnlySpan<StreamState> Of(Target[] targets, out bool canBeShared)
+    {
+        _shown.Clear();
+        canBeShared = true;
+        foreach (var target in targets)
+        {
+            var stream = _streams[PlaceOf(target.Stream)];
+            canBeShared &= stream.IsKnown && target.Model.Form.IsStorable(stream.State.State);
+            _shown.Add(stream.State);
+        }
+        return CollectionsMarshal.AsSpan(_shown);
+    }
+
+    /// <summary>Advances the stream at a place by one of a member's writes.</summary>
+    /// <param name="place">The stream.</param>
+    /// <param name="writes">The member's writes in the stream's partition.</param>
+    /// <param name="index">The one for this stream.</param>
+    /// <param name="isSent">Whether the writes go to a participant. It needs only the last state of each stream, so the write before this
+    /// one loses its state.</param>
+    public void Advance(int place, StreamWrite[] writes, int index, bool isSent)
+    {
+        ref var stream = ref CollectionsMarshal.AsSpan(_streams)[place];
+        if (isSent && stream.LastWrite is ({ } earlier, var at))
+            earlier[at] = earlier[at].WithoutState();
+        ref readonly var write = ref writes[index];
+        (stream.State, stream.IsKnown, stream.LastWrite) = (new(write.State, write.LastVersion), write.StateIsKnown, (writes, index));
+    }
+
+    private struct Tentative
+    {
+        public int Part;
+        public bool IsKnown;
+        public StreamState State;
+        public (StreamWrite[]? Writes, int Index) LastWrite;
+    }
+}
