@@ -88,7 +88,7 @@ public sealed class BatchReadingTests
         if (fromRecoveryPoint)
             await book.Participant.TakePointAsync();
         Assert.Equal((5, 5), await AmountsAsync((await book.CloseAsync()).Stored));
-        Assert.Equal([1, 2, 3], await VersionsAsync((await book.ReplayAsync()).ReadAsync(s_alice, 1, default)));
+        Assert.Equal(Enumerable.Range(1, 3), await VersionsAsync((await book.ReplayAsync()).ReadAsync(s_alice, 1, default)));
     }
 
     private static string Describe(RecordedEvent e) => $"{e.Stream.Value["wallet/".Length..]} {e.Version} at {e.Position.Offset}";
