@@ -17,12 +17,12 @@ internal sealed class JournalFixture
 
     public void Add(string name, IEnumerable<byte[]> entries) => _entries.AddRange(entries.Select(bytes => (name, bytes)));
 
-    public static JournalFixture Read(string file, [CallerFilePath] string here = "")
+    public static JournalFixture Read(string file)
     {
         var fixture = new JournalFixture();
         var name = "";
         var hex = new StringBuilder();
-        foreach (var line in File.ReadLines(Path.Combine(Path.GetDirectoryName(here)!, "Fixtures", file)).Append("="))
+        foreach (var line in File.ReadLines(PathOf(file)).Append("="))
         {
             if (!line.StartsWith('='))
             {
@@ -40,4 +40,7 @@ internal sealed class JournalFixture
     /// <summary>One line for each entry, to compare and to paste.</summary>
     public override string ToString() =>
         string.Concat(_entries.Select(e => string.Create(CultureInfo.InvariantCulture, $"= {e.Name}\n{Convert.ToHexString(e.Bytes)}\n")));
+
+    private static string PathOf(string file, [CallerFilePath] string here = "") =>
+        Path.Combine(Path.GetDirectoryName(here)!, "Fixtures", file);
 }
