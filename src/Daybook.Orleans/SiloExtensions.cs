@@ -51,6 +51,7 @@ public static class SiloExtensions
             provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<SendLog>(),
             () => provider.GetRequiredService<RemoteSilos>().Of(provider.GetRequiredService<BookSilos>().Self)));
+        services.AddSingleton<Askers>();
         services.AddSingleton<BookSilos>();
         services.AddSingleton<IGrainPropertiesProvider, BookSiloMark>();
         OtherErrorsCodec.AddTo(services);

@@ -7,7 +7,8 @@ namespace Daybook.Orleans.Partitions;
 /// Reaches partitions through their grains. The calls are one-way: an answer comes as a call of its own. But a reply also corrects what the
 /// silos on its way believe of the place of a grain that has moved, and until then each call takes a detour.
 /// Orleans drops a call after two detours. So a call with a reply follows every so often, and when a question is late.
-/// While a client's gateway rejects that call, the client's questions go through an <see cref="IRelayGrain"/>.
+/// While a client's gateway rejects that call, the client's questions go through an <see cref="IRelayGrain"/>. A client needs all this
+/// only for partitions that its <see cref="GatewayLanes"/> do not reach.
 /// </summary>
 internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
 {
@@ -23,7 +24,7 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
     private readonly TimeProvider _time;
     private readonly Lazy<IAnswers> _self;
     private readonly ITimer _looking;
-    private readonly bool _isClient;
+    private readonly GatewayLanes? _lanes;
 
     /// <param name="grains">Reaches the grains.</param>
     /// <param name="scheduler">Runs the sending.</param>
@@ -32,9 +33,11 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
     /// <param name="silo">In a silo, what takes the answers for it; null in a client.</param>
     public GrainNetwork(IGrainFactory grains, Scheduler scheduler, TimeProvider time, SendLog log, Func<IAnswers>? silo = null)
     {
-        (Log, _isClient) = (log, silo is null);
+        Log = log;
         (_grains, _scheduler, _time, _open) = (grains, scheduler, time, new OpenQuestions(scheduler, time));
         _self = new Lazy<IAnswers>(silo ?? (() => grains.CreateObjectReference<IAnswers>(this)));
+        if (silo is null)
+            _lanes = new GatewayLanes(key => grains.GetGrain<IRelayGrain>(key), () => _self.Value, log, scheduler, time);
         _looking = time.CreateTimer(_ => LookAtOpen(), null, OpenQuestions.Soonest, OpenQuestions.Soonest);
     }
 
@@ -45,7 +48,7 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
     public ValueTask<byte[]> AskAsync(PartitionId partition, byte[] request, TimeSpan timeout)
     {
         var (letter, answer) = _open.Add(partition, request, timeout);
-        LinkTo(partition).Questions.Add(letter);
+        Ask(partition, letter);
         return new ValueTask<byte[]>(answer);
     }
 
@@ -71,7 +74,7 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
         foreach (var answer in answers)
         {
             if (_open.Answer(answer) is var (partition, question))
-                LinkTo(partition).Questions.Add(question);
+                Ask(partition, question);
         }
         return Task.CompletedTask;
     }
@@ -86,13 +89,27 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
 
     public void Dispose() => _looking.Dispose();
 
+    private void Ask(PartitionId partition, Letter question)
+    {
+        if (_lanes?.TrySend(partition, question) == true)
+            return;
+        var link = LinkTo(partition);
+        link.LastQuestion = Math.Max(link.LastQuestion, question.Number);
+        link.Questions.Add(question);
+    }
+
+    /// <summary>Asks after late questions the way they went, so that few are sent again that are still on their way.</summary>
     private void LookAtOpen()
     {
-        foreach (var (partition, questions) in _open.TakeLate())
+        foreach (var (partition, late) in _open.TakeLate())
         {
             var link = LinkTo(partition);
-            // behind them, so that few are sent again that are still on their way
-            link.Questions.Add(Letter.AskingAfter([.. questions]));
+            var last = link.LastQuestion;
+            if (late.FindAll(number => number > last) is [_, ..] byLane && _lanes?.TrySend(partition, Letter.AskingAfter([.. byLane])) == true)
+                late.RemoveAll(number => number > last);
+            if (late.Count == 0)
+                continue;
+            link.Questions.Add(Letter.AskingAfter([.. late]));
             LocateIfDue(link);
         }
     }
@@ -129,6 +146,7 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
 
     private async Task LocateAsync(Link link)
     {
+        _ = _lanes?.SearchAsync();
         try
         {
             await link.Grain.LocateAsync().ConfigureAwait(false);
@@ -137,7 +155,7 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
         catch (Exception e)
         {
             // A silo that is slow or gone says nothing about the gateway.
-            link.IsRelayed |= _isClient && e is not (TimeoutException or SiloUnavailableException);
+            link.IsRelayed |= _lanes is not null && e is not (TimeoutException or SiloUnavailableException);
         }
     }
 
@@ -151,6 +169,9 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
 
         /// <summary>When a late question last caused a call with a reply.</summary>
         public long LocatedAt { get; set; }
+
+        /// <summary>The highest number of a question that did not go by a lane.</summary>
+        public long LastQuestion { get; set; }
 
         public bool IsRelayed { get; set; }
     }

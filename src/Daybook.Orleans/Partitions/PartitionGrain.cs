@@ -13,15 +13,10 @@ namespace Daybook.Orleans.Partitions;
 [Reentrant]
 [CollectionAgeLimit(AlwaysActive = true)]
 [Immovable(ImmovableKind.Any)]
-internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos, SendLog log) : Grain, IPartitionGrain
+internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos, Askers askers) : Grain, IPartitionGrain
 {
     /// <summary>The grain directory of partitions.</summary>
     public const string Directory = "daybook.partitions";
-
-    /// <summary>Processes that ask come and go. One that is forgotten asks again.</summary>
-    private const int MostAskers = 1000;
-
-    private readonly Dictionary<IAnswers, Asker> _askers = [];
 
     /// <summary>Begins with the activation.</summary>
     public Stay Stay { get; private set; }
@@ -47,7 +42,7 @@ internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos, SendL
 
     public Task AskAsync(IAnswers asker, Letter[] questions)
     {
-        var known = Known(asker);
+        var known = askers.Of(asker);
         foreach (var question in questions)
             known.Take(question);
         return Task.CompletedTask;
@@ -61,14 +56,4 @@ internal sealed class PartitionGrain(SiloPartitions silo, BookSilos silos, SendL
 
     /// <summary>Takes a message from any thread.</summary>
     public void Receive(byte[] message) => silo.Node.Receive(message);
-
-    private Asker Known(IAnswers asker)
-    {
-        if (_askers.TryGetValue(asker, out var known))
-            return known;
-        if (_askers.Count == MostAskers)
-            _askers.Clear();
-        return _askers[asker] =
-            new Asker(question => silo.Node.AnswerAsync(question), log.Watching<Letter>(asker.AnswerAsync), silo.Scheduler);
-    }
 }

@@ -29,6 +29,8 @@ internal sealed class SiloPartitions(IBookHost host, int count, Scheduler schedu
     /// <summary>Whether the partition of a stream is active here.</summary>
     public bool Has(StreamId stream) => _active.ContainsKey(Of(stream));
 
+    public bool IsActive(PartitionId partition) => _active.ContainsKey(partition);
+
     /// <summary>The active grains.</summary>
     public IReadOnlyDictionary<PartitionId, PartitionGrain> Active => _active;
 
