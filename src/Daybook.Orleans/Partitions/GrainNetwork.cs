@@ -105,7 +105,8 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
         {
             var link = LinkTo(partition);
             var last = link.LastQuestion;
-            if (late.FindAll(number => number > last) is [_, ..] byLane && _lanes?.TrySend(partition, Letter.AskingAfter([.. byLane])) == true)
+            long[] byLane = [.. late.Where(number => number > last)];
+            if (byLane is not [] && _lanes?.TrySend(partition, Letter.AskingAfter(byLane)) == true)
                 late.RemoveAll(number => number > last);
             if (late.Count == 0)
                 continue;

@@ -75,7 +75,8 @@ internal sealed class RelayGrain(IServiceProvider services) : Grain, IRelayGrain
     public Task MoveAsync(int partition, int beside) => SiloFor(beside).MoveAsync(partition, beside);
 
     private Task PassOnAsync(IAnswers asker, List<AddressedLetter> questions) => Task.WhenAll(questions
-        .GroupBy(question => question.Partition, question => question.Letter).Select(letters => AskAsync(letters.Key, asker, [.. letters])));
+        .GroupBy(question => question.Partition, question => question.Letter)
+        .Select(letters => AskAsync(letters.Key, asker, [.. letters])));
 
     /// <summary>This silo if it has the book; otherwise one that is likely to have the partition.</summary>
     private IPartitionService SiloFor(int partition)
