@@ -25,6 +25,10 @@ public abstract class Scheduler
     /// <param name="preferLocal">True for what should run on this thread next, if it can, because it uses the same data.</param>
     public abstract void Queue(IThreadPoolWorkItem work, bool preferLocal = false);
 
+    /// <summary>Runs work after the other work that is queued, and after what that queues, for a limited time. A sender that flushes
+    /// here makes few large calls when the process is busy, and does not wait when it is idle.</summary>
+    internal virtual void QueueWhenIdle(IThreadPoolWorkItem work) => Queue(work);
+
     /// <summary>Makes a source of random numbers. They come from here, since a run repeats only if both its order and its numbers
     /// do.</summary>
     public virtual Random NewRandom() => new();
@@ -47,7 +51,10 @@ public abstract class Scheduler
     }
 
     /// <summary>Lets the caller go, and continues as work of its own. An async method that begins with it runs in the background.</summary>
-    public ValueTask YieldAsync() => new(new Turn(this), 0);
+    public ValueTask YieldAsync() => new(new Turn(this, whenIdle: false), 0);
+
+    /// <summary>The same, by <see cref="QueueWhenIdle"/>.</summary>
+    internal ValueTask YieldUntilIdleAsync() => new(new Turn(this, whenIdle: true), 0);
 
     /// <summary>Waits for a time. <c>Task.Delay</c> continues on the thread pool when it is cancelled; this does not.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled before.</exception>
@@ -91,8 +98,15 @@ public abstract class Scheduler
 
     private sealed class PoolScheduler : Scheduler
     {
+        private readonly IdleWork _idle;
+
+        public PoolScheduler() =>
+            _idle = new IdleWork(this, static () => System.Threading.ThreadPool.PendingWorkItemCount > 0, TimeProvider.System);
+
         public override void Queue(IThreadPoolWorkItem work, bool preferLocal = false) =>
             System.Threading.ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal);
+
+        internal override void QueueWhenIdle(IThreadPoolWorkItem work) => _idle.Add(work);
 
         public override Task CancelAsync(CancellationTokenSource source)
         {
@@ -102,7 +116,7 @@ public abstract class Scheduler
     }
 
     /// <summary>Queues the continuation of its only waiter when that arrives, so it cannot be over too early.</summary>
-    private sealed class Turn(Scheduler scheduler) : IValueTaskSource, IThreadPoolWorkItem
+    private sealed class Turn(Scheduler scheduler, bool whenIdle) : IValueTaskSource, IThreadPoolWorkItem
     {
         private Action<object?>? _continuation;
         private object? _state;
@@ -113,7 +127,10 @@ public abstract class Scheduler
         public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
         {
             (_continuation, _state) = (continuation, state);
-            scheduler.Queue(this);
+            if (whenIdle)
+                scheduler.QueueWhenIdle(this);
+            else
+                scheduler.Queue(this);
         }
 
         public void Execute()

@@ -194,6 +194,7 @@ internal sealed class BookieConnection
             if (TakeOutput() is not { } batch)
             {
                 await _gathered.WaitForAsync(hasGathered, _end.Token).ConfigureAwait(false);
+                await _context.Scheduler.YieldUntilIdleAsync().ConfigureAwait(false); // the adds of other ledgers share the write
                 continue;
             }
             foreach (var chunk in batch)

@@ -2,7 +2,7 @@ using Daybook.Scheduling;
 
 namespace Daybook.Orleans.Partitions;
 
-/// <summary>Sends together what comes together, in its order: everything that is there when a thread of the scheduler gets to it.</summary>
+/// <summary>Sends together what comes together, in its order: everything that is there once the scheduler has no other work.</summary>
 /// <param name="send">Sends one-way. What is lost is sent again by whoever misses an answer.</param>
 /// <param name="scheduler">Runs the sending.</param>
 internal sealed class Outbox<T>(Func<T[], Task> send, Scheduler scheduler) : IThreadPoolWorkItem
@@ -23,7 +23,7 @@ internal sealed class Outbox<T>(Func<T[], Task> send, Scheduler scheduler) : ITh
                 return;
             _isSending = true;
         }
-        scheduler.Queue(this);
+        scheduler.QueueWhenIdle(this);
     }
 
     public void Execute()
@@ -39,7 +39,7 @@ internal sealed class Outbox<T>(Func<T[], Task> send, Scheduler scheduler) : ITh
             if (!_isSending)
                 return;
         }
-        scheduler.Queue(this);
+        scheduler.QueueWhenIdle(this);
     }
 
     private async Task SendAsync(T[] items) => await send(items).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
