@@ -45,6 +45,8 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
             {
                 VerdictKind.Accepted => Accept(batch, member, states[0].Version),
                 VerdictKind.Rejected => MemberStatus.Rejected,
+                // Its tags change with the states. Alone it keeps its locks while it widens, so that ends.
+                VerdictKind.NeedsStreams when batch.Members.Length > 1 && member.Targets[^1].IsTag => MemberStatus.NeedsOwnBatch,
                 VerdictKind.NeedsStreams => MemberStatus.NeedsStreams,
                 _ => MemberStatus.NeedsLoad,
             };

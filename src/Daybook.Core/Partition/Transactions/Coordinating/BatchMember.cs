@@ -19,7 +19,7 @@ internal enum MemberStatus
     /// <inheritdoc cref="VerdictKind.NeedsLoad"/>
     NeedsLoad,
 
-    /// <summary>One of its states cannot be passed from one member to the next.</summary>
+    /// <summary>It cannot be decided together with others.</summary>
     NeedsOwnBatch,
 
     /// <summary>Its aggregate is not at the expected version.</summary>
