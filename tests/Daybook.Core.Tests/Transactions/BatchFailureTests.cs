@@ -103,7 +103,7 @@ public sealed class BatchFailureTests
     [Fact]
     public async Task Commands_on_a_state_that_is_folded_in_place_run_alone()
     {
-        var model = ModelFactory.Build([builder => builder.AddHandlers(typeof(InPlace.Handlers))]);
+        var model = ModelFactory.Build([each => each.WritesSnapshots = false, each => each.AddHandlers(typeof(InPlace.Handlers))]);
         var book = await BatchingBook.OpenAsync(BatchingBook.Eager);
         for (var id = 1; id <= 4; id++)
             await book.PostAsync(id, new Post(["amy", "bob"], [-1, 1]), model: model);

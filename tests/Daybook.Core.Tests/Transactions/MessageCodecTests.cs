@@ -145,6 +145,8 @@ public sealed class MessageCodecTests
             Covering(new DecisionMessage(s_id, to, commit: true), next),
             Covering(new AppliedMessage(s_id, to), next),
             new QueryMessage(s_id, to),
+            new BundleMessage(
+                [new VoteMessage(s_id, to, null), new DecisionMessage(s_id with { Coordinator = to }, s_id.Coordinator, true)]),
         ];
     }
 

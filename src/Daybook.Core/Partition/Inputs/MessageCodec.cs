@@ -31,6 +31,7 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
         Decision = 5,
         Applied = 6,
         Query = 7,
+        Bundle = 8,
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>
@@ -45,18 +46,7 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
         var start = encoder.Length;
         encoder.WriteRaw([Magic, Version, 0, 0, 0, 0, 0, 0]);
         encoder.WriteGuid(receiversBook);
-        encoder.WriteByte((byte)KindOf(message));
-        encoder.WriteTransaction(message.Transaction);
-        switch (message)
-        {
-            case LockMessage locks: MessageBodies.Write(encoder, locks); break;
-            case GrantMessage grant: MessageBodies.Write(encoder, grant); break;
-            case PrepareMessage prepare: _bodies.Write(encoder, prepare); break;
-            case VoteMessage vote: encoder.WriteVarint(vote.From.Value); MessageBodies.WriteError(encoder, vote.Refusal); break;
-            case DecisionMessage decision: MessageBodies.Write(encoder, decision); break;
-            case AppliedMessage applied: MessageBodies.Write(encoder, applied); break;
-            case QueryMessage query: encoder.WriteVarint(query.From.Value); break;
-        }
+        WriteContent(encoder, message);
         var frame = encoder.Slice(start, encoder.Length - start);
         if (frame.Length > MaxFrameBytes)
             throw new DaybookException(ErrorCode.TooLarge, $"The message has {frame.Length} bytes; the limit is {MaxFrameBytes}.");
@@ -111,6 +101,43 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
         }
     }
 
+    private void WriteContent(RecordEncoder encoder, TransactionMessage message)
+    {
+        encoder.WriteByte((byte)KindOf(message));
+        encoder.WriteTransaction(message.Transaction);
+        switch (message)
+        {
+            case LockMessage locks: MessageBodies.Write(encoder, locks); break;
+            case GrantMessage grant: MessageBodies.Write(encoder, grant); break;
+            case PrepareMessage prepare: _bodies.Write(encoder, prepare); break;
+            case VoteMessage vote: encoder.WriteVarint(vote.From.Value); MessageBodies.WriteError(encoder, vote.Refusal); break;
+            case DecisionMessage decision: MessageBodies.Write(encoder, decision); break;
+            case AppliedMessage applied: MessageBodies.Write(encoder, applied); break;
+            case QueryMessage query: encoder.WriteVarint(query.From.Value); break;
+            case BundleMessage bundle: WriteBundle(encoder, bundle); break;
+        }
+    }
+
+    private void WriteBundle(RecordEncoder encoder, BundleMessage bundle)
+    {
+        encoder.WriteVarint(bundle.To.Value);
+        encoder.WriteVarint(bundle.Messages.Count);
+        foreach (var message in bundle.Messages)
+            WriteContent(encoder, message);
+    }
+
+    private BundleMessage ReadBundle(ref RecordDecoder decoder)
+    {
+        var (to, messages) = (MessageBodies.ReadPartition(ref decoder), new List<TransactionMessage>());
+        for (var left = decoder.ReadCount(); left > 0; left--)
+        {
+            var kind = (Kind)decoder.ReadByte();
+            var message = kind == Kind.Bundle ? null : Read(kind, decoder.ReadTransaction(), ref decoder);
+            messages.Add(message?.To == to && BundleMessage.Takes(message) ? message : throw Damaged("its bundle has a foreign message"));
+        }
+        return messages is [] ? throw Damaged("its bundle is empty") : new BundleMessage(messages);
+    }
+
     private TransactionMessage Read(Kind kind, TransactionId id, ref RecordDecoder decoder) => kind switch
     {
         Kind.Lock => _bodies.ReadLock(id, ref decoder),
@@ -120,6 +147,7 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
         Kind.Decision => MessageBodies.ReadDecision(id, ref decoder),
         Kind.Applied => MessageBodies.ReadApplied(id, ref decoder),
         Kind.Query => new QueryMessage(id, MessageBodies.ReadPartition(ref decoder)),
+        Kind.Bundle => ReadBundle(ref decoder),
         _ => throw Damaged($"its kind is {(byte)kind}"),
     };
 
@@ -132,6 +160,7 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
         DecisionMessage => Kind.Decision,
         AppliedMessage => Kind.Applied,
         QueryMessage => Kind.Query,
+        BundleMessage => Kind.Bundle,
         _ => throw new ArgumentOutOfRangeException(nameof(message), message.GetType().Name, "This message has no bytes."),
     };
 

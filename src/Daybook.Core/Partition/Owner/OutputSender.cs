@@ -13,6 +13,8 @@ namespace Daybook.Core.Partition;
 /// <param name="send">Carries a message to another partition.</param>
 internal sealed class OutputSender(PartitionId partition, ILease lease, PartitionServices services, Action<TransactionMessage> send)
 {
+    private readonly MessageBundler _bundler = new();
+
     public CommandProgress Progress { get; } = new(services.Time);
 
     /// <summary>Delivers replies and clears the list. Called in the owner's turn.</summary>
@@ -44,6 +46,7 @@ internal sealed class OutputSender(PartitionId partition, ILease lease, Partitio
     /// <summary>Sends messages and clears the list. Called once a turn, so that a receiver handles many in one entry.</summary>
     public void Send(List<TransactionMessage> messages)
     {
+        _bundler.Bundle(messages);
         foreach (var message in messages)
         {
             send(message switch

@@ -189,8 +189,15 @@ internal sealed class PartitionMachine
             case DecisionMessage decision: _participant.Resolve(decision); break;
             case AppliedMessage applied: _coordinator.Applied(applied); break;
             case QueryMessage query: _coordinator.Queried(query); break;
+            case BundleMessage bundle: Receive(bundle.Messages); break;
             default: throw new InvalidOperationException($"No step for {message.GetType().Name}.");
         }
+    }
+
+    private void Receive(List<TransactionMessage> messages)
+    {
+        foreach (var message in messages)
+            Receive(message);
     }
 
     private void Read(ReadRequest read)
