@@ -17,6 +17,7 @@ internal static class SampleCatalog
         ["accounts"] = (folder, _) => new AccountsSample(folder),
         ["accounts-postgres"] = (folder, postgres) => new PostgresSample(folder) { Postgres = postgres },
         ["killed"] = (folder, _) => new KilledSample(folder),
+        ["in-doubt"] = (folder, _) => new InDoubtSample(folder),
         ["keys"] = (folder, _) => new KeysSample(folder),
         ["truncated"] = (folder, _) => new TruncatedSample(folder),
 #if !PREVIEW

@@ -16,7 +16,7 @@ public sealed class StoredBookTests
     [Fact]
     public void Every_release_has_the_samples_of_the_release_before_it()
     {
-        string[] expected = ["accounts", "accounts-postgres", "bank", "keys", "killed", "truncated"];
+        string[] expected = ["accounts", "accounts-postgres", "bank", "in-doubt", "keys", "killed", "truncated"];
         Assert.Contains("0.1.0-preview", Fixture.Releases);
         Assert.Contains("0.1.0", Fixture.Releases);
         foreach (var release in Fixture.Releases.OrderBy(name => Version.Parse(name.Split('-')[0])).ThenByDescending(name => name.Length))

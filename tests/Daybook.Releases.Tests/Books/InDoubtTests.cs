@@ -1,0 +1,34 @@
+using System.Text.Json;
+using Daybook.Releases.Accounts;
+using Daybook.Releases.Tests.Support;
+
+namespace Daybook.Releases.Tests.Books;
+
+public sealed class InDoubtTests
+{
+    public static TheoryData<string, string> Books => Fixture.Of("in-doubt");
+
+    [Theory]
+    [MemberData(nameof(Books))]
+    public async Task T2_transactions_that_a_release_left_in_doubt_settle_as_their_coordinators_decided(string release, string name)
+    {
+        using var fixture = new Fixture(release, name);
+        var decisions = await DecisionsAsync(fixture.Sample);
+        Assert.Equal([true, false], decisions);
+        await using (var book = await fixture.Sample.OpenAsync())
+        {
+            var balances = new List<decimal>();
+            foreach (var key in InDoubtSample.Keys)
+                balances.Add((await book.ReadAsync<Account>(key)).State!.Balance);
+            Assert.Equal([95, 105, 100, 100], balances);
+        }
+        Assert.Empty(await DecisionsAsync(fixture.Sample));
+    }
+
+    /// <summary>For each transaction in doubt, whether its coordinator has committed it.</summary>
+    private static async Task<bool[]> DecisionsAsync(Sample sample)
+    {
+        var listed = await InProcessTool.RunAsync(["transactions", "list", "--book", sample.BookFolder, "--json"], highest: 1);
+        return [.. JsonElement.Parse(listed).EnumerateArray().Select(each => each.GetProperty("isCommitted").GetBoolean())];
+    }
+}
