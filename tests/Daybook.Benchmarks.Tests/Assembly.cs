@@ -1,0 +1,2 @@
+// Starting a test host and compiling the engine once more takes seconds, which the quick tier does not have.
+[assembly: Integration]
