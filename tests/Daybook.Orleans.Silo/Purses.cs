@@ -22,6 +22,9 @@ public sealed record Fill(string Purse, int By);
 
 public sealed record Pay(string From, string To, int Coins);
 
+/// <summary>A payment that also pays a fee of one coin.</summary>
+public sealed record PayWithFee(string From, string To, string Fees, int Coins);
+
 public static class PurseHandlers
 {
     public static Decision Handle(Fill c, Purse? purse) => Decision.Emit(new Changed(c.By));
@@ -29,6 +32,10 @@ public static class PurseHandlers
     public static Decision Handle(Pay c, Purse from, Purse? to) =>
         from.Coins < c.Coins ? Decision.Reject("too-little")
             : Decision.On(c.From).Emit(new Changed(-c.Coins)).On(c.To).Emit(new Changed(c.Coins));
+
+    public static Decision Handle(PayWithFee c, Purse from, Purse to, Purse fees) =>
+        from.Coins <= c.Coins ? Decision.Reject("too-little")
+            : Decision.On(c.From).Emit(new Changed(-c.Coins - 1)).On(c.To).Emit(new Changed(c.Coins)).On(c.Fees).Emit(new Changed(1));
 }
 
 public static class PurseBook

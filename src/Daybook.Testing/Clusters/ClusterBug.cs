@@ -61,4 +61,19 @@ internal enum ClusterBug
     /// <summary>The progress of a named subscription is once noted some events ahead,
     /// as if a subscriber acknowledged them before it handles them.</summary>
     HastyProgress,
+
+    /// <summary>A participant aborts the last transaction of a batch that was committed.</summary>
+    PartialBatch,
+
+    /// <summary>The commands of a batch get their replies when the decisions are handed to the ledger, before they are durable.</summary>
+    EarlyReply,
+
+    /// <summary>A retry that arrives together with its first attempt is decided as another command.</summary>
+    BatchedRetry,
+
+    /// <summary>A read returns the state after the last decision, whether or not that is committed.</summary>
+    TentativeRead,
+
+    /// <summary>A rejection stands although the transactions whose state it saw are aborted.</summary>
+    KeptRejection,
 }

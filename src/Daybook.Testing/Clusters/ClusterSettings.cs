@@ -43,4 +43,7 @@ public sealed record ClusterSettings
 
     /// <summary>Changes what is written to a coordination record, given its key, for a seeded bug.</summary>
     internal Func<string, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Tamper { get; init; } = static (_, value) => value;
+
+    /// <summary>Selects the entries that the store acknowledges before they are durable, for a seeded bug.</summary>
+    internal Predicate<ReadOnlyMemory<byte>> SkipsFlush { get; init; } = static _ => false;
 }

@@ -15,7 +15,8 @@ internal sealed class Nemesis(SimulatedWorld world, IReadOnlyList<SimulatedNode>
 
     /// <summary>Breaks things in the background.</summary>
     /// <param name="every">The mean time between two faults; infinite for none.</param>
-    public async Task RunAsync(TimeSpan every)
+    /// <param name="occasion">Is awaited before the time to each fault starts to run; null to start it at once.</param>
+    public async Task RunAsync(TimeSpan every, Func<Task>? occasion)
     {
         if (every == Timeout.InfiniteTimeSpan)
             return;
@@ -24,6 +25,8 @@ internal sealed class Nemesis(SimulatedWorld world, IReadOnlyList<SimulatedNode>
         var wanted = world.Settings.Faults;
         for (var number = 1; wanted is null || number <= wanted.DefaultIfEmpty().Max(); number++)
         {
+            if (occasion is not null)
+                await occasion().ConfigureAwait(false);
             await Task.Delay(every * 2 * _random.NextDouble(), world.Scheduler.Time).ConfigureAwait(false);
             if (_isStopped)
                 return;

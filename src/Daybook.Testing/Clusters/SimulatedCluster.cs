@@ -41,6 +41,9 @@ public sealed class SimulatedCluster
     /// <summary>Random numbers that follow from the seed.</summary>
     public Random Random => _world.Random;
 
+    /// <summary>The seeded bug, for those that a workload commits itself.</summary>
+    internal ClusterBug Bug => _world.Settings.Bug;
+
     /// <summary>Runs a test under one seed.</summary>
     /// <param name="seed">Decides everything that happens.</param>
     /// <param name="book">What is registered. It may be used for one run after another.</param>
@@ -158,7 +161,8 @@ public sealed class SimulatedCluster
 
     /// <summary>Lets faults happen from now on.</summary>
     /// <param name="every">The mean time between two of them.</param>
-    internal void BeginFaults(TimeSpan every) => _ = _nemesis.RunAsync(every);
+    /// <param name="occasion">Is awaited before the time to each fault starts to run, to aim faults at short bursts of work.</param>
+    internal void BeginFaults(TimeSpan every, Func<Task>? occasion = null) => _ = _nemesis.RunAsync(every, occasion);
 
     /// <summary>Crashes all processes together, and starts them again.</summary>
     public void CrashAll()

@@ -25,8 +25,8 @@ internal sealed class SimulatedLedgers(SimulatedScheduler scheduler, Random rand
     /// <summary>Seeded bug: recovery neither fences nor closes.</summary>
     public bool DropsFence { get; init; }
 
-    /// <summary>Seeded bug: acknowledges what it has only accepted.</summary>
-    public bool SkipsFlush { get; init; }
+    /// <summary>Seeded bug: which entries it acknowledges when it has only accepted them.</summary>
+    public required Predicate<ReadOnlyMemory<byte>> SkipsFlush { get; init; }
 
     /// <summary>Appends take up to this long.</summary>
     public TimeSpan Slowest { get; set; } = TimeSpan.FromMilliseconds(5);
@@ -71,7 +71,7 @@ internal sealed class SimulatedLedgers(SimulatedScheduler scheduler, Random rand
         if (ledger.IsClosed || ledger.HasFailed)
             return Task.FromException<EntryId>(ledger.IsFenced ? LedgerErrors.Fenced(ledger.Id) : LedgerErrors.Closed(ledger.Id));
         var appended = ledger.Device.Append(ledger, entry.ToArray(), process);
-        return SkipsFlush ? Task.FromResult(new EntryId(0)) : appended;
+        return SkipsFlush(entry) ? Task.FromResult(new EntryId(0)) : appended;
     }
 
     /// <summary>A process, or the connection of one, is gone: the end of what it had appended is lost.</summary>

@@ -26,7 +26,7 @@ internal sealed class SimulatedWorld
         Ledgers = new SimulatedLedgers(Scheduler, Random, IsOrdered, IsOrdered || settings.Bug == ClusterBug.FalseOrder)
         {
             DropsFence = settings.Bug == ClusterBug.DroppedFence,
-            SkipsFlush = settings.Bug == ClusterBug.SkippedFlush,
+            SkipsFlush = settings.Bug == ClusterBug.SkippedFlush ? static _ => true : settings.SkipsFlush,
         };
         Faults = new SimulatedFaults(Random);
         Partitions = Random.Next(1, 5);

@@ -78,6 +78,8 @@ internal static class TranscriptCommands
         "record" => limits with { MaxRecordBytes = value },
         "batch" => limits with { BatchBytes = value },
         "cached" => limits with { CachedStates = value },
+        "contended" => limits with { BatchThreshold = value },
+        "members" => limits with { MaxBatchCommands = value },
         _ => null,
     };
 

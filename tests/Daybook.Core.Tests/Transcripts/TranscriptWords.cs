@@ -112,7 +112,10 @@ internal static class TranscriptWords
     private static string Of(StreamWrite write) =>
         $" {Of(write.Stream.Value)}@{write.FirstVersion}{string.Concat(write.Events.Select(@event => $" {Of(@event)}"))}";
 
-    private static string Of(object @event) => @event is Posted posted
-        ? posted.By.ToString("+0;-0", CultureInfo.InvariantCulture)
-        : throw new InvalidOperationException($"No words for {@event}.");
+    private static string Of(object @event) => @event switch
+    {
+        Posted posted => posted.By.ToString("+0;-0", CultureInfo.InvariantCulture),
+        EventData sent => Of(TranscriptBook.Model.Codec.Read(sent.Type, sent.Data.Span)),
+        _ => throw new InvalidOperationException($"No words for {@event}."),
+    };
 }

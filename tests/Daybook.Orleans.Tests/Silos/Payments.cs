@@ -20,6 +20,13 @@ internal sealed class Payments(IDaybook book, int purses)
     public Task MakeAsync(int clients, CancellationToken over) =>
         Task.WhenAll(Enumerable.Range(0, clients).Select(client => MakeAsync(client, new Random(client), over)));
 
+    /// <summary>Counts an accepted move of coins, which may be one that another client made.</summary>
+    public void Count(int from, int to, int coins)
+    {
+        Interlocked.Add(ref _coins[from], -coins);
+        Interlocked.Add(ref _coins[to], coins);
+    }
+
     /// <summary>Every payment that was accepted was made once, and no other; the read model comes to show the same.</summary>
     public async Task CheckAsync(IReadModel<PurseTotal> totals)
     {
@@ -52,10 +59,7 @@ internal sealed class Payments(IDaybook book, int purses)
             var to = (from + 1 + random.Next(purses - 1)) % purses;
             if (await book.SettleAsync(new Pay($"p{from}", $"p{to}", coins),
                 CommandId.From($"payer {client}", $"{number}")) is Outcome.Accepted)
-            {
-                Interlocked.Add(ref _coins[from], -coins);
-                Interlocked.Add(ref _coins[to], coins);
-            }
+                Count(from, to, coins);
             Interlocked.Increment(ref _made);
         }
     }

@@ -81,10 +81,19 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     public void K8_seeded_bug_is_found_while_events_expire() =>
         Find(nameof(ClusterBug.DeletedRewrite), "", null, book => ExpiringEventsTests.Register(book), SimulatedClusterTests.Short);
 
+    [Theory]
+    [InlineData(nameof(ClusterBug.PartialBatch), "is committed in part")]
+    [InlineData(nameof(ClusterBug.EarlyReply), "was accepted, and is not committed")]
+    [InlineData(nameof(ClusterBug.BatchedRetry), "is committed twice")]
+    [InlineData(nameof(ClusterBug.TentativeRead), "a read saw a state that was not committed")]
+    [InlineData(nameof(ClusterBug.KeptRejection), "a rejection saw a state that was not committed")]
+    public void T9_T14_T15_seeded_bug_of_batches_is_found_on_hot_accounts(string name, string how) =>
+        Find(name, how, null, HotAccounts.Register, HotAccounts.RunAsync, isSpread: true, HotAccounts.Limit, Timeout.InfiniteTimeSpan);
+
     private void Find(string bug, string how, bool? isOrdered, Action<DaybookBuilder> register, Func<SimulatedCluster, Task> test,
-        bool isSpread = false, TimeSpan? limit = null)
+        bool isSpread = false, TimeSpan? limit = null, TimeSpan? faultEvery = null)
     {
-        var settings = new ClusterSettings { FaultEvery = TimeSpan.FromSeconds(1), IsOrdered = isOrdered,
+        var settings = new ClusterSettings { FaultEvery = faultEvery ?? TimeSpan.FromSeconds(1), IsOrdered = isOrdered,
             Limit = limit ?? TimeSpan.FromMinutes(2), IsSpread = isSpread };
         var (seeded, sound, broken) = (Enum.Parse<ClusterBug>(bug), new DaybookBuilder(), new DaybookBuilder());
         register(sound);
@@ -92,8 +101,9 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
         Sabotage.Install(seeded, broken);
         for (var seed = 0; seed < Seeds; seed++)
         {
-            if (Failure(seed, broken, settings with { Bug = seeded, Tamper = new Sabotage(seeded).Record }) is not { } found
-                || !found.Contains(how, StringComparison.Ordinal))
+            var sabotage = new Sabotage(seeded);
+            if (Failure(seed, broken, settings with { Bug = seeded, Tamper = sabotage.Record, SkipsFlush = sabotage.SkipsFlush })
+                is not { } found || !found.Contains(how, StringComparison.Ordinal))
                 continue;
             output.WriteLine($"{bug}: {found}");
             Assert.Null(Failure(seed, sound, settings));

@@ -8,6 +8,7 @@ namespace Daybook.Testing.Tests.Clusters;
 internal sealed class Sabotage(ClusterBug bug)
 {
     private const int Ahead = 10;
+    private const byte JournalMagic = 0xDB;
     private bool _isAhead;
 
     /// <summary>Breaks the messages between partitions in all books of a builder.</summary>
@@ -28,6 +29,26 @@ internal sealed class Sabotage(ClusterBug bug)
             Hasten(SubscriptionState.Parse(new CoordinationRecord(key, value, 0)))?.ToBytes() ?? value,
         _ => value,
     };
+
+    /// <summary>Whether the store acknowledges an entry before it is durable.</summary>
+    public bool SkipsFlush(ReadOnlyMemory<byte> entry) => bug == ClusterBug.EarlyReply && DecidesBatch(entry.Span);
+
+    /// <summary>Whether an entry decides two transactions with consecutive numbers. Entries of recovery points have no records.</summary>
+    private static bool DecidesBatch(ReadOnlySpan<byte> entry)
+    {
+        if (entry is not [JournalMagic, ..])
+            return false;
+        long? last = null;
+        for (var cursor = new RecordCursor(entry); cursor.MoveNext();)
+        {
+            if (cursor.Kind != RecordKind.Decision)
+                continue;
+            if (cursor.Read().Transaction.Number == last + 1)
+                return true;
+            last = cursor.Read().Transaction.Number;
+        }
+        return false;
+    }
 
     private static JournalManifest? Cut(JournalManifest manifest) =>
         manifest.RecoveryPoint is { } point && manifest.Recent[^1].First is var rolled && point.Offset < rolled

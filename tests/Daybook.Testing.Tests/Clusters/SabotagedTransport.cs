@@ -38,6 +38,8 @@ internal sealed class SabotagedTransport(ClusterBug bug, ITransport transport) :
             case (ClusterBug.LostCopy, PrepareMessage prepare):
                 return prepare.With(writes => writes.Where(
                     write => !write.Events.Any(e => e is TaggedEvent tagged && tagged.Streams[0] != write.Stream.Value)));
+            case (ClusterBug.PartialBatch, DecisionMessage { Commit: true, Count: > 1 } commit):
+                return new DecisionMessage(commit[commit.Count - 2], commit.To, commit: true); // implies the commits before it
             default:
                 return message;
         }
@@ -47,6 +49,8 @@ internal sealed class SabotagedTransport(ClusterBug bug, ITransport transport) :
     {
         (ClusterBug.EarlyCommit, VoteMessage { Refusal: null } vote) => new DecisionMessage(vote.Transaction, vote.From, commit: true),
         (ClusterBug.EarlyUnlock, GrantMessage { Error: null } grant) => new DecisionMessage(grant.Transaction, grant.From, commit: false),
+        (ClusterBug.PartialBatch, DecisionMessage { Commit: true, Count: > 1 } commit) =>
+            new DecisionMessage(commit[commit.Count - 1], commit.To, commit: false),
         _ => null,
     };
 

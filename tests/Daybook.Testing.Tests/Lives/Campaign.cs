@@ -11,6 +11,9 @@ internal sealed class Campaign(SeededFault? fault = null)
     /// <summary>In how many lives so far each operation took effect.</summary>
     public Dictionary<Operation, int> Effective { get; } = [];
 
+    /// <summary>How many commands were seen to share a batch in the lives so far.</summary>
+    public int Batched { get; private set; }
+
     /// <summary>Identifies everything that happened in the last life.</summary>
     public ulong LastTrace { get; private set; }
 
@@ -32,6 +35,7 @@ internal sealed class Campaign(SeededFault? fault = null)
         {
             foreach (var operation in life.Effective)
                 Effective[operation] = Effective.GetValueOrDefault(operation) + 1;
+            Batched += life.Rush.Batched;
             LastTrace = life.Deployment.Scheduler.Trace;
         }
     }

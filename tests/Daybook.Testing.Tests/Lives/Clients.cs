@@ -25,7 +25,8 @@ internal sealed class Clients(Life life)
     /// <summary>A burst of work. The model has all of it when this returns, and the book when the task completes.</summary>
     public Task WorkAsync(Random random)
     {
-        var clients = Array.ConvertAll(life.Expected.Features, feature => Choose(feature, random.Next(4), random));
+        var clients = Array.ConvertAll(life.Expected.Features,
+            feature => Choose(random.Next(4), ticket => feature.Next(random, life.Now, ticket)));
         return Task.WhenAll(clients.Select(SendAsync));
     }
 
@@ -69,12 +70,13 @@ internal sealed class Clients(Life life)
         }
     }
 
-    private List<SentCommand> Choose(Feature feature, int count, Random random)
+    /// <summary>Chooses commands, each from a ticket, and notes them as sent.</summary>
+    public List<SentCommand> Choose(int count, Func<int, (object Command, string Outcome)> next)
     {
         var commands = new List<SentCommand>();
         while (commands.Count < count)
         {
-            var (command, outcome) = feature.Next(random, life.Now, ++Tickets);
+            var (command, outcome) = next(++Tickets);
             commands.Add(new SentCommand(command, CommandId.From("life", Tickets.ToString(CultureInfo.InvariantCulture)), outcome));
         }
         life.Expected.Sent = life.Expected.Sent.AddRange(commands);

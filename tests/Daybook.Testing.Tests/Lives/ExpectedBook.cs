@@ -7,6 +7,8 @@ internal sealed record ExpectedBook
 {
     public Feature[] Features { get; private init; } = Feature.All();
 
+    public Accounts Accounts => Features.OfType<Accounts>().Single();
+
     public Orders Orders => Features.OfType<Orders>().Single();
 
     public int Release { get; set; }

@@ -19,12 +19,14 @@ internal sealed class Life
         Log = new LifeLog(() => Deployment!.Calendar.GetUtcNow(), trace);
         Deployment = new Deployment(scheduler, application, random, Log);
         Expected = new ExpectedBook { Release = random.Next(1, Application.LastRelease) };
-        Clients = new Clients(this);
+        (Clients, Rush) = (new Clients(this), new Rush(this));
     }
 
     public Deployment Deployment { get; }
 
     public Clients Clients { get; }
+
+    public Rush Rush { get; }
 
     public LifeLog Log { get; }
 
@@ -59,7 +61,7 @@ internal sealed class Life
             Log.Note($"{step}");
             await CheckedAsync(async () =>
             {
-                if (await @operator.RunAsync(step))
+                if (await (step.IsBusy ? Rush.DuringAsync(step, () => @operator.RunAsync(step)) : @operator.RunAsync(step)))
                     Effective.Add(step.Operation);
             });
         }

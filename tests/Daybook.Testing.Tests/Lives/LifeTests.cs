@@ -19,6 +19,14 @@ public sealed class LifeTests(ITestOutputHelper output)
     [Fact]
     public void Short_lives_match_the_model() => Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(10, soak: 2_000), Step.OfShortLife);
 
+    [Fact]
+    public void T14_T15_busy_lives_match_the_model()
+    {
+        var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 300), seed => Step.Busy(Step.OfShortLife(seed)));
+        output.WriteLine($"{campaign.Batched} commands were seen to share a batch.");
+        Assert.True(campaign.Batched > 0 || s_seed is not null, "No batch has formed.");
+    }
+
     [Fact, Soak]
     public void Life_of_ten_years_matches_the_model() => Explore(seeds: 1, Step.OfTenYears);
 
@@ -46,7 +54,7 @@ public sealed class LifeTests(ITestOutputHelper output)
     }
 
     /// <summary>Continues after a failure, and reports the shortest life of each kind of failure.</summary>
-    private void Explore(int seeds, Func<int, Step[]> stepsOf)
+    private Campaign Explore(int seeds, Func<int, Step[]> stepsOf)
     {
         var campaign = new Campaign();
         var failures = (s_seed is { } only ? [only] : Enumerable.Range(0, seeds))
@@ -59,6 +67,7 @@ public sealed class LifeTests(ITestOutputHelper output)
         Assert.True(failures.Count == 0, string.Join("\n\n", reports.Prepend($"These seeds fail: {summary}")));
         if (seeds >= EnoughLives && s_seed is null && s_leftOut.Length == 0)
             AssertEffects(campaign.Effective, seeds);
+        return campaign;
 
         Step[] StepsOf(int seed) => Array.FindAll(stepsOf(seed), step => !s_leftOut.Contains(step.Operation));
     }

@@ -35,6 +35,9 @@ internal readonly record struct Step(Operation Operation, int Seed)
 {
     private static readonly int[] s_waits = [1, 7, 40, 100, 400];
 
+    /// <summary>Whether it happens during a <see cref="Rush"/> on hot accounts.</summary>
+    public bool IsBusy { get; init; }
+
     /// <summary>How many days it lets pass.</summary>
     public int Days => Operation == Operation.Wait ? s_waits[Seed % s_waits.Length] : 0;
 
@@ -59,7 +62,10 @@ internal readonly record struct Step(Operation Operation, int Seed)
         return Array.ConvertAll(operations, operation => new Step(operation, random.Next(10_000)));
     }
 
-    public override string ToString() => Days > 0 ? $"Wait {Days} days" : $"{Operation}({Seed})";
+    /// <summary>The same steps, each during a rush.</summary>
+    public static Step[] Busy(Step[] steps) => Array.ConvertAll(steps, step => step with { IsBusy = true });
+
+    public override string ToString() => (Days > 0 ? $"Wait {Days} days" : $"{Operation}({Seed})") + (IsBusy ? " in a rush" : "");
 
     private static IEnumerable<Step> Endless(Random random, Operation[] operations)
     {

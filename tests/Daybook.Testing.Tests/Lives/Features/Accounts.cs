@@ -18,14 +18,24 @@ public sealed record Deposit(string Account, int Amount, int Ticket);
 
 public sealed record Transfer(string From, string To, int Amount, int Ticket);
 
+/// <summary>A transfer on credit that also pays a fee of 1.</summary>
+public sealed record Purchase(string From, string To, string Fees, int Amount, int Ticket);
+
 public static class AccountHandlers
 {
+    public const int Credit = 1_000_000;
+
     public static Decision<int> Handle(Deposit c, Account? account) =>
         Decision.Emit(new Moved(c.Ticket, c.Amount)).Return((account?.Balance ?? 0) + c.Amount);
 
     public static Decision Handle(Transfer c, Account? from, Account? to) => (from?.Balance ?? 0) < c.Amount
         ? Decision.Reject("insufficient-funds")
         : Decision.On(c.From).Emit(new Moved(c.Ticket, -c.Amount)).On(c.To).Emit(new Moved(c.Ticket, c.Amount));
+
+    public static Decision Handle(Purchase c, Account? from, Account? to, Account? fees) => (from?.Balance ?? 0) + Credit < c.Amount
+        ? Decision.Reject("insufficient-funds")
+        : Decision.On(c.From).Emit(new Moved(c.Ticket, -c.Amount - 1))
+            .On(c.To).Emit(new Moved(c.Ticket, c.Amount)).On(c.Fees).Emit(new Moved(c.Ticket, 1));
 }
 
 public sealed record Balance(int Amount);
@@ -47,7 +57,9 @@ public sealed class SecondBalances : Balances;
 /// <summary>Transactions, results, an outlet, a subscription, and a read model that release 3 rebuilds.</summary>
 internal sealed class Accounts : Feature
 {
-    private static readonly string[] s_names = ["ann", "bob", "cy", "dan"];
+    public const string Fees = "fees";
+
+    private static readonly string[] s_names = ["ann", "bob", "cy", "dan"], s_buyers = ["eve", "flo", "gus"];
 
     private ImmutableDictionary<string, int> _balances = s_names.ToImmutableDictionary(name => name, _ => 0);
     private ImmutableList<string> _movements = [];
@@ -79,9 +91,23 @@ internal sealed class Accounts : Feature
         return (transfer, "accepted");
     }
 
+    /// <summary>Like <see cref="Next"/>, but the outcome does not depend on the order, so that many can be sent at once.</summary>
+    public (object Command, string Outcome) NextPurchase(Random random, int ticket)
+    {
+        var buyer = random.Next(s_buyers.Length);
+        var (from, to) = (s_buyers[buyer], s_buyers[(buyer + random.Next(1, s_buyers.Length)) % s_buyers.Length]);
+        if (random.Next(6) == 0)
+            return (new Purchase(from, to, Fees, 2 * AccountHandlers.Credit, ticket), "insufficient-funds");
+        var amount = random.Next(1, 50);
+        Move(from, -amount - 1, ticket);
+        Move(to, amount, ticket);
+        Move(Fees, 1, ticket);
+        return (new Purchase(from, to, Fees, amount, ticket), "accepted");
+    }
+
     public override async Task CompareAsync(Inspection inspection)
     {
-        foreach (var name in s_names)
+        foreach (var name in _balances.Keys.Order(StringComparer.Ordinal))
         {
             inspection.Expect("account", name, _balances[name], (await inspection.StateAsync<Account>(name))?.Balance ?? 0);
             inspection.ExpectDocument<Balance>("balances", $"account/{name}", _balances[name], document => document?.Amount ?? 0);
@@ -97,7 +123,7 @@ internal sealed class Accounts : Feature
 
     private void Move(string account, int amount, int ticket)
     {
-        _balances = _balances.SetItem(account, _balances[account] + amount);
+        _balances = _balances.SetItem(account, _balances.GetValueOrDefault(account) + amount);
         _movements = _movements.Add($"account/{account}#{ticket}");
     }
 }

@@ -28,6 +28,9 @@ public sealed class PostgresLifeTests(PostgresLifeTests.Database database) : ICl
     [SkippableFact(typeof(MissingToolException))]
     public Task Life_with_every_kind_of_copy_matches_the_model() => LiveAsync(seed: 0, Step.OfScript(seed: 0, s_copies));
 
+    [SkippableFact(typeof(MissingToolException)), Soak]
+    public Task Busy_life_with_every_kind_of_copy_matches_the_model() => LiveAsync(seed: 0, Step.Busy(Step.OfScript(seed: 0, s_copies)));
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
