@@ -21,7 +21,7 @@ internal sealed class OwnerNetwork : IPartitionNetwork, IDisposable
         Scheduler scheduler, TimeProvider time)
     {
         (_locator, _open) = (locator, new OpenQuestions(scheduler, time));
-        _outbox = new Outbox<Letter>(log.Watching<Letter>(SendAsync), scheduler);
+        _outbox = new Outbox<Letter>(log.Watching<Letter>(SendAsync), static letter => letter.Bytes.Length, scheduler);
         _timer = time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         locator.Changed += () => AskAbout(_open.Numbers());
 

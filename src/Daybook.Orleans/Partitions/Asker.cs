@@ -22,7 +22,7 @@ internal sealed class Asker(Func<byte[], ValueTask<byte[]>> answer, Func<Letter[
 
     private readonly ConcurrentDictionary<long, byte[]?> _questions = new(); // null: being answered
     private readonly ConcurrentQueue<long> _answered = new();
-    private readonly Outbox<Letter> _answers = new(send, scheduler);
+    private readonly Outbox<Letter> _answers = new(send, static letter => letter.Bytes.Length, scheduler);
 
     /// <summary>Answers a question as soon as its answer is there. One that is known is only late: it was sent again meanwhile.</summary>
     public void Take(Letter letter)

@@ -37,7 +37,8 @@ internal sealed class GatewayLanes(Func<int, IRelayGrain> relays, Func<IAnswers>
     public Task SearchAsync()
     {
         var lane = new Lane(relays(Interlocked.Increment(ref _lastKey) & (Keys - 1)));
-        lane.Outbox = new Outbox<AddressedLetter>(log.Watching<AddressedLetter>(letters => SendAsync(lane, letters)), scheduler);
+        lane.Outbox = new Outbox<AddressedLetter>(
+            log.Watching<AddressedLetter>(letters => SendAsync(lane, letters)), static each => each.Letter.Bytes.Length, scheduler);
         return CheckAsync(lane);
     }
 

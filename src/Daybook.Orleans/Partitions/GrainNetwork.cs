@@ -128,13 +128,15 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
     private Link NewLink(PartitionId partition)
     {
         var (link, sent) = (new Link(_grains.GetGrain<IPartitionGrain>(partition.Value)), 0);
-        link.Questions = Outbox<Letter>(questions => link.IsRelayed
-            ? _grains.GetGrain<IRelayGrain>(0).AskAsync(partition.Value, _self.Value, questions)
-            : link.Grain.AskAsync(_self.Value, questions));
-        link.Messages = Outbox<byte[]>(link.Grain.ReceiveAsync);
+        link.Questions = Outbox<Letter>(
+            questions => link.IsRelayed
+                ? _grains.GetGrain<IRelayGrain>(0).AskAsync(partition.Value, _self.Value, questions)
+                : link.Grain.AskAsync(_self.Value, questions),
+            static question => question.Bytes.Length);
+        link.Messages = Outbox<byte[]>(link.Grain.ReceiveAsync, static message => message.Length);
         return link;
 
-        Outbox<T> Outbox<T>(Func<T[], Task> send) => new(
+        Outbox<T> Outbox<T>(Func<T[], Task> send, Func<T, int> bytesOf) => new(
             Log.Watching<T>(items =>
             {
                 var sending = send(items);
@@ -142,6 +144,7 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
                     _ = LocateAsync(link);
                 return sending;
             }),
+            bytesOf,
             _scheduler);
     }
 

@@ -37,5 +37,5 @@ internal sealed class SiloNetwork(
         grains.MoveAsync(partition, beside, cancellationToken);
 
     private Outbox<PartitionMessage> NewOutbox(SiloAddress silo) =>
-        new(grains.Log.Watching<PartitionMessage>(silos.Of(silo).ReceiveAsync), scheduler);
+        new(grains.Log.Watching<PartitionMessage>(silos.Of(silo).ReceiveAsync), static message => message.Bytes.Length, scheduler);
 }
