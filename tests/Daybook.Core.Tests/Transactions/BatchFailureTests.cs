@@ -1,3 +1,4 @@
+using Daybook.Core.Common;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
@@ -51,6 +52,23 @@ public sealed class BatchFailureTests
         Assert.Equal(["accepted", "accepted", "TooLarge", "accepted"], Answers(book, 2, 5));
         Assert.Empty(book.Lines(" query "));
         Assert.Equal(("abe=100, amy=96", "ben=100, bob=103"), (await book.StatusAsync(0), await book.StatusAsync(1)));
+    }
+
+    [Fact]
+    public async Task Batch_that_is_too_large_to_send_is_split_and_its_members_succeed()
+    {
+        var book = await BatchingBook.OpenAsync(BatchingBook.Eager);
+        var models = new CurrentModel(TranscriptBook.Model, new InjectedObjects(null));
+        var codec = new MessageCodec(models, () => Guid.Empty) { MaxFrameBytes = 800 }; // room for one large member
+        book.Book.Carry = message => Sendable(codec, message);
+        await book.RunAsync(First);
+        for (var id = 2; id <= 5; id++)
+            await book.PostAsync(id, new Post(["amy", "bob"], [-1, 1]), s_large);
+        await book.RunAsync("rest");
+
+        Assert.Equal(["accepted", "accepted", "accepted", "accepted"], Answers(book, 2, 5));
+        Assert.Equal([1, 4, 2, 2, 1, 1, 1, 1], book.Lines(" prepare ").Select(line => line.Split('|').Length));
+        Assert.Equal(("abe=100, amy=95", "ben=100, bob=105"), (await book.StatusAsync(0), await book.StatusAsync(1)));
     }
 
     [Fact]
@@ -115,6 +133,21 @@ public sealed class BatchFailureTests
 
     private static string[] Answers(BatchingBook book, int first, int last) =>
         [.. Enumerable.Range(first, last - first + 1).Select(book.AnswerTo)];
+
+    /// <summary>The message, or what a router sends if it cannot be encoded.</summary>
+    private static TransactionMessage Sendable(MessageCodec codec, TransactionMessage message)
+    {
+        using var encoder = new RecordEncoder();
+        try
+        {
+            codec.Write(encoder, message);
+            return message;
+        }
+        catch (DaybookException e) when (Unsendable.Substitute(message, e) is { } substitute)
+        {
+            return Sendable(codec, substitute);
+        }
+    }
 
     private static class InPlace
     {

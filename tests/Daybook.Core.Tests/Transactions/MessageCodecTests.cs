@@ -30,6 +30,19 @@ public sealed class MessageCodecTests
         Assert.Equal(bytes, BytesOf(read));
     }
 
+    [Theory]
+    [InlineData(nameof(GrantMessage))]
+    [InlineData(nameof(PrepareMessage))]
+    public void Message_that_is_too_large_is_refused_before_all_of_it_is_written(string kind)
+    {
+        var message = Messages().First(message => message.GetType().Name == kind);
+        var codec = new MessageCodec(s_models, () => s_book) { MaxFrameBytes = 1 };
+        using var encoder = new RecordEncoder();
+
+        Assert.Equal(ErrorCode.TooLarge, Assert.Throws<DaybookException>(() => codec.Write(encoder, message)).Code);
+        Assert.InRange(encoder.Length, 1, BytesOf(message).Length - 1);
+    }
+
     [Fact]
     public void T5_flipped_or_missing_bytes_are_refused()
     {

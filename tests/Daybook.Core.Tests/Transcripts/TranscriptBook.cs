@@ -42,6 +42,9 @@ internal sealed class TranscriptBook(PartitionLimits limits, bool isOrdered)
     /// <summary>Messages that are held up until they are released.</summary>
     public List<Sent> Delayed { get; } = [];
 
+    /// <summary>Gives what is delivered in place of a message that was sent.</summary>
+    public Func<TransactionMessage, TransactionMessage> Carry { get; set; } = static message => message;
+
     /// <summary>What requests are called in the transcript.</summary>
     public Dictionary<Request, string> Names { get; } = [];
 
@@ -118,8 +121,9 @@ internal sealed class TranscriptBook(PartitionLimits limits, bool isOrdered)
 
     public async Task DeliverAsync(Sent sent)
     {
-        if (OwnerOf(sent.To) is { } owner)
-            await owner.TurnAsync(sent.Input);
+        var message = Carry(sent.Input);
+        if (OwnerOf(message.To) is { } owner)
+            await owner.TurnAsync(message);
         else
             Write($"lost, as {TranscriptWords.Of(sent.To)} has no owner: {TranscriptWords.Of(sent)}");
     }

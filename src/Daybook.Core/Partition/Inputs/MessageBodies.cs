@@ -23,7 +23,7 @@ internal sealed class MessageBodies(CurrentModel models)
     public LockMessage ReadLock(TransactionId id, ref RecordDecoder decoder) =>
         new(id, ReadPartition(ref decoder), ReadTargets(ref decoder)) { IsWider = decoder.ReadByte() == 1 };
 
-    public static void Write(RecordEncoder encoder, GrantMessage message)
+    public static void Write(RecordEncoder encoder, GrantMessage message, FrameLimit limit)
     {
         encoder.WriteVarint(message.From.Value);
         encoder.WriteVarint(message.Epoch.Value);
@@ -33,6 +33,7 @@ internal sealed class MessageBodies(CurrentModel models)
         {
             encoder.WriteVarint(message.States[i].Version);
             SentState.Write(encoder, message.Targets.Span[i].Model, message.States[i].State);
+            limit.Check(encoder);
         }
     }
 
@@ -50,7 +51,7 @@ internal sealed class MessageBodies(CurrentModel models)
         return Array.Exists(states, static state => state.State is ForeignState) ? grant.WithForeignStates() : grant;
     }
 
-    public void Write(RecordEncoder encoder, PrepareMessage message)
+    public void Write(RecordEncoder encoder, PrepareMessage message, FrameLimit limit)
     {
         encoder.WriteVarint(message.To.Value);
         encoder.WriteVarint(message.Epoch.Value);
@@ -59,7 +60,7 @@ internal sealed class MessageBodies(CurrentModel models)
         {
             encoder.WriteTransaction(proposal.Id);
             proposal.Header(message.TimeTicks).Write(encoder);
-            WriteWrites(encoder, proposal.Writes);
+            WriteWrites(encoder, proposal.Writes, limit);
         }
     }
 
@@ -121,7 +122,7 @@ internal sealed class MessageBodies(CurrentModel models)
         return message;
     }
 
-    private void WriteWrites(RecordEncoder encoder, StreamWrite[] writes)
+    private void WriteWrites(RecordEncoder encoder, StreamWrite[] writes, FrameLimit limit)
     {
         encoder.WriteVarint(writes.Length);
         foreach (var write in writes)
@@ -133,6 +134,7 @@ internal sealed class MessageBodies(CurrentModel models)
                 models.Now.Codec.Write(encoder, @event);
             encoder.WriteByte(write.StateIsKnown ? (byte)1 : (byte)0);
             SentState.Write(encoder, write.Model, write.State);
+            limit.Check(encoder);
         }
     }
 

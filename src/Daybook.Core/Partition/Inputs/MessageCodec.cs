@@ -17,9 +17,6 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
     private const byte Version = 3;
     private const int CheckedFrom = 8;
 
-    /// <summary>Less than a network drops. A batch whose Grant or Prepare is larger is refused, and runs again in halves.</summary>
-    private const int MaxFrameBytes = 64 * 1024 * 1024;
-
     private readonly MessageBodies _bodies = new(models);
 
     private enum Kind : byte
@@ -37,6 +34,9 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>
     public Guid Book => book();
 
+    /// <summary>Less than a network drops. A batch whose Grant or Prepare is larger is refused, and runs again in halves.</summary>
+    public int MaxFrameBytes { get; init; } = 64 * 1024 * 1024;
+
     /// <summary>Appends the frame of a message.</summary>
     public void Write(RecordEncoder encoder, TransactionMessage message) => Write(encoder, message, book());
 
@@ -44,12 +44,12 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
     public void Write(RecordEncoder encoder, TransactionMessage message, Guid receiversBook)
     {
         var start = encoder.Length;
+        var limit = new FrameLimit(start, MaxFrameBytes);
         encoder.WriteRaw([Magic, Version, 0, 0, 0, 0, 0, 0]);
         encoder.WriteGuid(receiversBook);
-        WriteContent(encoder, message);
+        WriteContent(encoder, message, limit);
+        limit.Check(encoder);
         var frame = encoder.Slice(start, encoder.Length - start);
-        if (frame.Length > MaxFrameBytes)
-            throw new DaybookException(ErrorCode.TooLarge, $"The message has {frame.Length} bytes; the limit is {MaxFrameBytes}.");
         BinaryPrimitives.WriteUInt32LittleEndian(frame[4..], Crc32C.Compute(frame[CheckedFrom..]));
     }
 
@@ -101,29 +101,29 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
         }
     }
 
-    private void WriteContent(RecordEncoder encoder, TransactionMessage message)
+    private void WriteContent(RecordEncoder encoder, TransactionMessage message, FrameLimit limit)
     {
         encoder.WriteByte((byte)KindOf(message));
         encoder.WriteTransaction(message.Transaction);
         switch (message)
         {
             case LockMessage locks: MessageBodies.Write(encoder, locks); break;
-            case GrantMessage grant: MessageBodies.Write(encoder, grant); break;
-            case PrepareMessage prepare: _bodies.Write(encoder, prepare); break;
+            case GrantMessage grant: MessageBodies.Write(encoder, grant, limit); break;
+            case PrepareMessage prepare: _bodies.Write(encoder, prepare, limit); break;
             case VoteMessage vote: encoder.WriteVarint(vote.From.Value); MessageBodies.WriteError(encoder, vote.Refusal); break;
             case DecisionMessage decision: MessageBodies.Write(encoder, decision); break;
             case AppliedMessage applied: MessageBodies.Write(encoder, applied); break;
             case QueryMessage query: encoder.WriteVarint(query.From.Value); break;
-            case BundleMessage bundle: WriteBundle(encoder, bundle); break;
+            case BundleMessage bundle: WriteBundle(encoder, bundle, limit); break;
         }
     }
 
-    private void WriteBundle(RecordEncoder encoder, BundleMessage bundle)
+    private void WriteBundle(RecordEncoder encoder, BundleMessage bundle, FrameLimit limit)
     {
         encoder.WriteVarint(bundle.To.Value);
         encoder.WriteVarint(bundle.Messages.Count);
         foreach (var message in bundle.Messages)
-            WriteContent(encoder, message);
+            WriteContent(encoder, message, limit);
     }
 
     private BundleMessage ReadBundle(ref RecordDecoder decoder)
