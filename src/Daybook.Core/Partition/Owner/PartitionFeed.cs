@@ -29,7 +29,7 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
     public CheckpointBounds Bounds => _bounds ?? Interlocked.CompareExchange(ref _bounds, new(this, journal, scheduler), null) ?? _bounds;
 
     /// <summary>Stops the owner when a write of the manifest for a reader loses its compare-and-set (invariant J2).</summary>
-    public Action<DaybookException>? Fenced { get; init; }
+    public Action<DaybookException>? Fenced { get; set; }
 
     public bool IsStopped => _stopped is not null;
 
@@ -61,6 +61,7 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
     public void Stop(DaybookException why)
     {
         _stopped = new DaybookException(ErrorCode.NotOwner, $"Partition {partition} has lost its owner here: {why.Message}", why);
+        (Fenced, Recover) = (null, null); // projections keep a stopped feed, which must not keep the owner's states and plugins
         _changed.Raise();
     }
 
