@@ -55,6 +55,18 @@ public sealed class BatchFailureTests
     }
 
     [Fact]
+    public async Task Waiting_retries_get_the_error_of_the_first_attempt_and_another_command_with_its_id_runs()
+    {
+        var book = await BatchingBook.OpenAsync(BatchingBook.Eager with { MaxRecordBytes = 300 });
+        for (var attempt = 0; attempt < 3; attempt++)
+            await book.PostAsync(2, new Post(["amy", "bob"], [-50, 50]), s_large);
+        await book.RunAsync("post amy -1 bob +1 as 2", "rest");
+
+        Assert.Equal("TooLarge TooLarge TooLarge accepted", book.AnswerTo(2));
+        Assert.Equal(2, book.Lines(" prepare ").Length);
+    }
+
+    [Fact]
     public async Task Batch_that_is_too_large_to_send_is_split_and_its_members_succeed()
     {
         var book = await BatchingBook.OpenAsync(BatchingBook.Eager);

@@ -75,7 +75,8 @@ internal sealed class BatchEnding(
 
     private void Fail(BatchMember member, DaybookException error)
     {
-        context.Outbox.Fail(member.Request, error);
+        foreach (var request in member.TakeFailing(error))
+            context.Outbox.Fail(request, error);
         commands.Remove(member);
     }
 

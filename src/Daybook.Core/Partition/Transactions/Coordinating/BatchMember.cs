@@ -73,6 +73,17 @@ internal sealed class BatchMember
     /// <summary>Whether the command has a stream in a partition.</summary>
     public bool Needs(PartitionId partition, PartitionMap map) => Request.All!.Any(target => map.Of(target.Stream) == partition);
 
+    /// <summary>
+    /// Takes the attempts that get an error: its own, and unless the error is transient, the waiting retries of the same command. No record
+    /// would answer those, so each would run again, and a client that times out and retries would always be last in line.
+    /// </summary>
+    public WriteRequest[] TakeFailing(DaybookException error)
+    {
+        var fails = (Retries ?? []).ToLookup(retry => !error.IsTransient && retry.Fingerprint == Request.Fingerprint);
+        Retries = [.. fails[false]];
+        return [Request, .. fails[true]];
+    }
+
     /// <summary>Forgets its command, so that it can be reused.</summary>
     public void Clear()
     {

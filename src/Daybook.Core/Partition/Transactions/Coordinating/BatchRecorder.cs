@@ -90,10 +90,13 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
     /// <summary>The events of earlier members may have caused the error, so it is reported only once they are durable.</summary>
     private void Fail(TransactionBatch batch, BatchMember member, DaybookException error)
     {
-        if (member.Id == batch.Id)
-            context.Outbox.Fail(member.Request, error);
-        else
-            context.Outbox.FailWhenDurable(member.Request, error);
+        foreach (var request in member.TakeFailing(error))
+        {
+            if (member.Id == batch.Id)
+                context.Outbox.Fail(request, error);
+            else
+                context.Outbox.FailWhenDurable(request, error);
+        }
     }
 
     private void Restart(BatchMember member) => context.PendingRedecisions.Enqueue((member.Request, null));
