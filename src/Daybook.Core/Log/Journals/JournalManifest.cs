@@ -55,6 +55,10 @@ internal sealed record JournalManifest
     [JsonPropertyName("checkpoint")]
     public RecoveryPoint? RecoveryPoint { get; init; }
 
+    /// <summary>Where the replay of the next owner begins.</summary>
+    [JsonIgnore]
+    public JournalOffset ReplayStart => RecoveryPoint?.Offset ?? Start;
+
     /// <summary>What stands for the timers that truncated records had set; null if nothing was truncated, or only by earlier
     /// releases.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -7,7 +7,7 @@ namespace Daybook.Core.Partition;
 /// <summary>
 /// How far the checkpoints of a partition can be. A consumer applies nothing before an owner has accepted its checkpoint. So a checkpoint
 /// cannot lie beyond the first takeover since it was last accepted, however much the journal has grown while its sink was down. If it
-/// does, the journal has lost its end. <see cref="JournalManifest.Unchecked"/> passes that offset from owner to owner.
+/// does, the journal has lost its end. The manifest passes that offset from owner to owner.
 /// </summary>
 internal sealed class CheckpointBounds(PartitionFeed feed, Journal journal, Scheduler scheduler)
 {

@@ -25,13 +25,13 @@ internal sealed class RecoveryPointWriter(
     /// <summary>Fewer records than this are replayed faster than a recovery point is written and read.</summary>
     private const int Few = 100;
 
-    private JournalOffset _last = ReplayStart(journal.Manifest);
+    private JournalOffset _last = journal.Manifest.ReplayStart;
     private volatile Promise<bool>? _lastOne;
     private volatile bool _running;
 
     /// <summary>Whether a book that is being closed should wait for one. One that is still being written does not count yet.</summary>
     public bool IsDueAtClose(JournalOffset head) =>
-        head.Value - ReplayStart(journal.Manifest).Value >= Math.Max(limits.RecoveryPointEvery / 2, limits.LeastRecordsForClosingPoint);
+        head.Value - journal.Manifest.ReplayStart.Value >= Math.Max(limits.RecoveryPointEvery / 2, limits.LeastRecordsForClosingPoint);
 
     /// <summary>Has one taken at the end of the next turn, unless few records have come since the last:
     /// the owner is about to leave.</summary>
@@ -52,8 +52,6 @@ internal sealed class RecoveryPointWriter(
         _last = next;
         _ = RunAsync();
     }
-
-    private static JournalOffset ReplayStart(JournalManifest manifest) => manifest.RecoveryPoint?.Offset ?? manifest.Start;
 
     private async Task RunAsync()
     {
