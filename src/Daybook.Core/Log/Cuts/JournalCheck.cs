@@ -93,6 +93,6 @@ internal static class JournalCheck
             .Select(head => $"{head.Name} {head.Version} at {head.Last}, snapshot {head.SnapshotVersion} at {head.Snapshot}"),
         .. state.Commands.InOrder().Select(command => $"{command.Key} at {command.Value}"),
         .. state.Prepared.Values.Select(prepared => $"prepared {prepared.Id} at {prepared.At}, follower: {prepared.IsFollower}"),
-        .. state.Decided.Select(decided => $"decided {decided.Key} with {string.Join(", ", decided.Value)}"),
+        .. state.Decided.Select(decided => $"decided {decided.Key} with {string.Join(", ", decided.Value)}").Order(StringComparer.Ordinal),
     ];
 }
