@@ -7,12 +7,17 @@ namespace Daybook.Postgres.Store;
 /// <summary>The connection settings of a book that was given a connection string.</summary>
 internal static class StoreSource
 {
+    /// <summary>With Npgsql's default of 100, a book of many partitions takes every connection of a server with default settings.</summary>
+    private const int PoolSize = 20;
+
     /// <summary>The connection string with Daybook's defaults. No statement leaves session state behind, so none needs a reset.</summary>
     internal static NpgsqlConnectionStringBuilder SettingsOf(PostgresOptions options)
     {
         var settings = options.Parse();
         if (!settings.ShouldSerialize("No Reset On Close"))
             settings.NoResetOnClose = true;
+        if (!settings.ShouldSerialize("Maximum Pool Size"))
+            settings.MaxPoolSize = Math.Max(PoolSize, settings.MinPoolSize);
         if (settings.Host!.Contains(',', StringComparison.Ordinal))
             settings.TargetSessionAttributes = "primary";
         return settings;

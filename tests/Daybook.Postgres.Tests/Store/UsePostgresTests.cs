@@ -1,3 +1,4 @@
+using Daybook.Postgres.Store;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Postgres;
@@ -81,6 +82,10 @@ public sealed class UsePostgresTests(SharedPostgres postgres)
         Assert.Contains("ConnectionStrings__bank", missing.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("s3cret", misplaced.ToString(), StringComparison.Ordinal);
     }
+
+    [Theory, InlineData("", 20), InlineData(";Maximum Pool Size=100", 100), InlineData(";Minimum Pool Size=30", 30)]
+    public void Pool_is_small_unless_the_connection_string_sizes_it(string sizing, int connections) =>
+        Assert.Equal(connections, StoreSource.SettingsOf(new PostgresOptions { ConnectionString = $"Host=db{sizing}" }).MaxPoolSize);
 
     [Theory, MemberData(nameof(Options))]
     public void Wrong_option_is_named_without_the_password(string named)
