@@ -61,7 +61,7 @@ public sealed class LostEndTests
 
         await GrowWithoutSinkAsync(book, reacts: false, owners: 2);
 
-        AssertParked(book, TimerTable.Name);
+        AssertParked(book, TimerTable.Name, head: 2); // the mark of a book with timers is a record too
     });
 
     [Fact]
@@ -146,11 +146,11 @@ public sealed class LostEndTests
     private static async Task<string> ManifestAsync(ProgressBook book) =>
         Encoding.UTF8.GetString((await book.Records.ReadAsync(BookKeys.Manifest(default)))!.Value.Span);
 
-    private static void AssertParked(ProgressBook book, string? name = null)
+    private static void AssertParked(ProgressBook book, string? name = null, int head = 1)
     {
         var status = book.Book.Projections.Status.Single(each => name is null || each.Projection.Name == name);
         Assert.Equal(ProjectionState.Parked, status.State);
-        Assert.Contains("lies beyond the head 1 of", status.Error, StringComparison.Ordinal);
+        Assert.Contains($"lies beyond the head {head} of", status.Error, StringComparison.Ordinal);
     }
 
     public sealed record Total(int Events);
