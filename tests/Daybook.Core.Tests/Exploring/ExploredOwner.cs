@@ -63,9 +63,8 @@ internal sealed class ExploredOwner
 
     public void Flush()
     {
-        var n = (Explorer.X & 1) != 0 ? Journal.Count - Durable : 1;
-        Durable += n;
-        Turn([.. Enumerable.Range(0, n).Select(_ => new EntryDurable())]);
+        Durable++;
+        Turn(new EntryDurable());
     }
 
     /// <summary>Two checks pass, so that whatever is unanswered is sent again.</summary>

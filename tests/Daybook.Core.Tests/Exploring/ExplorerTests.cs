@@ -3,18 +3,22 @@ using Xunit.Abstractions;
 
 namespace Daybook.Core.Tests.Exploring;
 
-/// <summary>Every interleaving of two batches on three partitions, with the real machines.</summary>
+/// <summary>Every interleaving of two batches on three partitions, with the real machines, within the bounds that <see cref="Setting"/>
+/// lists. A test that names no early timeout has none.</summary>
 public sealed class ExplorerTests(ITestOutputHelper output)
 {
     [Fact]
-    public void T1_T9_T14_T15_every_interleaving_with_a_crash_keeps_the_invariants() => Explore(new Setting(Crashes: 1, Timeouts: 0));
+    public void T9_T15_every_interleaving_without_faults_keeps_the_invariants() => ExploreBothWays(new Setting(Crashes: 0, Timeouts: 0));
 
-    [Theory, Soak]
-    [InlineData(1, 0, false)]
-    [InlineData(2, 0, true)]
-    [InlineData(1, 1, true)]
-    public void T1_T9_T14_T15_every_interleaving_within_wider_bounds_keeps_the_invariants(int crashes, int timeouts, bool isReduced) =>
-        Explore(new Setting(crashes, timeouts) { IsReduced = isReduced });
+    [Fact, Soak]
+    public void T1_T9_T14_T15_every_interleaving_with_one_crash_keeps_the_invariants() =>
+        ExploreBothWays(new Setting(Crashes: 1, Timeouts: 0));
+
+    [Fact, Soak]
+    public void T1_T9_T14_T15_every_interleaving_with_two_crashes_keeps_the_invariants() => Explore(new Setting(Crashes: 2, Timeouts: 0));
+
+    [Fact, Soak]
+    public void T5_every_interleaving_with_one_early_timeout_keeps_the_invariants() => Explore(new Setting(Crashes: 0, Timeouts: 1));
 
     [Fact]
     public void T2_seeded_vote_before_its_record_is_durable_is_found() =>
@@ -39,12 +43,23 @@ public sealed class ExplorerTests(ITestOutputHelper output)
         AssertFound(setting, "a command is committed in part");
     }
 
-    private void Explore(Setting setting)
+    /// <summary>Checks the <see cref="Reduction"/> against the search without it.</summary>
+    private void ExploreBothWays(Setting setting)
+    {
+        var (reduced, full) = (Explore(setting), Explore(setting with { IsReduced = false }));
+
+        Assert.InRange(reduced.States, 1, full.States - 1);
+        Assert.Equal(full, reduced with { States = full.States });
+    }
+
+    private Exploration Explore(Setting setting)
     {
         var exploration = Explorer.Run(setting);
 
-        output.WriteLine($"Up to {setting.Crashes} crashes and {setting.Timeouts} timeouts: {exploration}");
-        Assert.InRange(exploration.WithCutBatch, 1, exploration.WithBatch - 1);
+        output.WriteLine($"Crashes: {setting.Crashes}, early timeouts: {setting.Timeouts}, reduced: {setting.IsReduced}. {exploration}");
+        Assert.True(exploration.WithBatch > 0, "No run formed a batch.");
+        Assert.Equal(setting.Crashes > 0, exploration.WithCutBatch > 0);
+        return exploration;
     }
 
     private void AssertFound(Setting setting, string violation)

@@ -12,23 +12,21 @@ internal sealed class Messages
     public const int None = 0;
 
     private readonly MessageCodec _codec = new(new CurrentModel(TranscriptBook.Model, new InjectedObjects(null)), () => Guid.Empty);
-    private readonly List<(Func<PartitionInput> Make, bool IsApplied)> _inputs = [];
+    private readonly List<Func<PartitionInput>> _inputs = [];
     private readonly Dictionary<string, int> _numbers = [];
     private readonly List<(int First, int Others)> _queues = [default];
     private readonly Dictionary<(int Queue, int Message), int> _longer = [];
 
     /// <summary>A new copy of a message, as its receiver decodes it.</summary>
-    public PartitionInput this[int message] => _inputs[message].Make();
+    public PartitionInput this[int message] => _inputs[message]();
 
     public int NumberOf(TransactionMessage message)
     {
         using var encoder = new RecordEncoder(256);
         _codec.Write(encoder, message);
         var frame = encoder.WrittenSpan.ToArray();
-        return NumberOf(Convert.ToBase64String(frame), () => _codec.Read(frame), message is AppliedMessage || ((Explorer.X & 2) != 0 && message is QueryMessage));
+        return NumberOf(Convert.ToBase64String(frame), () => _codec.Read(frame));
     }
-
-    public bool IsApplied(int message) => _inputs[message].IsApplied;
 
     public int NumberOfPeerUp(PartitionId peer, Epoch epoch) => NumberOf($"{peer} {epoch}", () => new PeerUp(peer, epoch));
 
@@ -44,10 +42,10 @@ internal sealed class Messages
         return _longer[(queue, message)] = _queues.Count - 1;
     }
 
-    private int NumberOf(string key, Func<PartitionInput> make, bool isApplied = false)
+    private int NumberOf(string key, Func<PartitionInput> make)
     {
         if (_numbers.TryAdd(key, _inputs.Count))
-            _inputs.Add((make, isApplied));
+            _inputs.Add(make);
         return _numbers[key];
     }
 }

@@ -5,8 +5,11 @@ using Daybook.Core.Tests.Transcripts;
 namespace Daybook.Core.Tests.Exploring;
 
 /// <summary>What the <see cref="Explorer"/> explores: two batches on three partitions, each of which has one account.</summary>
-/// <param name="Crashes">How often a partition may crash.</param>
-/// <param name="Timeouts">How often a partition may time out while messages or entries are still in flight.</param>
+/// <remarks>Besides the two numbers, these bounds hold. Messages between two partitions stay in order, are lost only when their receiver
+/// crashes, and are doubled only by resends. A crashed partition has its next owner at once. A turn has one input. When nothing is in
+/// flight, waiting partitions time out in one fixed order. Commands arrive only at the start.</remarks>
+/// <param name="Crashes">The most crashes in a run, of any partitions.</param>
+/// <param name="Timeouts">The most early timeouts in a run: those that happen while messages or entries are still in flight.</param>
 internal sealed record Setting(int Crashes, int Timeouts)
 {
     public const int Partitions = 3;
@@ -31,10 +34,7 @@ internal sealed record Setting(int Crashes, int Timeouts)
     /// <summary>Each record has its own entry, so that a crash can keep any part of a batch.</summary>
     public static readonly PartitionLimits Limits = new() { BatchThreshold = 1, BatchBytes = EntryFrame.HeaderBytes, SnapshotEvery = 0 };
 
-    /// <summary>
-    /// Whether two kinds of steps happen as soon as they can, because a delay of them looks to the other partitions like a slow message or a
-    /// lost End record: the writes of a partition that will not crash any more, and the receipt of an Applied message.
-    /// </summary>
+    /// <summary>Whether the <see cref="Reduction"/> leaves out runs that differ only in the order of independent steps.</summary>
     public bool IsReduced { get; init; } = true;
 
     /// <summary>Seeded bug: the machines take the store for one that keeps an order across ledgers.</summary>

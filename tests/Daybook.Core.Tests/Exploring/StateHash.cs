@@ -16,12 +16,13 @@ namespace Daybook.Core.Tests.Exploring;
 /// </summary>
 internal sealed class StateHash
 {
-    /// <summary>What never changes, what only saves allocations, and what follows from the journal.</summary>
+    /// <summary>What never changes, what only saves allocations, and what follows from the journal. Pools of branches count:
+    /// whether a branch is new or reused shows in later states.</summary>
     private static readonly Type[] s_ignored =
     [
         typeof(BookModel), typeof(AggregateModel), typeof(CommandBinding<>), typeof(PartitionLimits), typeof(CommandOptions),
         typeof(HandlerWatch), typeof(Delegate), typeof(CommandRuns), typeof(BookNaming),
-        typeof(BranchPool<>), typeof(Stack<Batch>), typeof(Stack<BatchMember>), typeof(DecisionPlan), typeof(BatchDecider),
+        typeof(Stack<Batch>), typeof(Stack<BatchMember>), typeof(DecisionPlan), typeof(BatchDecider),
         typeof(CommandWindow), typeof(PlaceIndex),
     ];
 
