@@ -41,6 +41,9 @@ public sealed class SimulatedCluster
     /// <summary>Random numbers that follow from the seed.</summary>
     public Random Random => _world.Random;
 
+    /// <summary>Whether the store keeps an order across ledgers.</summary>
+    internal bool IsOrdered => _world.IsOrdered;
+
     /// <summary>The seeded bug, for those that a workload commits itself.</summary>
     internal ClusterBug Bug => _world.Settings.Bug;
 

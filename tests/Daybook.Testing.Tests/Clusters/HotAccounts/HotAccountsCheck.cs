@@ -23,7 +23,7 @@ internal sealed class HotAccountsCheck(Views views, List<Answer> answers)
         check.CheckAccepted();
         check.CheckCommits();
         foreach (var answer in answers)
-            check.Check(answer);
+            check.Check(answer, cluster.IsOrdered);
         check.CheckDonations((await cluster.ReadAsync<Charity>(WalletHandlers.Charity).ConfigureAwait(false)).State?.Views ?? []);
         check.CheckOrder();
         return check.CountBatched();
@@ -71,7 +71,7 @@ internal sealed class HotAccountsCheck(Views views, List<Answer> answers)
             Expect(command.Count() == 1, () => $"a command is committed twice: {string.Join(" and ", command)}");
     }
 
-    private void Check(Answer answer)
+    private void Check(Answer answer, bool isOrdered)
     {
         var (view, mustFail) = (ViewOf(answer), answer.Command is Spend { Twist: > Twist.Donates });
         Expect(view is null || view.Ticket == answer.Ticket, () => $"{answer} is the answer for {view}");
@@ -82,6 +82,8 @@ internal sealed class HotAccountsCheck(Views views, List<Answer> answers)
         if (answer.Result is Outcome.Accepted)
             return;
         Expect(Committed.All(one => one.Ticket != answer.Ticket), () => $"{answer} is committed");
+        if (isOrdered && answer.Result is DaybookException)
+            return; // other partitions grant states that are not durable yet, and only a record is ordered after those
         var what = answer.Result switch { Outcome => "a rejection", View => "a read", _ => "an error" };
         Expect(view is null || view.Wallets.All(one => _histories[one.Key].Take(one.History.Length).SequenceEqual(one.History)),
             () => $"{what} saw a state that was not committed: {view}");

@@ -30,7 +30,7 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
             case MemberStatus.Accepted or MemberStatus.Rejected:
                 return TryRecord(batch, member);
             case MemberStatus.Failed:
-                Fail(batch, member, member.Error!);
+                Fail(member, member.Error!);
                 break;
             case MemberStatus.NeedsLoad:
                 context.Load(member.Request, member.Verdict.Missing);
@@ -63,7 +63,7 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
         }
         catch (DaybookException e)
         {
-            Fail(batch, member, e);
+            Fail(member, e);
             return false;
         }
     }
@@ -87,16 +87,11 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
         decider.Apply(own, at);
     }
 
-    /// <summary>The events of earlier members may have caused the error, so it is reported only once they are durable.</summary>
-    private void Fail(TransactionBatch batch, BatchMember member, DaybookException error)
+    /// <summary>The events of earlier commands may have caused the error, so it is reported only once they are durable.</summary>
+    private void Fail(BatchMember member, DaybookException error)
     {
         foreach (var request in member.TakeFailing(error))
-        {
-            if (member.Id == batch.Id)
-                context.Outbox.Fail(request, error);
-            else
-                context.Outbox.FailWhenDurable(request, error);
-        }
+            context.Outbox.FailWhenDurable(request, error);
     }
 
     private void Restart(BatchMember member) => context.PendingRedecisions.Enqueue((member.Request, null));
