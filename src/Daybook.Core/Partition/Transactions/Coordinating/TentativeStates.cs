@@ -10,6 +10,9 @@ namespace Daybook.Core.Partition;
 /// </summary>
 internal sealed class TentativeStates
 {
+    /// <summary>So few streams are found faster without <see cref="_places"/>.</summary>
+    private const int Few = 8;
+
     private readonly Dictionary<string, int> _places = [];
     private readonly List<Tentative> _streams = []; // in the order of locks
     private readonly List<StreamState> _shown = [];
@@ -22,11 +25,12 @@ internal sealed class TentativeStates
         {
             var targets = parts[part].Targets.Span;
             for (var i = 0; i < targets.Length; i++)
-            {
-                _places.Add(targets[i].Stream.Value, _streams.Count);
-                _streams.Add(new Tentative { Part = part, State = batch.StateOf(parts[part], i), IsKnown = true });
-            }
+                _streams.Add(new() { Name = targets[i].Stream.Value, Part = part, State = batch.StateOf(parts[part], i), IsKnown = true });
         }
+        if (_streams.Count <= Few)
+            return;
+        for (var place = 0; place < _streams.Count; place++)
+            _places.Add(_streams[place].Name, place);
     }
 
     /// <summary>Forgets the states, which may be the last thing that keeps a plugin in memory.</summary>
@@ -38,10 +42,19 @@ internal sealed class TentativeStates
     }
 
     /// <summary>The index of a stream in the order of locks.</summary>
-    public int PlaceOf(StreamId stream) => _places[stream.Value];
+    public int PlaceOf(StreamId stream)
+    {
+        if (_places.Count > 0)
+            return _places[stream.Value];
+        var streams = CollectionsMarshal.AsSpan(_streams);
+        var place = 0;
+        while (streams[place].Name != stream.Value)
+            place++;
+        return place;
+    }
 
     /// <summary>The index of the part that has the stream at a place.</summary>
-    public int PartAt(int place) => _streams[place].Part;
+    public int PartAt(int place) => CollectionsMarshal.AsSpan(_streams)[place].Part;
 
     /// <summary>The states of some of the streams. They are valid until the next call.</summary>
     /// <param name="targets">The streams.</param>
@@ -53,7 +66,7 @@ internal sealed class TentativeStates
         canBeShared = true;
         foreach (var target in targets)
         {
-            var stream = _streams[PlaceOf(target.Stream)];
+            ref readonly var stream = ref CollectionsMarshal.AsSpan(_streams)[PlaceOf(target.Stream)];
             canBeShared &= stream.IsKnown && target.Model.Form.IsStorable(stream.State.State);
             _shown.Add(stream.State);
         }
@@ -77,6 +90,7 @@ internal sealed class TentativeStates
 
     private struct Tentative
     {
+        public string Name;
         public int Part;
         public bool IsKnown;
         public StreamState State;

@@ -29,6 +29,7 @@ internal sealed class ParticipantBranches(PartitionContext context, BranchLocks 
         {
             var branch = New(group[0].Id, RecoveredBatches.TargetsOf(group));
             branch.PreparedSince = context.Now;
+            Add(branch);
             foreach (var member in group)
                 AddMember(branch, member.Id);
             locks.Hold(branch);
@@ -90,7 +91,8 @@ internal sealed class ParticipantBranches(PartitionContext context, BranchLocks 
     private void AddMember(ParticipantBranch branch, TransactionId id)
     {
         branch.Unresolved.Enqueue(id);
-        _branches[id] = branch;
+        if (id != branch.Id)
+            _branches[id] = branch;
     }
 
     private PreparedTransaction TakeNext(ParticipantBranch branch)
