@@ -1,5 +1,3 @@
-using System.Threading.Tasks.Sources;
-
 #pragma warning disable RS0030 // what is banned elsewhere is wrapped here
 
 namespace Daybook.Scheduling;
@@ -51,10 +49,10 @@ public abstract class Scheduler
     }
 
     /// <summary>Lets the caller go, and continues as work of its own. An async method that begins with it runs in the background.</summary>
-    public ValueTask YieldAsync() => new(new Turn(this, whenIdle: false), 0);
+    public ValueTask YieldAsync() => new(new YieldSource(this, whenIdle: false), 0);
 
     /// <summary>The same, by <see cref="QueueWhenIdle"/>.</summary>
-    internal ValueTask YieldUntilIdleAsync() => new(new Turn(this, whenIdle: true), 0);
+    internal ValueTask YieldUntilIdleAsync() => new(new YieldSource(this, whenIdle: true), 0);
 
     /// <summary>Waits for a time. <c>Task.Delay</c> continues on the thread pool when it is cancelled; this does not.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled before.</exception>
@@ -96,32 +94,22 @@ public abstract class Scheduler
         }
     }
 
-    /// <summary>Queues the continuation of its only waiter when that arrives, so it cannot be over too early.</summary>
-    private sealed class Turn(Scheduler scheduler, bool whenIdle) : IValueTaskSource, IThreadPoolWorkItem
+    private sealed class PoolScheduler : Scheduler
     {
-        private Action<object?>? _continuation;
-        private object? _state;
-        private bool _isOver;
+        private readonly IdleWork _idle;
 
-        public ValueTaskSourceStatus GetStatus(short token) => _isOver ? ValueTaskSourceStatus.Succeeded : ValueTaskSourceStatus.Pending;
+        public PoolScheduler() =>
+            _idle = new IdleWork(this, static () => System.Threading.ThreadPool.PendingWorkItemCount > 0, TimeProvider.System);
 
-        public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
+        public override void Queue(IThreadPoolWorkItem work, bool preferLocal = false) =>
+            System.Threading.ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal);
+
+        internal override void QueueWhenIdle(IThreadPoolWorkItem work) => _idle.Add(work);
+
+        public override Task CancelAsync(CancellationTokenSource source)
         {
-            (_continuation, _state) = (continuation, state);
-            if (whenIdle)
-                scheduler.QueueWhenIdle(this);
-            else
-                scheduler.Queue(this);
-        }
-
-        public void Execute()
-        {
-            _isOver = true;
-            _continuation!(_state);
-        }
-
-        public void GetResult(short token)
-        {
+            ArgumentNullException.ThrowIfNull(source);
+            return source.CancelAsync();
         }
     }
 }
