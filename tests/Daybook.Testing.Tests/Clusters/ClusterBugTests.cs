@@ -83,12 +83,17 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(nameof(ClusterBug.PartialBatch), "is committed in part")]
-    [InlineData(nameof(ClusterBug.EarlyReply), "was accepted, and is not committed")]
     [InlineData(nameof(ClusterBug.BatchedRetry), "is committed twice")]
-    [InlineData(nameof(ClusterBug.TentativeRead), "a read saw a state that was not committed")]
     [InlineData(nameof(ClusterBug.KeptRejection), "a rejection saw a state that was not committed")]
     public void T9_T14_T15_seeded_bug_of_batches_is_found_on_hot_accounts(string name, string how) =>
         Find(name, how, null, HotAccounts.Register, HotAccounts.RunAsync, isSpread: true, HotAccounts.Limit, Timeout.InfiniteTimeSpan);
+
+    /// <summary>These show only if a crash hits a batch in flight, which takes many seeds.</summary>
+    [Theory, Soak]
+    [InlineData(nameof(ClusterBug.EarlyReply), "was accepted, and is not committed")]
+    [InlineData(nameof(ClusterBug.TentativeRead), "a read saw a state that was not committed")]
+    public void T9_T14_rare_seeded_bug_of_batches_is_found_on_hot_accounts(string name, string how) =>
+        T9_T14_T15_seeded_bug_of_batches_is_found_on_hot_accounts(name, how);
 
     private void Find(string bug, string how, bool? isOrdered, Action<DaybookBuilder> register, Func<SimulatedCluster, Task> test,
         bool isSpread = false, TimeSpan? limit = null, TimeSpan? faultEvery = null)
