@@ -6,7 +6,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 var builder = Host.CreateApplicationBuilder();
-builder.AddDaybook(book => book.UseEmbedded(args[0]).AddHandlersFrom<Count>());
+builder.AddDaybook(book => book.UseEmbedded(args[0]).AddHandlersFrom<Count>()
+    .Configure(options => options.RequestTimeout = TimeSpan.FromMinutes(1))); // only a hang reaches it
 using var host = builder.Build();
 await host.StartAsync();
 

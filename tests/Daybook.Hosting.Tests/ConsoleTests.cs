@@ -22,10 +22,13 @@ public sealed class ConsoleTests
         using var process = Process.Start(new ProcessStartInfo("dotnet", ["exec", program, folder])
         {
             RedirectStandardOutput = true,
+            RedirectStandardError = true,
             Environment = { ["Logging__LogLevel__Default"] = "None" },
         })!;
+        var errors = process.StandardError.ReadToEndAsync();
         var output = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
+        Assert.True(process.ExitCode == 0, await errors);
         return output.Trim();
     }
 }
