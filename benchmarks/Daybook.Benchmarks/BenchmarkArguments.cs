@@ -18,6 +18,12 @@ internal sealed record BenchmarkArguments
     /// <summary>Clients, each with one request in flight; null for the scenario's own series.</summary>
     public int? InFlight { get; init; }
 
+    /// <summary>How often a comparison with peers measures each system.</summary>
+    public int Rounds { get; init; } = 3;
+
+    /// <summary>The peers that a comparison measures besides its first system; empty for all.</summary>
+    public IReadOnlyList<string> Peers { get; init; } = [];
+
     public int Accounts { get; init; } = 1000;
 
     /// <summary>Whether each transfer also credits the last account with a fee.</summary>

@@ -22,6 +22,9 @@ internal sealed class BenchmarkOptions
     private readonly Option<string> _listen = new("--listen") { Description = "Who listens to telemetry meanwhile.",
         DefaultValueFactory = _ => s_default.Listen };
     private readonly Option<int> _inFlight = Positive("--clients", "Clients, each with one request in flight.", 0);
+    private readonly Option<int> _rounds = Positive("--rounds", "How often a comparison measures each system.", s_default.Rounds);
+    private readonly Option<string[]> _peers = new("--peers") { HelpName = "NAME", AllowMultipleArgumentsPerToken = true,
+        Description = "The peers that a comparison measures; all by default." };
     private readonly Option<int> _accounts = Positive("--accounts", "How many aggregates there are.", s_default.Accounts);
     private readonly Option<bool> _fee = new("--fee") { Description = "Each transfer also credits one fee account." };
     private readonly Option<double> _zipf =
@@ -62,7 +65,7 @@ internal sealed class BenchmarkOptions
         var command = new RootCommand("Measures one scenario.")
         {
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
-            _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under,
+            _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
@@ -85,6 +88,8 @@ internal sealed class BenchmarkOptions
         Allocations = words.GetValue(_allocations),
         Listen = words.GetRequiredValue(_listen),
         InFlight = words.GetValue(_inFlight) is var clients and > 0 ? clients : null,
+        Rounds = words.GetValue(_rounds),
+        Peers = words.GetValue(_peers) ?? [],
         Accounts = words.GetValue(_accounts),
         Fee = words.GetValue(_fee),
         Zipf = words.GetValue(_zipf),

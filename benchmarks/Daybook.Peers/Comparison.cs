@@ -11,7 +11,6 @@ namespace Daybook.Peers;
 /// <param name="peers">The others.</param>
 internal sealed class Comparison(string name, SystemUnderTest daybook, params SystemUnderTest[] peers) : IScenario
 {
-    private const int Rounds = 3;
     private const int Outstanding = 100;
 
     /// <summary>The number of accounts, where the scenario has its own.</summary>
@@ -25,15 +24,15 @@ internal sealed class Comparison(string name, SystemUnderTest daybook, params Sy
     {
         arguments = arguments with { Accounts = Accounts ?? arguments.Accounts, InFlight = arguments.InFlight ?? Outstanding };
         var fdatasync = DeviceProbe.FdatasyncP50(folder);
-        var systems = peers.Where(peer => !(arguments.Fee && peer.LacksFees)).Prepend(daybook).ToArray();
+        var systems = ChosenPeers(arguments).Prepend(daybook).ToArray();
         var loads = systems.ToDictionary(system => system, _ => new List<LoadResult>());
-        for (var round = 0; round < Rounds; round++)
+        for (var round = 0; round < arguments.Rounds; round++)
         {
             foreach (var (system, measured) in loads)
                 measured.Add(await MeasureAsync(system, arguments, Path.Combine(folder, $"{system.Name}-{round}")));
         }
         var ours = Median(loads[daybook]);
-        var onPostgres = peers.SingleOrDefault(peer => peer.Name == PostgresSystem.Name) is { } found ? Median(loads[found]) : null;
+        var onPostgres = systems[1..].SingleOrDefault(peer => peer.Name == PostgresSystem.Name) is { } found ? Median(loads[found]) : null;
         foreach (var system in systems)
         {
             var load = Median(loads[system]);
@@ -45,6 +44,14 @@ internal sealed class Comparison(string name, SystemUnderTest daybook, params Sy
         }
     }
 
+    private IEnumerable<SystemUnderTest> ChosenPeers(BenchmarkArguments arguments)
+    {
+        var names = peers.Select(peer => peer.Name).ToArray();
+        if (arguments.Peers.Except(names).FirstOrDefault() is { } unknown)
+            throw new ArgumentException($"'{name}' has no peer '{unknown}'. Its peers are {string.Join(", ", names)}.");
+        return peers.Where(peer => !(arguments.Fee && peer.LacksFees) && (arguments.Peers is [] || arguments.Peers.Contains(peer.Name)));
+    }
+
     private async Task<LoadResult> MeasureAsync(SystemUnderTest system, BenchmarkArguments arguments, string folder)
     {
         Directory.CreateDirectory(folder);
@@ -52,5 +59,5 @@ internal sealed class Comparison(string name, SystemUnderTest daybook, params Sy
         return await ClosedLoop.RunAsync(arguments.InFlight!.Value, arguments.Seconds, running.Operation, system.IsAbort, WarmUp);
     }
 
-    private static LoadResult Median(IEnumerable<LoadResult> loads) => loads.OrderBy(load => load.PerSecond).ElementAt(Rounds / 2);
+    private static LoadResult Median(List<LoadResult> loads) => loads.OrderBy(load => load.PerSecond).ElementAt(loads.Count / 2);
 }
