@@ -64,7 +64,7 @@ public sealed class CutCommitTests
 
         public void Send(TransactionMessage message, Action<TransactionMessage> deliver)
         {
-            if (message is not DecisionMessage)
+            if (message is not DecisionMessage && !(message is BundleMessage bundle && bundle.Messages.Exists(m => m is DecisionMessage)))
             {
                 deliver(message);
                 return;

@@ -31,6 +31,8 @@ internal sealed class SiloMessages
 
         public bool TrySendAway(TransactionMessage message)
         {
+            if (message is BundleMessage bundle) // tests choose by the kind of a message, so each travels alone
+                return bundle.Messages.TrueForAll(TrySendAway);
             messages._sent.Enqueue((message, () => usual.TrySendAway(message)));
             for (var left = messages.Copies(message); left > 0; left--)
                 usual.TrySendAway(message);

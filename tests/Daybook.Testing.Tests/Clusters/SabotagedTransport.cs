@@ -12,13 +12,16 @@ internal sealed class SabotagedTransport(ClusterBug bug, ITransport transport) :
 
     public void Send(TransactionMessage message, Action<TransactionMessage> deliver)
     {
-        transport.Send(Changed(message), deliver);
-        if (Added(message) is { } more)
-            transport.Send(more, deliver);
+        foreach (var each in Sabotaged(message))
+            transport.Send(each, deliver);
     }
 
-    public bool TrySendAway(TransactionMessage message) =>
-        transport.TrySendAway(Changed(message)) && (Added(message) is not { } more || transport.TrySendAway(more));
+    public bool TrySendAway(TransactionMessage message) => Sabotaged(message).All(transport.TrySendAway);
+
+    private IEnumerable<TransactionMessage> Sabotaged(TransactionMessage message) =>
+        message is BundleMessage bundle ? bundle.Messages.SelectMany(Sabotaged)
+        : Added(message) is { } more ? [Changed(message), more]
+        : [Changed(message)];
 
     private TransactionMessage Changed(TransactionMessage message)
     {
