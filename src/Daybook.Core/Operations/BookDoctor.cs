@@ -11,12 +11,25 @@ internal static class BookDoctor
     public static ReadOnlyMemory<byte> ProbeEntry => StoreRehearsal.Entry;
 
     /// <inheritdoc cref="ManifestRepair.RunAsync"/>
-    public static ValueTask<bool> ExamineAsync(StoredBook book, bool apply, Action<string> report, CancellationToken cancellationToken) =>
-        new ManifestRepair(book.Ledgers, book.Coordinator, report).RunAsync(apply, cancellationToken);
+    public static async ValueTask<bool> ExamineAsync(
+        StoredBook book, bool apply, Action<string> report, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await BookIdentity.ExpectHereAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException promoted) when (promoted.Code == ErrorCode.InvalidArgument)
+        {
+            report(promoted.Message);
+            return false;
+        }
+        return await new ManifestRepair(book.Ledgers, book.Coordinator, report).RunAsync(apply, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Does what a takeover does, with a lease, a record and ledgers that belong to no book.</summary>
     public static async Task RehearseAsync(StoredBook stores, CancellationToken cancellationToken)
     {
+        await BookIdentity.ExpectHereAsync(stores.Coordinator, cancellationToken).ConfigureAwait(false);
         await CoordinatorRehearsal.RunAsync(stores.Coordinator, cancellationToken).ConfigureAwait(false);
         await StoreRehearsal.RunAsync(stores.Ledgers, cancellationToken).ConfigureAwait(false);
     }

@@ -29,6 +29,8 @@ public sealed class MovesOnPostgresTests(PostgresTest.SharedPostgres shared) : P
         }
 
         await ExpectEndedAsync(place);
+        foreach (var left in new[] { Folder["book"], place.Address })
+            Assert.Contains("This book was promoted", await ToolAsync(1, "doctor", "--book", left), StringComparison.Ordinal);
         await ExpectAllAsync(Purses().UseBookKeeper(cluster.ConnectString));
         Assert.Contains("Only a book in a folder or in PostgreSQL",
             await ToolAsync(2, "promote", "--book", cluster.Place, "--to", (await NewPlaceAsync()).Address), StringComparison.Ordinal);

@@ -42,6 +42,14 @@ internal static class BookIdentity
                 "for the keys of personal data.");
     }
 
+    /// <summary>Rejects a book that was promoted to other stores. It writes nothing.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>.</exception>
+    public static async ValueTask ExpectHereAsync(ICoordinator coordinator, CancellationToken cancellationToken)
+    {
+        if (await coordinator.ReadAsync(BookKeys.Id, cancellationToken).ConfigureAwait(false) is { } record)
+            ExpectHere(Encoding.ASCII.GetString(record.Value.Span));
+    }
+
     /// <summary>Reads a record that never changes once it is there, or creates it; of several that create it, one wins.</summary>
     /// <returns>What the record holds now.</returns>
     public static async ValueTask<string> ReadOrCreateAsync(
