@@ -58,6 +58,9 @@ internal static class ConnectionStrings
     // error.
     private static DaybookException Invalid(string text, string options, Exception error)
     {
+        if (text.Split(';').Any(part => part.Split('=')[0].Trim().Equals("Schema", StringComparison.OrdinalIgnoreCase)))
+            return new DaybookException(ErrorCode.InvalidArgument,
+                $"{options}.ConnectionString has the key Schema, which Npgsql does not support. Set {options}.Schema instead.");
         var hasSecret = text.Contains("pass", StringComparison.OrdinalIgnoreCase)
             || text.Contains("pwd", StringComparison.OrdinalIgnoreCase)
             || text.Contains("://", StringComparison.Ordinal);

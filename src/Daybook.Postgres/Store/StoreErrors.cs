@@ -81,9 +81,17 @@ internal static class StoreErrors
             ? ErrorCode.Unavailable
             : ErrorCode.StoreFailed;
 
-    private static string Cause(Exception error, StoreServer server) => error is not PostgresException { MessageText: var text } failed
-        ? $"could not be reached or did not respond: {error.Message.TrimEnd('.')}"
-        : failed.SqlState switch
+    private static string Cause(Exception error, StoreServer server) => error switch
+    {
+        PostgresException failed => Refusal(failed.SqlState, failed.MessageText, server),
+        // Npgsql ends the login by itself, so there is no SQLSTATE.
+        NpgsqlException when error.Message.StartsWith("No password has been provided", StringComparison.Ordinal) =>
+            "requires a password. Add Password to the connection string, or set PGPASSWORD",
+        _ => $"could not be reached or did not respond: {error.Message.TrimEnd('.')}",
+    };
+
+    private static string Refusal(string sqlState, string text, StoreServer server) =>
+        sqlState switch
         {
             PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
                 $"rejected the user: {text}. Check Username and Password in the connection string, and pg_hba.conf",
@@ -91,7 +99,7 @@ internal static class StoreErrors
             PostgresErrorCodes.InsufficientPrivilege => $"denied permission: {text}. {Rights(server)}",
             PostgresErrorCodes.ReadOnlySqlTransaction => ReadOnlyCause,
             PostgresErrorCodes.DiskFull => $"has a full disk: {text}",
-            _ => $"failed with {failed.SqlState}: {text}",
+            _ => $"failed with {sqlState}: {text}",
         };
 
     private static string Rights(StoreServer server) =>

@@ -2,6 +2,7 @@ using Daybook.Postgres.Store;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Postgres;
 using static Daybook.Postgres.Tests.Store.OpenedParts;
 
 namespace Daybook.Postgres.Tests.Store;
@@ -67,6 +68,23 @@ public sealed class ServerCheckTests(SharedPostgres postgres)
             $"grant usage on schema daybook_store to {role}; grant select on all tables in schema daybook_store to {role}");
         await FailsAsync(ErrorCode.StoreFailed, "no permission to write the tables", () => parts.CoordinatorAsync(options));
         Assert.Equal(["a"], await (await parts.CoordinatorAsync(options with { MustExist = true })).ListAsync(""));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Missing_password_and_wrong_password_are_named()
+    {
+        await using var server = await PostgresServer.StartAsync();
+        var (admin, app) = (server.ConnectionString, server.ConnectionStringTo("postgres", "app"));
+        var rules = await Sql.QueryAsync(admin, "show hba_file");
+        await Sql.ExecuteAsync(admin, "set password_encryption = 'scram-sha-256'; create role app login password 'secret'");
+        await Sql.ExecuteAsync(admin,
+            $"copy (values ('host all app 127.0.0.1/32 scram-sha-256'), ('host all all 127.0.0.1/32 trust')) to '{rules}'");
+        await Sql.ExecuteAsync(admin, "checkpoint");
+        await server.RestartAsync(); // a reload would return before the rules apply
+        await using var parts = new OpenedParts();
+
+        await FailsAsync(ErrorCode.StoreFailed, "requires a password. Add Password", () => parts.CoordinatorAsync(app));
+        await FailsAsync(ErrorCode.StoreFailed, "rejected the user", () => parts.CoordinatorAsync($"{app};Password=other"));
     }
 
     [SkippableFact(typeof(MissingToolException))]

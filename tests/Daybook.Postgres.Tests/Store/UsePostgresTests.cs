@@ -87,6 +87,15 @@ public sealed class UsePostgresTests(SharedPostgres postgres)
     public void Pool_is_small_unless_the_connection_string_sizes_it(string sizing, int connections) =>
         Assert.Equal(connections, StoreSource.SettingsOf(new PostgresOptions { ConnectionString = $"Host=db{sizing}" }).MaxPoolSize);
 
+    [Fact]
+    public void Schema_in_the_connection_string_leads_to_the_option()
+    {
+        var error = Assert.Throws<DaybookException>(() => new DaybookBuilder().UsePostgres("Host=db;Password=s3cret; schema=shop"));
+
+        Assert.Contains("Set PostgresOptions.Schema instead", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("s3cret", $"{error}", StringComparison.Ordinal);
+    }
+
     [Theory, MemberData(nameof(Options))]
     public void Wrong_option_is_named_without_the_password(string named)
     {
