@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.InteropServices;
 using Daybook.Scheduling;
 using Npgsql;
 using NpgsqlTypes;
@@ -23,7 +24,7 @@ internal sealed class AppendGroup
     private const int MaxEntries = 4096;
 
     private readonly List<PendingAppend> _appends = [];
-    private readonly Dictionary<PostgresLedgerWriter, EntryId> _lastOf = [];
+    private readonly Dictionary<PostgresLedgerWriter, List<PendingAppend>> _byWriter = [];
     private byte[] _buffer = [];
     private int _bytes;
 
@@ -36,23 +37,24 @@ internal sealed class AppendGroup
             && (_appends.Count == 0 || (_appends.Count < MaxEntries && _bytes + next.Data.Length <= MaxBytes)))
         {
             _appends.Add(waiting.Dequeue());
-            _lastOf[next.Writer] = next.Id;
-            _bytes += next.Data.Length;
+            (CollectionsMarshal.GetValueRefOrAddDefault(_byWriter, next.Writer, out _) ??= []).Add(next);
+            _bytes += EntryRow.LengthBytes + next.Data.Length;
         }
     }
 
     /// <summary>The arguments of <c>append_entries</c>. They refer to a copy of the entries, which the next call overwrites.</summary>
     public object[] ToArguments()
     {
-        var ledgers = _lastOf.Count;
+        var ledgers = _byWriter.Count;
         var (ids, tokens, befores, afters) = (new long[ledgers], new Guid[ledgers], new long[ledgers], new long[ledgers]);
         var i = 0;
-        foreach (var (writer, last) in _lastOf)
+        foreach (var (writer, appends) in _byWriter)
         {
-            (ids[i], tokens[i], befores[i], afters[i]) = (writer.Id.Value, writer.Token, writer.LastAddConfirmed.Value, last.Value);
+            (ids[i], tokens[i]) = (writer.Id.Value, writer.Token);
+            (befores[i], afters[i]) = (writer.LastAddConfirmed.Value, appends[^1].Id.Value);
             i++;
         }
-        return [ids, tokens, befores, afters, .. CopyEntries()];
+        return [ids, tokens, befores, afters, .. Columns(PackRows())];
     }
 
     /// <summary>Leaves the copy to a statement that was abandoned, and may still be sending it.</summary>
@@ -61,8 +63,8 @@ internal sealed class AppendGroup
     /// <summary>Completes the appends, in order, and empties the group.</summary>
     public void Acknowledge()
     {
-        foreach (var (writer, last) in _lastOf)
-            writer.Confirm(last);
+        foreach (var (writer, appends) in _byWriter)
+            writer.Confirm(appends[^1].Id);
         foreach (var append in _appends)
             append.TrySetResult(append.Id);
         Clear();
@@ -71,24 +73,40 @@ internal sealed class AppendGroup
     public void Clear()
     {
         _appends.Clear();
-        _lastOf.Clear();
+        _byWriter.Clear();
         _bytes = 0;
     }
 
-    private object[] CopyEntries()
+    /// <summary>Copies the entries into the buffer, row after row.</summary>
+    private List<(LedgerId Ledger, EntryRow Row)> PackRows()
     {
         if (_buffer.Length < _bytes)
             _buffer = GC.AllocateUninitializedArray<byte>((int)BitOperations.RoundUpToPowerOf2((uint)_bytes));
-        var count = _appends.Count;
-        var (ledgers, ids, checksums, starts, sizes) = (new long[count], new long[count], new int[count], new int[count], new int[count]);
-        for (int i = 0, start = 0; i < count; start += sizes[i++])
+        var (rows, free) = (new List<(LedgerId, EntryRow)>(), _buffer.AsMemory());
+        foreach (var (writer, appends) in _byWriter)
         {
-            var append = _appends[i];
-            append.Data.CopyTo(_buffer.AsMemory(start));
-            (ledgers[i], ids[i], starts[i], sizes[i]) = (append.Writer.Id.Value, append.Id.Value, start, append.Data.Length);
-            checksums[i] = (int)Crc32C.Compute(append.Data.Span);
+            for (var rest = CollectionsMarshal.AsSpan(appends); !rest.IsEmpty;)
+            {
+                var row = EntryRow.Pack(rest, free);
+                rows.Add((writer.Id, row));
+                free = free[row.Data.Length..];
+                rest = rest[(int)(row.Last.Value - row.First.Value + 1)..];
+            }
+        }
+        return rows;
+    }
+
+    private object[] Columns(List<(LedgerId Ledger, EntryRow Row)> rows)
+    {
+        var (ledgers, firsts, lasts) = (new long[rows.Count], new long[rows.Count], new long[rows.Count]);
+        var (checksums, starts, sizes) = (new int[rows.Count], new int[rows.Count], new int[rows.Count]);
+        for (int i = 0, start = 0; i < rows.Count; start += sizes[i++])
+        {
+            var (ledger, row) = rows[i];
+            (ledgers[i], firsts[i], lasts[i]) = (ledger.Value, row.First.Value, row.Last.Value);
+            (checksums[i], starts[i], sizes[i]) = ((int)row.Checksum, start, row.Data.Length);
         }
         var bytes = new NpgsqlParameter<ReadOnlyMemory<byte>>("", NpgsqlDbType.Bytea) { TypedValue = _buffer.AsMemory(0, _bytes) };
-        return [ledgers, ids, checksums, starts, sizes, bytes];
+        return [ledgers, firsts, lasts, checksums, starts, sizes, bytes];
     }
 }

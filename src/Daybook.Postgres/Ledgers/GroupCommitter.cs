@@ -13,8 +13,8 @@ internal sealed partial class GroupCommitter(StoreDatabase database, KnownLedger
     private static readonly Backoff s_pause = new(TimeSpan.FromMilliseconds(5), TimeSpan.FromMilliseconds(250));
 
     private readonly StoreConnection _connection = database.NewConnection();
-    private readonly string _sql = $"select {database.Schema}.guard($11) as daybook_guard " +
-        $"from {database.Schema}.append_entries($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)";
+    private readonly string _sql = $"select {database.Schema}.guard($12) as daybook_guard " +
+        $"from {database.Schema}.append_entries($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)";
     private volatile DaybookException? _loss;
 
     /// <summary>Set when the database turned out to lack acknowledged entries. Nothing may be written after that.</summary>

@@ -7,11 +7,11 @@ namespace Daybook.Postgres.Ledgers;
 /// deletion in any process finishes what a failure or an exit interrupted.</summary>
 internal sealed partial class LedgerPurge(StoreDatabase database, CancellationToken closing)
 {
-    private const int SliceEntries = 2000;
+    private const int SliceRows = 2000;
     private const int SliceBytes = 8 * 1024 * 1024;
 
     private readonly Lock _lock = new();
-    private readonly string _sql = $"select {database.Schema}.purge_entries({SliceEntries}, {SliceBytes})";
+    private readonly string _sql = $"select {database.Schema}.purge_entries({SliceRows}, {SliceBytes})";
     private bool _isRequested;
     private bool _isRunning;
 

@@ -4,9 +4,6 @@ using Npgsql;
 
 namespace Daybook.Postgres.Ledgers;
 
-/// <summary>A row of the table <c>entries</c>.</summary>
-internal readonly record struct StoredEntry(EntryId Id, uint Checksum, byte[] Data);
-
 /// <summary>The statements that read ledgers.</summary>
 internal sealed class LedgerQueries(StoreDatabase database)
 {
@@ -27,11 +24,13 @@ internal sealed class LedgerQueries(StoreDatabase database)
         """;
 
     private readonly string _entries = $"""
-        select e.entry, e.checksum, e.data
+        select e.first, e.last, e.checksum, e.data
         from {database.Schema}.ledgers l left join (
-            select entry, checksum, data, sum(octet_length(data)) over (order by entry) - octet_length(data) as before
-            from {database.Schema}.entries where ledger = $1 and entry between $3 and $4) e on e.before < {BlockBytes}
-        where l.id = $1 and l.token = $2 order by e.entry
+            select first, last, checksum, data, sum(octet_length(data)) over (order by last) - octet_length(data) as before
+            from {database.Schema}.entries where ledger = $1 and last between $3
+                and coalesce((select min(last) from {database.Schema}.entries where ledger = $1 and last >= $4), $4)
+        ) e on e.before < {BlockBytes}
+        where l.id = $1 and l.token = $2 order by e.last
         """;
 
     internal static LedgerRow RowOf(NpgsqlDataReader row) => new(
@@ -63,13 +62,13 @@ internal sealed class LedgerQueries(StoreDatabase database)
         }
     }
 
-    /// <summary>Reads the beginning of a range of entries, bounded by count and by size.</summary>
+    /// <summary>Reads the first rows that hold a range of entries, bounded by count and by size.</summary>
     /// <returns>No row if the ledger does not exist; one null if it has none of the entries.</returns>
-    public async Task<List<StoredEntry?>> ReadEntriesAsync(
+    public async Task<List<EntryRow?>> ReadEntriesAsync(
         LedgerState ledger, EntryId first, EntryId last, CancellationToken cancellationToken)
     {
         using var turn = await WaitForTurnAsync(cancellationToken).ConfigureAwait(false);
-        return await database.ReadAsync(_entries, EntryOf, cancellationToken,
+        return await database.ReadAsync(_entries, EntriesOf, cancellationToken,
             ledger.Id.Value, ledger.Token, first.Value, Math.Min(last.Value, first.Value + BlockEntries - 1)).ConfigureAwait(false);
     }
 
@@ -101,7 +100,7 @@ internal sealed class LedgerQueries(StoreDatabase database)
         }
     }
 
-    private static StoredEntry? EntryOf(NpgsqlDataReader row) => row.IsDBNull(0)
+    private static EntryRow? EntriesOf(NpgsqlDataReader row) => row.IsDBNull(0)
         ? null
-        : new StoredEntry(new EntryId(row.GetInt64(0)), (uint)row.GetInt32(1), row.GetFieldValue<byte[]>(2));
+        : new EntryRow(new EntryId(row.GetInt64(0)), new EntryId(row.GetInt64(1)), (uint)row.GetInt32(2), row.GetFieldValue<byte[]>(3));
 }

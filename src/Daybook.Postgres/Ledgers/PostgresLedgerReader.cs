@@ -3,7 +3,7 @@ using Daybook.Ledgers;
 
 namespace Daybook.Postgres.Ledgers;
 
-/// <summary>Reads a ledger in blocks, and verifies each entry. It holds no connection between two blocks.</summary>
+/// <summary>Reads a ledger in blocks, and verifies each row. It holds no connection between two blocks.</summary>
 internal sealed class PostgresLedgerReader(LedgerState ledger, LedgerQueries queries, KnownLedgers known, LedgerTail tail) : ILedgerReader
 {
     public LedgerId Id => ledger.Id;
@@ -15,17 +15,20 @@ internal sealed class PostgresLedgerReader(LedgerState ledger, LedgerQueries que
     public EntryId LastAddConfirmed => ledger.Last;
 
     public async ValueTask<LedgerEntry> ReadAsync(EntryId entry, CancellationToken cancellationToken = default) =>
-        Verified(entry, (await ReadBlockAsync(entry, entry, cancellationToken).ConfigureAwait(false))[0]);
+        Verified(entry, (await ReadBlockAsync(entry, entry, cancellationToken).ConfigureAwait(false))[0]).First();
 
     public async IAsyncEnumerable<LedgerEntry> ReadAsync(
         EntryId first, EntryId last, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         for (var next = first; next <= last;)
         {
-            foreach (var stored in await ReadBlockAsync(next, last, cancellationToken).ConfigureAwait(false))
+            foreach (var row in await ReadBlockAsync(next, last, cancellationToken).ConfigureAwait(false))
             {
-                yield return Verified(next, stored);
-                next = next.Next;
+                foreach (var entry in Verified(next, row).TakeWhile(entry => entry.Id <= last))
+                {
+                    yield return entry;
+                    next = next.Next;
+                }
             }
         }
     }
@@ -34,7 +37,7 @@ internal sealed class PostgresLedgerReader(LedgerState ledger, LedgerQueries que
         tail.WaitAsync(ledger, entry, cancellationToken);
 
     /// <returns>At least one row.</returns>
-    private async ValueTask<List<StoredEntry?>> ReadBlockAsync(EntryId first, EntryId last, CancellationToken cancellationToken)
+    private async ValueTask<List<EntryRow?>> ReadBlockAsync(EntryId first, EntryId last, CancellationToken cancellationToken)
     {
         if (!ledger.IsDecided(first))
             await known.RefreshAsync(cancellationToken).ConfigureAwait(false);
@@ -48,8 +51,8 @@ internal sealed class PostgresLedgerReader(LedgerState ledger, LedgerQueries que
         return block.Count > 0 ? block : throw LedgerErrors.NoSuchLedger(Id);
     }
 
-    private LedgerEntry Verified(EntryId entry, StoredEntry? stored) =>
-        stored is not { } found || found.Id != entry ? throw queries.Damaged(Id, entry, "is missing")
-        : Crc32C.Compute(found.Data) != found.Checksum ? throw queries.Damaged(Id, entry, "does not match its checksum")
-        : new LedgerEntry(entry, found.Data);
+    /// <summary>The entries of a row from one on, which it must hold.</summary>
+    private IEnumerable<LedgerEntry> Verified(EntryId from, EntryRow? row) =>
+        row is null || row.First > from ? throw queries.Damaged(Id, from, "is missing")
+        : row.Unpack()?.SkipWhile(entry => entry.Id < from) ?? throw queries.Damaged(Id, from, "does not match its checksum");
 }

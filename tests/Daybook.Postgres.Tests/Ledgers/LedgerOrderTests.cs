@@ -104,6 +104,7 @@ public sealed class LedgerOrderTests(SharedPostgres postgres)
         var appends = Enumerable.Range(0, 100).Select(i => writers[i % 4].AppendAsync("x")).ToList();
         proxy.ReleaseAll();
         await Task.WhenAll(appends);
-        Assert.Equal("100|True", await stores.QueryAsync("select count(*), count(distinct xmin::text) <= 2 from $.entries"));
+        Assert.Equal("100|True|True", await stores.QueryAsync(
+            "select sum(last - first + 1)::bigint, count(*) <= 8, count(distinct xmin::text) <= 2 from $.entries"));
     }
 }

@@ -3,6 +3,7 @@ using Daybook.Postgres.Store;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
 
 namespace Daybook.Postgres.Tests.Ledgers;
 
@@ -34,7 +35,7 @@ public sealed class LedgerStorageTests(SharedPostgres postgres)
         var store = await stores.OpenAsync();
         await using var kept = await store.CreateAsync();
         await using var writer = await store.CreateAsync();
-        int[] sizes = [.. Enumerable.Repeat(3, 4200), .. Enumerable.Repeat(1 << 20, 9)];
+        int[] sizes = [.. Enumerable.Repeat(3, 4200), .. Enumerable.Repeat(4100, 2100), .. Enumerable.Repeat(1 << 20, 9)];
         await Task.WhenAll([kept.AppendAsync("kept"), .. sizes.Select(size => writer.AppendAsync(new byte[size]))]);
         var entries = (await store.OpenAsync(writer.Id)).ReadAsync(new EntryId(0), writer.LastAddConfirmed);
         Assert.Equal(sizes, await entries.Select(entry => entry.Data.Length).ToArrayAsync());
@@ -42,6 +43,35 @@ public sealed class LedgerStorageTests(SharedPostgres postgres)
         await store.DeleteAsync(writer.Id);
         await UntilPurgedAsync(stores);
         Assert.Equal("1", await stores.QueryAsync("select count(*) from $.entries"));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Entries_that_share_rows_are_read_alone_and_in_every_range()
+    {
+        var server = await postgres.StartedAsync();
+        await using var stores = new LedgerStores(server.ConnectionString);
+        await using var proxy = FaultProxy.Start(server.Port);
+        var store = await stores.OpenAsync(proxy);
+        await using var writer = await store.CreateAsync();
+        int[] sizes = [1, 0, 2, 4090, 4090, 4094, 9000, 3, 0, 0, 8188, 4];
+        byte[][] written = [.. sizes.Select((size, i) => Enumerable.Repeat((byte)i, size).ToArray())];
+        proxy.HoldAll();
+        var appends = written.Select(data => writer.AppendAsync(data)).ToList();
+        proxy.ReleaseAll();
+        await Task.WhenAll(appends);
+
+        Assert.Equal("True", await stores.QueryAsync("select count(*) <= 8 from $.entries"));
+        var reader = await store.OpenAsync(writer.Id);
+        for (var first = 0; first < sizes.Length; first++)
+        {
+            Assert.Equal(written[first], (await reader.ReadAsync(new EntryId(first))).Data.ToArray());
+            for (var last = first; last < sizes.Length; last++)
+            {
+                var read = await reader.ReadAsync(new EntryId(first), new EntryId(last)).ToListAsync();
+                Assert.Equal(Enumerable.Range(first, last - first + 1), read.Select(entry => (int)entry.Id.Value));
+                Assert.Equal(written[first..(last + 1)], read.Select(entry => entry.Data.ToArray()));
+            }
+        }
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -58,15 +88,18 @@ public sealed class LedgerStorageTests(SharedPostgres postgres)
     }
 
     [SkippableTheory(typeof(MissingToolException))]
-    [InlineData("update $.entries set data = 'B' where entry = 1", "checksum")]
-    [InlineData("delete from $.entries where entry = 1", "missing")]
-    [InlineData("delete from $.entries where entry >= 1", "missing")]
+    [InlineData("update $.entries set data = 'B' where last = 1", "checksum")]
+    [InlineData("update $.entries set first = 0 where last = 1", "checksum")]
+    [InlineData("update $.entries set first = 2 where last = 1", "missing")]
+    [InlineData("delete from $.entries where last = 1", "missing")]
+    [InlineData("delete from $.entries where last >= 1", "missing")]
     public async Task S5_damage_is_reported_as_damage(string damage, string words)
     {
         await using var stores = await NewStoresAsync();
         var store = await stores.OpenAsync();
         await using var writer = await store.CreateAsync();
-        await Task.WhenAll(writer.AppendAsync("a"), writer.AppendAsync("b"), writer.AppendAsync("c"));
+        foreach (var word in "a b c".Split())
+            await writer.AppendAsync(word); // a commit each, so a row each
         await stores.QueryAsync(damage);
         var error = await store.RecoverWordsAsync(writer.Id).ErrorAsync();
         Assert.Equal(ErrorCode.Corrupted, error.Code);
@@ -79,8 +112,9 @@ public sealed class LedgerStorageTests(SharedPostgres postgres)
         await using var stores = await NewStoresAsync();
         var store = await stores.OpenAsync();
         var writer = await store.CreateAsync();
-        await Task.WhenAll(writer.AppendAsync("a"), writer.AppendAsync("b"));
-        await stores.QueryAsync("delete from $.entries where entry = 1; update $.ledgers set last = 0");
+        await writer.AppendAsync("a");
+        await writer.AppendAsync("b");
+        await stores.QueryAsync("delete from $.entries where last = 1; update $.ledgers set last = 0");
         Assert.Equal(ErrorCode.Corrupted, (await writer.AppendAsync("c").ErrorAsync()).Code);
         await writer.DisposeAsync();
         Assert.Contains("are gone", (await store.CreateAsync().AsTask().ErrorAsync()).Message, StringComparison.Ordinal);

@@ -123,12 +123,14 @@ create table "daybook_store".ledgers (
     last bigint not null default -1
 ) with (fillfactor = 20);
 
+-- A row holds the entries from "first" to "last", each preceded by its length.
 create table "daybook_store".entries (
     ledger bigint not null,
-    entry bigint not null,
+    first bigint not null,
+    last bigint not null,
     checksum integer not null,
     data bytea not null,
-    primary key (ledger, entry)
+    primary key (ledger, last)
 );
 
 -- Deleted ledgers whose entries from "next" on are still stored.
@@ -146,7 +148,7 @@ end $body$;
 -- Appends to all ledgers of a group or to none. Repeating a call that has committed stores nothing twice.
 create function "daybook_store".append_entries(
     ids bigint[], tokens uuid[], befores bigint[], afters bigint[],
-    entry_ledgers bigint[], entry_ids bigint[], checksums integer[], starts integer[], sizes integer[], bytes bytea)
+    row_ledgers bigint[], firsts bigint[], lasts bigint[], checksums integer[], starts integer[], sizes integer[], bytes bytea)
 returns void language plpgsql set plan_cache_mode = force_generic_plan set enable_seqscan = off as $body$
 declare
     moved integer;
@@ -162,14 +164,14 @@ begin
         end if;
         raise exception 'a ledger was fenced or deleted' using errcode = 'DB010';
     end if;
-    insert into "daybook_store".entries (ledger, entry, checksum, data)
-    select e.ledger, e.entry, e.checksum, substring(bytes from e.start + 1 for e.size)
-    from unnest(entry_ledgers, entry_ids, checksums, starts, sizes) e(ledger, entry, checksum, start, size)
-    where not exists (select from "daybook_store".entries s where s.ledger = entry_ledgers[1] and s.entry = entry_ids[1]);
+    insert into "daybook_store".entries (ledger, first, last, checksum, data)
+    select e.ledger, e.first, e.last, e.checksum, substring(bytes from e.start + 1 for e.size)
+    from unnest(row_ledgers, firsts, lasts, checksums, starts, sizes) e(ledger, first, last, checksum, start, size)
+    where not exists (select from "daybook_store".entries s where s.ledger = row_ledgers[1] and s.last = lasts[1]);
 end $body$;
 
 -- Removes one slice of the entries of a deleted ledger. Returns false when there is nothing left to do.
-create function "daybook_store".purge_entries(max_entries integer, max_bytes integer) returns boolean language plpgsql as $body$
+create function "daybook_store".purge_entries(max_rows integer, max_bytes integer) returns boolean language plpgsql as $body$
 declare
     gone record;
     through bigint;
@@ -178,14 +180,14 @@ begin
     if not found then
         return false;
     end if;
-    select max(s.entry) into through
-    from (select entry, sum(octet_length(data)) over (order by entry) - octet_length(data) as before from "daybook_store".entries
-          where ledger = gone.id and entry >= gone.next order by entry limit max_entries) s
+    select max(s.last) into through
+    from (select last, sum(octet_length(data)) over (order by last) - octet_length(data) as before from "daybook_store".entries
+          where ledger = gone.id and last >= gone.next order by last limit max_rows) s
     where s.before < max_bytes;
     if through is null then
         delete from "daybook_store".deleted_ledgers where id = gone.id;
     else
-        delete from "daybook_store".entries where ledger = gone.id and entry between gone.next and through;
+        delete from "daybook_store".entries where ledger = gone.id and last between gone.next and through;
         update "daybook_store".deleted_ledgers set next = through + 1 where id = gone.id;
     end if;
     return true;
