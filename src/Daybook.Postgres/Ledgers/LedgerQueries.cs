@@ -23,12 +23,14 @@ internal sealed class LedgerQueries(StoreDatabase database)
         from {database.Schema}.ledgers where id = any($1)
         """;
 
-    private readonly string _entries = $"""
+    /// <summary>Parameters: the ledger, its token, the first entry and the last. It avoids <c>min(last)</c>, which scans the rest of a
+    /// ledger that is newer than the table's statistics.</summary>
+    internal string EntriesSql { get; } = $"""
         select e.first, e.last, e.checksum, e.data
         from {database.Schema}.ledgers l left join (
             select first, last, checksum, data, sum(octet_length(data)) over (order by last) - octet_length(data) as before
             from {database.Schema}.entries where ledger = $1 and last between $3
-                and coalesce((select min(last) from {database.Schema}.entries where ledger = $1 and last >= $4), $4)
+                and coalesce((select last from {database.Schema}.entries where ledger = $1 and last >= $4 order by last limit 1), $4)
         ) e on e.before < {BlockBytes}
         where l.id = $1 and l.token = $2 order by e.last
         """;
@@ -68,7 +70,7 @@ internal sealed class LedgerQueries(StoreDatabase database)
         LedgerState ledger, EntryId first, EntryId last, CancellationToken cancellationToken)
     {
         using var turn = await WaitForTurnAsync(cancellationToken).ConfigureAwait(false);
-        return await database.ReadAsync(_entries, EntriesOf, cancellationToken,
+        return await database.ReadAsync(EntriesSql, EntriesOf, cancellationToken,
             ledger.Id.Value, ledger.Token, first.Value, Math.Min(last.Value, first.Value + BlockEntries - 1)).ConfigureAwait(false);
     }
 

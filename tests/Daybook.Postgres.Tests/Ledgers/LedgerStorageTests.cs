@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text;
 using Daybook.Postgres.Ledgers;
 using Daybook.Postgres.Store;
 using Daybook.Postgres.Tests.Support;
@@ -72,6 +74,29 @@ public sealed class LedgerStorageTests(SharedPostgres postgres)
                 Assert.Equal(written[first..(last + 1)], read.Select(entry => entry.Data.ToArray()));
             }
         }
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Reading_one_entry_visits_one_row_of_a_ledger_that_is_newer_than_the_statistics()
+    {
+        await using var stores = await NewStoresAsync();
+        await stores.OpenAsync();
+        await using var database = await StoreDatabase.OpenAsync(stores.Options, default);
+        await stores.QueryAsync($"""
+            alter table $.entries set (autovacuum_enabled = false);
+            insert into $.entries select 0, i, i, 0, 'old' from generate_series(0, 999) i;
+            analyze $.entries;
+            insert into $.ledgers (id, token, metadata) values (1, '{Guid.Empty}', '');
+            insert into $.entries select 1, i, i, 0, 'new' from generate_series(0, 4999) i
+            """);
+        var read = new StringBuilder(new LedgerQueries(database).EntriesSql)
+            .Replace("$1", "1").Replace("$2", $"'{Guid.Empty}'").Replace("$3", "502").Replace("$4", "502");
+
+        var plan = await stores.QueryAsync($"explain (analyze, format json) {read}");
+
+        var counts = plan.Split('\n').Where(line => line.Contains("Actual Rows", StringComparison.Ordinal)
+            || line.Contains("Rows Removed", StringComparison.Ordinal));
+        Assert.Equal(1, counts.Max(line => double.Parse(line.Split(':')[1].TrimEnd(','), CultureInfo.InvariantCulture)));
     }
 
     [SkippableFact(typeof(MissingToolException))]
