@@ -14,7 +14,7 @@ public sealed class ObjectStoreTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [SkippableFact(typeof(MissingToolException)), Integration]
+    [SkippableFact(typeof(MissingToolException)), Integration, Soak]
     public async Task Book_is_backed_up_into_a_bucket_and_restored()
     {
         const string key = "keeper-of-backups";

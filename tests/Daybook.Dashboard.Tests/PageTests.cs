@@ -87,7 +87,7 @@ public sealed class PageTests(SharedBrowser shared) : IClassFixture<SharedBrowse
         Assert.InRange(await list.Locator("tr").CountAsync(), 10, 100);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public Task Nothing_sticks_out_of_the_narrowest_page() => Nothing_sticks_out_of_the_page(320);
 
     [SkippableTheory(typeof(MissingToolException)), Soak]

@@ -32,7 +32,7 @@ public sealed class ServerTests
             fragment => fragment.GetProperty("partition").GetInt32() == 0);
     }
 
-    [SkippableFact(typeof(MissingToolException)), Integration]
+    [SkippableFact(typeof(MissingToolException)), Integration, Soak]
     public async Task Projection_in_PostgreSQL_is_rebuilt_while_it_is_read()
     {
         await using var server = await PostgresServer.StartAsync();

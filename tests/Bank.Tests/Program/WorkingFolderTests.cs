@@ -11,7 +11,7 @@ public sealed class WorkingFolderTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact, Soak]
     public async Task Files_and_data_are_those_of_the_folder_that_dotnet_run_was_called_in()
     {
         _folder.Write("mine.csv", Journal.BeancountText("x A 1 USD", "x B -1 USD"));

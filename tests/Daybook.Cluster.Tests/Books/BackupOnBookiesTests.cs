@@ -12,7 +12,7 @@ public sealed class BackupOnBookiesTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Book_on_bookies_is_backed_up_under_load_and_restored_into_another_cluster()
     {
         var (under, load) = (new MemoryUnderStore(), new PassingLoad(seed: 15));

@@ -36,7 +36,7 @@ public sealed class RebuiltIndexTests
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task S4_no_record_claims_more_than_was_flushed_and_no_file_is_used_before_its_name_is_durable()
     {
         var witness = new FlushWitness(_files);

@@ -46,7 +46,7 @@ public sealed class SilosWithoutZooKeeperTests(MembershipServer server, ITestOut
         Assert.Equal((0, 2), (await CoinsInAsync(book, cut), await CoinsInAsync(book, other)));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task F6_partitions_of_a_silo_that_could_not_release_its_leases_go_to_another_and_stay_there()
     {
         var (network, book) = await StartAsync();

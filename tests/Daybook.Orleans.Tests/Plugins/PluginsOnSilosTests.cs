@@ -49,7 +49,7 @@ public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(
             (await Assert.ThrowsAsync<DaybookException>(async () => await BookOf(first).AddAsync("nail", 1))).Code);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Silo_that_joins_or_starts_again_serves_what_was_agreed_on_and_not_what_its_folder_has()
     {
         using var folder = new PluginFolder();

@@ -8,7 +8,7 @@ using Orleans.Runtime.Messaging;
 namespace Daybook.Orleans.Tests.Security;
 
 /// <summary>A book with everything encrypted and closed to strangers.</summary>
-[Integration]
+[Integration, Soak]
 public sealed class SecuredSilosTests(SharedSecuredSilos shared) : IClassFixture<SharedSecuredSilos>
 {
     [SkippableFact(typeof(MissingToolException))]
@@ -39,7 +39,7 @@ public sealed class SecuredSilosTests(SharedSecuredSilos shared) : IClassFixture
         }
     }
 
-    [SkippableFact(typeof(MissingToolException)), Soak]
+    [SkippableFact(typeof(MissingToolException))]
     public async Task ZooKeeper_refuses_who_lacks_certificate_or_password_and_says_so()
     {
         var options = (await shared.StartedAsync()).ZooKeeper;

@@ -18,7 +18,7 @@ public sealed class StormTests(ITestOutputHelper output)
     [SkippableFact(typeof(MissingToolException))]
     public async Task T1_T13_T14_T15_F1_F4_O3_O5_commands_timers_and_reactions_happen_once_and_in_order_whatever_fails()
     {
-        var transactions = Setting.Number("DAYBOOK_STORM", Tier.Size(5_000, soak: 100_000));
+        var transactions = Setting.Number("DAYBOOK_STORM", Tier.Size(2_000, soak: 100_000));
         var seed = Setting.Number("DAYBOOK_CHAOS_SEED", 20_261_221);
         await using var cluster = await SiloCluster.StartAsync();
         var (payments, lists, storm) = (new Payments(cluster.Book, purses: 1_000), new Lists(cluster.Book),
@@ -28,8 +28,9 @@ public sealed class StormTests(ITestOutputHelper output)
         await orders.PlaceBatchAsync(remindAfter: TimeSpan.FromSeconds(2)); // pending when the first faults come
         var start = Stopwatch.GetTimestamp();
         using var over = new CancellationTokenSource();
-        var working = Task.WhenAll(payments.MakeAsync(clients: 200, over.Token), lists.UseAsync(clients: 8, over.Token),
-            orders.PlaceAsync(clients: 4, over.Token), hot.MakeAsync(clients: 50, over.Token));
+        var working = Task.WhenAll(payments.MakeAsync(clients: Tier.Size(20, soak: 200), over.Token),
+            lists.UseAsync(clients: 8, over.Token), orders.PlaceAsync(clients: 4, over.Token),
+            hot.MakeAsync(clients: 50, over.Token));
 
         await storm.RageAsync(Math.Max(1, transactions / TransactionsPerFault), async part =>
         {

@@ -23,7 +23,7 @@ public sealed class CutConnectionTests(SharedPostgres postgres, ITestOutputHelpe
     private static readonly TimeSpan s_cuts = TimeSpan.FromSeconds(
         double.Parse(Environment.GetEnvironmentVariable("DAYBOOK_CUT_SECONDS") ?? "3", CultureInfo.InvariantCulture));
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task D4_projections_whose_connections_are_cut_at_random_end_caught_up_and_verified()
     {
         await postgres.StartedAsync();

@@ -17,7 +17,7 @@ public sealed class LongNameTests(SharedPostgres postgres)
     private const string Name = "a234567890b234567890c234567890d234567890";
     private readonly MemoryEventFeed _feed = new(default);
 
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Builds_are_filled_verified_shown_and_dropped_each_by_itself(bool documents)

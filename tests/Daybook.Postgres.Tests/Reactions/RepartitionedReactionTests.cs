@@ -19,7 +19,7 @@ public sealed class RepartitionedReactionTests(SharedPostgres postgres) : IDispo
     public void Dispose() => _folder.Dispose();
 
     /// <param name="left">How many events the reaction has not handled when the tool runs. Without one, none comes again.</param>
-    [SkippableTheory(typeof(MissingToolException))]
+    [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData(0)]
     [InlineData(50)]
     public async Task J5_reaction_goes_on_in_the_new_book_and_misses_nothing(int left)

@@ -57,7 +57,7 @@ public sealed class EnsembleTests
         Assert.InRange((await states).Count(state => state == ZooKeeperState.Connected), 1, 2);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task C13_server_without_its_quorum_serves_reads_and_sessions_are_upgraded_without_a_ghost()
     {
         // A server without a quorum grants sessions only if local sessions are enabled.

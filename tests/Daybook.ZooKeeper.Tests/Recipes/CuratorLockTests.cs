@@ -7,7 +7,7 @@ namespace Daybook.ZooKeeper.Tests.Recipes;
 
 /// <summary>Our lock and Curator's stock recipes on the same line of nodes: each waits for the other.</summary>
 [Collection(RecipeCollection.Name)]
-[Integration]
+[Integration, Soak]
 public sealed class CuratorLockTests(RecipeServer shared)
 {
     private const string Name = "shared";
@@ -26,7 +26,7 @@ public sealed class CuratorLockTests(RecipeServer shared)
         Assert.Equal("true", (await CuratorPeer.RunAsync(server.ConnectString, recipe, one.Leases.LineOf(Name), "try", "60000")).Trim());
     }
 
-    [SkippableTheory(typeof(MissingToolException)), InlineData("mutex"), InlineData("latch"), Soak]
+    [SkippableTheory(typeof(MissingToolException)), InlineData("mutex"), InlineData("latch")]
     public async Task Ours_waits_for_a_holder_of_Curator_and_Curator_for_ours_in_turn(string recipe)
     {
         var server = await shared.StartedAsync();
@@ -50,7 +50,7 @@ public sealed class CuratorLockTests(RecipeServer shared)
         await served;
     }
 
-    [SkippableTheory(typeof(MissingToolException)), InlineData("mutex"), InlineData("latch"), Soak]
+    [SkippableTheory(typeof(MissingToolException)), InlineData("mutex"), InlineData("latch")]
     public async Task Never_both_hold_in_a_race(string recipe)
     {
         const int Rounds = 40;
