@@ -12,7 +12,8 @@ public sealed class LostRowTests(MembershipServer server)
     private const int Step = 24;
 
     [Integration]
-    [SkippableTheory(typeof(MissingToolException)), InlineData(ProxyDirection.ToClient, 480), InlineData(ProxyDirection.ToServer, 1200), Soak]
+    [SkippableTheory(typeof(MissingToolException)), InlineData(ProxyDirection.ToClient, 480), InlineData(ProxyDirection.ToServer, 1200)]
+    [Soak]
     public async Task O4_row_whose_answer_is_lost_is_written_once(ProxyDirection direction, int bytes)
     {
         await using var network = FaultProxy.Start((await server.StartedAsync()).Port);
