@@ -51,7 +51,7 @@ public sealed class Watching : IReaction
 [Integration]
 public sealed class DaybookToolTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Projection_is_rebuilt_and_verified_from_outside_of_the_book()
     {
         await using var server = await PostgresServer.StartAsync();

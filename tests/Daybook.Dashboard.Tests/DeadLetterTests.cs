@@ -65,7 +65,7 @@ public sealed class DeadLetterTests
         Assert.Equal(1, Assert.Single(await shop.Services.GetRequiredService<IDeadLetters>().ListAsync()).Attempts);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Overview_leads_to_the_letters_which_are_replayed_and_dropped_on_the_page()
     {
         await using var browser = await Browser.StartAsync();

@@ -17,7 +17,7 @@ public sealed class PageTests(SharedBrowser shared) : IClassFixture<SharedBrowse
           .concat(document.documentElement.scrollWidth > innerWidth ? ['the page scrolls sideways'] : [])
         """;
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Search_that_ran_out_of_time_goes_on_until_it_finds_a_stream()
     {
         var browser = await shared.BlankAsync();
@@ -32,7 +32,7 @@ public sealed class PageTests(SharedBrowser shared) : IClassFixture<SharedBrowse
         await Expect(page.Locator(".names a")).ToHaveTextAsync("stock/ink");
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task First_look_shows_no_rate_that_is_not_known_yet()
     {
         var browser = await shared.BlankAsync();

@@ -5,7 +5,7 @@ namespace Daybook.Hosting.Tests;
 [Integration]
 public sealed class ConsoleTests
 {
-    [Fact]
+    [Fact, Soak]
     public async Task Console_application_needs_no_asp_net_runtime()
     {
         using var folder = new TemporaryFolder();

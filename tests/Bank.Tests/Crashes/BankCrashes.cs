@@ -82,7 +82,7 @@ public abstract partial class BankCrashes : IAsyncLifetime
         await AssertSoundAsync();
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task T13_transfers_are_there_exactly_once_after_every_kill()
     {
         await PrepareAsync();

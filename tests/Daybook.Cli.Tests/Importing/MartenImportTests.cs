@@ -156,7 +156,7 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
                 partition.Select(e => sequence[e.Metadata.CommandId.Value])));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Book_in_the_same_database_gets_the_events_unless_it_is_in_use()
     {
         await using var marten = await StoreAsync("beside", _ => { });

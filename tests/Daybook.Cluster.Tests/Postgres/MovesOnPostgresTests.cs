@@ -109,7 +109,7 @@ public sealed class MovesOnPostgresTests(PostgresTest.SharedPostgres shared) : P
         Assert.Equal((200, 0), (await Load.AcknowledgedAsync(restored), await PassingLoad.SumAsync(restored)));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Tool_repartitions_a_running_book_into_another_schema()
     {
         var (from, to) = (await NewPlaceAsync(), await NewPlaceAsync());

@@ -14,14 +14,34 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
 {
     private static readonly string[] s_paths = ["--book", "--from", "--to", "--under"];
 
+    /// <summary>The lines with one of these words start a cluster, and an application on it.</summary>
+    private static readonly string[] s_serverWords = ["zookeeper://", "http", "Host=", "daybook projections", "daybook import"];
+
     private readonly TemporaryFolder _folder = new();
 
-    public static TheoryData<string> Lines => [.. DocumentedLines.All];
+    public static TheoryData<string> LinesOnStores => [.. DocumentedLines.All.Where(line => !NeedsRunningShop(line))];
+
+    public static TheoryData<string> LinesOnRunningShop => [.. DocumentedLines.All.Where(NeedsRunningShop)];
 
     public void Dispose() => _folder.Dispose();
 
-    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Lines))]
-    public async Task Command_line_works(string line)
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(LinesOnStores))]
+    public Task Command_line_works_on_a_folder_or_database(string line) => RunAsync(line);
+
+    [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(LinesOnRunningShop)), Soak]
+    public Task Command_line_works_on_a_running_application(string line) => RunAsync(line);
+
+    [Fact]
+    public void Every_command_is_in_the_page_of_the_tool()
+    {
+        var page = Checkout.Read("docs", "tool.md");
+        Assert.All(DaybookTool.Create(_ => null, null).Subcommands.Where(command => !command.Hidden),
+            command => Assert.Contains($"`{command.Name}`", page, StringComparison.Ordinal));
+    }
+
+    private static bool NeedsRunningShop(string line) => s_serverWords.Any(word => line.Contains(word, StringComparison.Ordinal));
+
+    private async Task RunAsync(string line)
     {
         TemporaryFolder.Copy(shop.Folder, _folder.Path);
         var words = CommandLineParser.SplitCommandLine(line).Skip(1).ToArray();
@@ -35,14 +55,6 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
         var code = await DaybookTool.RunAsync(here, name => name == "DAYBOOK_POSTGRES" ? database : null, output, output,
             cancellationToken: stop.Token);
         Assert.True(code == (follows ? 130 : expected), $"{string.Join(' ', here)} ended with {code}: {output}");
-    }
-
-    [Fact]
-    public void Every_command_is_in_the_page_of_the_tool()
-    {
-        var page = Checkout.Read("docs", "tool.md");
-        Assert.All(DaybookTool.Create(_ => null, null).Subcommands.Where(command => !command.Hidden),
-            command => Assert.Contains($"`{command.Name}`", page, StringComparison.Ordinal));
     }
 
     /// <summary>What a word of the documentation is in this test.</summary>

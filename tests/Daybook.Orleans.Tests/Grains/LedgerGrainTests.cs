@@ -44,7 +44,7 @@ public sealed class LedgerGrainTests(ITestOutputHelper output) : ClusterTest(out
         Assert.Equal(200, await PurseOf(cluster.Silos[0], "a").CoinsAsync());
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Commands_of_the_book_between_two_calls_are_seen_by_the_second()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2);
@@ -78,7 +78,7 @@ public sealed class LedgerGrainTests(ITestOutputHelper output) : ClusterTest(out
             await Wait.UntilAsync(() => IsWithItsOwnerAsync(cluster, purse), $"{purse} has followed");
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Errors_of_the_book_reach_callers_on_other_silos()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2);

@@ -31,7 +31,7 @@ public sealed class ClientReadModelTests(ITestOutputHelper output) : ClusterTest
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Read_waits_for_the_first_attempt_to_open_the_store()
     {
         var reached = new TaskCompletionSource();

@@ -46,7 +46,7 @@ public sealed class ReadingOnSilosTests(ITestOutputHelper output) : ClusterTest(
             await book.Streams.ReadAllAsync(head).Select(e => (int)e.Recorded.Version.Value).ToListAsync());
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Client_and_silo_share_a_named_subscription_and_what_it_has_parked()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2);

@@ -66,7 +66,7 @@ public sealed class SpreadBookTests(ITestOutputHelper output) : ClusterTest(outp
         Assert.Equal(7, (await MemoryCluster.BookOf(cluster.Silos[0]).ReadAsync<Purse>(purse)).State!.Coins);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Result_reaches_the_sender_on_another_silo_and_in_a_client_and_so_does_that_of_a_retry()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2, book => book.AddHandlers(typeof(TakeHandlers)));
@@ -86,7 +86,7 @@ public sealed class SpreadBookTests(ITestOutputHelper output) : ClusterTest(outp
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Long_streams_are_read_page_by_page_in_both_directions()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 1);

@@ -71,7 +71,7 @@ public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(
         Assert.IsType<Outcome.Accepted>(await BookOf(restarted).AddAsync("nail", 2));
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Version_that_one_silo_refuses_serves_on_none()
     {
         using var folder = new PluginFolder();

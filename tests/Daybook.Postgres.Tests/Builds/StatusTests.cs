@@ -34,7 +34,7 @@ public sealed class StatusTests(SharedPostgres postgres)
         Assert.Single(status.Split("was folded from book elsewhere"), part => part.Contains("but this is book", StringComparison.Ordinal));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Skips_are_shown_after_a_restart_and_a_replaced_version_is_to_be_dropped_not_retried()
     {
         var database = await postgres.DatabaseAsync();

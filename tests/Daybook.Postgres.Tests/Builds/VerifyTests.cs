@@ -144,7 +144,7 @@ public sealed class VerifyTests(SharedPostgres postgres)
             StringComparison.OrdinalIgnoreCase);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Shadow_that_is_parked_ends_the_verification_with_the_event_and_leaves_nothing()
     {
         var database = await postgres.DatabaseAsync();

@@ -42,7 +42,7 @@ public sealed class CarriedLetterTests : IDisposable
         DaybookBuilder Narrower(string name) => _books.Book(name).Configure(o => o.Partitions = 3);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Earlier_state_lacks_the_letters_of_later_events_and_has_those_that_were_replayed_later()
     {
         (DateTimeOffset Time, BookPosition Position) cut;

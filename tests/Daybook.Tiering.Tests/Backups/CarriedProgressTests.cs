@@ -48,7 +48,7 @@ public sealed class CarriedProgressTests : IDisposable
         Assert.Equal([1, 10, 100], calls);
     }
 
-    [Theory]
+    [Theory, Soak]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Restore_to_an_earlier_state_delivers_again_the_event_whose_command_it_lacks(bool byTime)
@@ -78,7 +78,7 @@ public sealed class CarriedProgressTests : IDisposable
         Assert.Equal([10, 100], _service.Calls);
     }
 
-    [Theory]
+    [Theory, Soak]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Copy_of_a_repartitioned_book_understands_positions_of_the_former_one(bool promotes)

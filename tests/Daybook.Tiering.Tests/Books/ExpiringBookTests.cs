@@ -36,7 +36,7 @@ public sealed class ExpiringBookTests : IDisposable
         }
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Backup_of_a_book_with_expired_events_gives_all_states()
     {
         await using (var book = await Builder().OpenAsync())

@@ -9,7 +9,7 @@ public sealed class OffloadTests
     private const int Entries = 100; // in two objects, beside the index
     private readonly Attic _attic = new();
 
-    [Theory]
+    [Theory, Soak]
     [InlineData(false)]
     [InlineData(true)]
     public async Task K5_crash_at_any_step_leaves_the_ledger_and_nothing_that_stays(bool isStepDone)

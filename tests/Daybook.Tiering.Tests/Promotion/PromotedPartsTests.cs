@@ -80,7 +80,7 @@ public sealed class PromotedPartsTests : IDisposable
         Assert.Empty(await new BackupPlace(_books.Under).VerifyAsync());
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Promotion_that_is_cancelled_at_any_step_leaves_one_book_that_opens()
     {
         for (var step = 1; ; step++)

@@ -9,7 +9,7 @@ public sealed class InterruptedRepartitionTests : IDisposable
 {
     private readonly JarBooks _books = new();
 
-    [Fact]
+    [Fact, Soak]
     public async Task Repartitioning_that_is_cancelled_at_any_step_leaves_the_book_and_can_be_repeated()
     {
         await using (var book = await _books.Book().OpenAsync())
