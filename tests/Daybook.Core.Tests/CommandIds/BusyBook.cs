@@ -29,6 +29,8 @@ internal sealed class BusyBook : IAsyncDisposable
 
     public int MaxIndexLag { get; set; } = CommandIndex.MaxLag;
 
+    public int BusyRate { get; set; } = AppendedCommands.BusyRate;
+
     public Book Book => _book ?? throw new InvalidOperationException("The book is closed.");
 
     public PartitionOwner Owner => Book.OwnerOf(default);
@@ -42,7 +44,13 @@ internal sealed class BusyBook : IAsyncDisposable
         var builder = Books.Builder(Ledgers, Coordinator, o => (o.Partitions, o.CommandWindow) = (1, Window)).Configure(Options);
         builder.Setup.UseSeams(_ => new()
         {
-            Limits = limits => limits with { LedgerBytes = 10_000, RecoveryPointEvery = 300, MaxIndexLag = MaxIndexLag },
+            Limits = limits => limits with
+            {
+                LedgerBytes = 10_000,
+                RecoveryPointEvery = 300,
+                MaxIndexLag = MaxIndexLag,
+                BusyRate = BusyRate,
+            },
         });
         _book = await Model(builder).OpenAsync(time: Time, logging: Log);
         foreach (var wallet in new[] { "a", "b", "busy" })

@@ -23,6 +23,9 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
     /// <summary>The runs that begin before this offset belong to the second lane. It is raised only while the first is locked.</summary>
     private long _claimed;
 
+    /// <summary>Must be offered each entry of the owner.</summary>
+    public required AppendedCommands Appended { get; init; }
+
     /// <summary>Whether the index reaches back to the start of the journal.</summary>
     public bool IsComplete => Index is { } index && index.Start <= journal.Manifest.Start;
 
@@ -71,7 +74,7 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
         var index = Index ?? await NewIndexAsync(oldest, isTakeover, cancellationToken).ConfigureAwait(false);
         while (index.End < entry.Frame.Next)
         {
-            await _editor.ExtendAsync(index, entry, cancellationToken).ConfigureAwait(false);
+            await _editor.ExtendAsync(index, entry, Appended, cancellationToken).ConfigureAwait(false);
             if (Index!.End < entry.Frame.Next)
                 await MergeSmallAsync(cancellationToken).ConfigureAwait(false);
             index = Index;

@@ -40,11 +40,22 @@ internal sealed class CommandRunBuilder(long key, JournalOffset from, long horiz
     public CommandRun Run =>
         new(_from, Next, Math.Min(_oldest, _newest), _newest, _ids) { HasOutcomes = HasOutcomes, IsExpired = _newest <= horizon };
 
+    /// <summary>Takes the commands up to a durable offset from memory, as far as they are there and one run takes them.</summary>
+    public async ValueTask TakeAsync(
+        AppendedCommands appended, JournalOffset end, Scheduler scheduler, CancellationToken cancellationToken)
+    {
+        for (end = Limit(end); Next < end && appended.TryFeed(this, end);)
+        {
+            await scheduler.YieldAsync().ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
     /// <summary>Reads durable records up to an offset, or until one run has enough.</summary>
     public async ValueTask ReadAsync(JournalReader journal, JournalOffset end, Scheduler scheduler, CancellationToken cancellationToken)
     {
-        end = new JournalOffset(Math.Min(end.Value, _from.Value + MostRecords));
-        var cursor = new JournalCursor(journal, _from);
+        end = Limit(end);
+        var cursor = new JournalCursor(journal, Next);
         await using var disposing = cursor.ConfigureAwait(false);
         for (var (bytes, hasEnded) = (0, false); Next < end && !IsFull;)
         {
@@ -67,25 +78,27 @@ internal sealed class CommandRunBuilder(long key, JournalOffset from, long horiz
     }
 
     /// <summary>Adds a command without its outcome. Offsets must increase.</summary>
-    public void Add(RecordedCommand command, JournalOffset offset)
+    public void Add(in IndexedCommand command)
     {
         if (TryNote(command, out var hash, out var isPermanent))
-            Items.Add(hash, offset, isPermanent, Items.Values.Length);
-        Next = offset.Plus(1);
+            Items.Add(hash, command.Offset, isPermanent, Items.Values.Length);
+        Next = command.Offset.Plus(1);
     }
 
+    /// <summary>Passes over records that have no command.</summary>
+    public void SkipTo(JournalOffset next) => Next = next;
+
     public void Dispose() => Items.Dispose();
+
+    private JournalOffset Limit(JournalOffset end) => new(Math.Min(end.Value, _from.Value + MostRecords));
 
     private void Add(JournalEntry entry, JournalOffset end)
     {
         var offset = entry.Frame.First;
         for (var cursor = entry.Records; offset < end && cursor.MoveNext(); offset = offset.Plus(1))
         {
-            if (offset < _from)
-                continue;
-            if (cursor.Kind == RecordKind.Events && !HasOutcomes)
-                Add(EventsRecord.CommandOf(cursor.Body), offset);
-            else if (cursor.Read() is { HasOutcome: true } record && TryNote(record.Command, out var hash, out var isPermanent))
+            if (offset >= Next && IndexedCommand.TryRead(cursor, offset, out var command)
+                && TryNote(command, out var hash, out var isPermanent))
                 Items.Add(hash, offset, isPermanent, Keep(cursor, entry));
         }
         Next = offset;
@@ -101,9 +114,9 @@ internal sealed class CommandRunBuilder(long key, JournalOffset from, long horiz
     }
 
     /// <returns>False for a command that is left out.</returns>
-    private bool TryNote(RecordedCommand command, out ulong hash, out bool isPermanent)
+    private bool TryNote(in IndexedCommand command, out ulong hash, out bool isPermanent)
     {
-        var time = command.Time.ToUnixTimeMilliseconds() + 1; // rounded up, so that it never expires early
+        var time = command.Time;
         Seen++;
         (_newest, isPermanent, hash) = (Math.Max(_newest, time), command.CausedAt != 0, 0);
         if (isPermanent) // a lookup skips the runs that are much older than its cause, which a fast clock may have stamped

@@ -18,13 +18,15 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
     /// <summary>Indexes the next records before the end of an entry, as many as one run takes.</summary>
     /// <param name="index">The index, or an empty one for a journal that has none.</param>
     /// <param name="last">The entry.</param>
+    /// <param name="appended">May have their commands.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    public async ValueTask ExtendAsync(CommandIndex index, JournalEntry last, CancellationToken cancellationToken)
+    public async ValueTask ExtendAsync(CommandIndex index, JournalEntry last, AppendedCommands appended, CancellationToken cancellationToken)
     {
         var (from, uptime) = (Later(index.End, journal.Manifest.Start), clock.Uptime);
         // Only a repair leaves more to index than an owner keeps in memory, and that may be a journal of years.
         var horizon = last.Frame.Next.Value - from.Value > CommandIndex.MostInMemory ? clock.Horizon : clock.CertainHorizon;
         using var builder = new CommandRunBuilder(index.Key, from, horizon, clock.NotBefore(from, index.Newest));
+        await builder.TakeAsync(appended, last.Frame.Next, scheduler, cancellationToken).ConfigureAwait(false);
         var written = Stamp(await BuildAsync(index, builder, last.Frame.Next, cancellationToken).ConfigureAwait(false), uptime);
         var (end, entry) = (builder.Next, builder.Next == last.Frame.Next ? new IndexedEntry(last.Ledger, last.Entry) : null);
         await CommitAsync(now => (now ?? index).Replace([], written?.Run) with { End = end, Last = entry }, written, cancellationToken)

@@ -22,7 +22,8 @@ internal sealed class TargetRuns(ILedgerStore ledgers, LedgerOrigin origin, Sche
     public bool IsFull => _builder is { IsFull: true };
 
     public void Add(RecordedCommand command, JournalOffset offset) =>
-        (_builder ??= new CommandRunBuilder(_key, Index?.End ?? default, horizon: long.MinValue, notBefore: 0)).Add(command, offset);
+        (_builder ??= new CommandRunBuilder(_key, Index?.End ?? default, horizon: long.MinValue, notBefore: 0))
+            .Add(IndexedCommand.Of(command, offset));
 
     /// <summary>Writes the commands that were added since the last time.</summary>
     /// <param name="end">The offset after the last record that was placed.</param>

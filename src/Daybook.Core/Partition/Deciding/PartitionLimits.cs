@@ -47,6 +47,9 @@ internal sealed record PartitionLimits
     /// <inheritdoc cref="CommandIndex.MaxLag"/>
     public int MaxIndexLag { get; init; } = CommandIndex.MaxLag;
 
+    /// <inheritdoc cref="AppendedCommands.BusyRate"/>
+    public int BusyRate { get; init; } = AppendedCommands.BusyRate;
+
     /// <summary>The number of bytes after which the journal continues in a new ledger.</summary>
     public long LedgerBytes { get; init; } = 256L * 1024 * 1024;
 

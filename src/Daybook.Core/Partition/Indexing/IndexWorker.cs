@@ -25,12 +25,17 @@ internal sealed partial class IndexWorker : IDisposable
         (_partition, _journal, _services, _fails) = (partition, journal, services, new ConditionLog(services.Time));
         Runs = new OpenRuns(journal.Reader, services.Filters, services.Time);
         _clock = new RetentionClock(services.Time, services.Limits.CommandRetention, journal.Manifest.Commands?.Uptime ?? 0);
-        _indexer = new CommandIndexer(journal, Runs, _clock, services.Scheduler, Log);
+        _indexer = new CommandIndexer(journal, Runs, _clock, services.Scheduler, Log)
+        {
+            Appended = new AppendedCommands(journal.RecoveredNext, services.Limits.BusyRate, services.Time),
+        };
         _appending = new IndexJob(AppendAsync, Failed, services, _ended.Token);
         _compacting = new IndexJob(CompactAsync, Failed, services, _ended.Token);
     }
 
     public OpenRuns Runs { get; }
+
+    public AppendedCommands Appended => _indexer.Appended;
 
     public bool IsRunning => _appending.IsRunning || _compacting.IsRunning;
 
@@ -71,6 +76,7 @@ internal sealed partial class IndexWorker : IDisposable
     /// <summary>Called at intervals: runs expire, and other partitions may need a share of the memory.</summary>
     public void Tick()
     {
+        Appended.Tick();
         if (Runs.Current.Index is not { } index || (index.Runs.Count == 0 && _indexer.IsComplete))
             return;
         if (_services.Filters.IsExceeded)

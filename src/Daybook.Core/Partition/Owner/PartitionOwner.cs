@@ -56,7 +56,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             Naming = services.Models.Naming ?? BookNaming.Exact,
         });
         _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler);
-        _entries = new EntryWriter(journal, Feed, new AppendsInFlight(services.Time, () => Post(_settled)));
+        _entries = new EntryWriter(journal, Feed, index.Appended, new AppendsInFlight(services.Time, () => Post(_settled)));
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));
         _mailbox.Post(new OwnershipBegan());
     }

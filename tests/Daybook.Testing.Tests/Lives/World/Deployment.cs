@@ -24,6 +24,7 @@ internal sealed class Deployment
         _limits = limits => limits with
         {
             SnapshotEvery = snapshots, RecoveryPointEvery = points, LedgerBytes = ledger, CachedStates = cached,
+            BusyRate = cached % 2 == 0 ? 0 : limits.BusyRate,
         };
     }
 
