@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
@@ -10,7 +9,7 @@ namespace Daybook.Core.Tests.Reading;
 public sealed class CutCommitTests
 {
     private static readonly PartitionId s_participant = new(1);
-    private readonly HeldDecisions _transport = new();
+    private readonly HeldMessages<DecisionMessage> _transport = new();
 
     [Fact]
     public async Task Reader_without_a_position_passes_over_the_commit_and_one_with_a_position_fails()
@@ -32,6 +31,8 @@ public sealed class CutCommitTests
             Assert.Equal(ErrorCode.Truncated, missed.Code);
             Assert.Contains("A transaction", missed.Message, StringComparison.Ordinal);
         }
+        var partial = await book.Streams.ReadTransactionsAsync().SingleAsync(transaction => !transaction.IsComplete);
+        Assert.Equal(new Changed(-5), Assert.Single(partial.Events).Deserialize());
         Assert.InRange(await book.Checked.EventsAsync(default).CountAsync(), 1000, int.MaxValue);
     }
 
@@ -55,32 +56,4 @@ public sealed class CutCommitTests
 
     private static string KeyIn(string category, PartitionId partition) =>
         Enumerable.Range(0, 100).Select(i => $"k{i}").First(key => new PartitionMap(2).Of(StreamId.For(category, key)) == partition);
-
-    /// <summary>Holds the decisions of coordinators back until they are released.</summary>
-    private sealed class HeldDecisions : ITransport
-    {
-        private readonly ConcurrentQueue<Action> _held = new();
-        private volatile bool _isReleased;
-
-        public void Send(TransactionMessage message, Action<TransactionMessage> deliver)
-        {
-            if (message is not DecisionMessage && !(message is BundleMessage bundle && bundle.Messages.Exists(m => m is DecisionMessage)))
-            {
-                deliver(message);
-                return;
-            }
-            _held.Enqueue(() => deliver(message));
-            if (_isReleased)
-                Release();
-        }
-
-        public bool TrySendAway(TransactionMessage message) => false;
-
-        public void Release()
-        {
-            _isReleased = true;
-            while (_held.TryDequeue(out var deliver))
-                deliver();
-        }
-    }
 }

@@ -34,6 +34,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
 
     public IEventStore Streams => streams;
 
+    /// <summary>Opens readers by transaction.</summary>
+    public required TransactionReaders Transactions { get; init; }
+
     /// <summary>Makes what a process of the book offers to its callers.</summary>
     /// <param name="models">What is registered.</param>
     /// <param name="partitions">Where requests go.</param>
@@ -46,11 +49,15 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         CurrentModel models, IPartitionClient partitions, IFeedSource feeds, DaybookOptions options, Scheduler scheduler, TimeProvider time,
         string? observedAs)
     {
-        var reader = new BookReader(feeds, models, new Retries(options.RequestTimeout, scheduler, time), scheduler);
+        var retries = new Retries(options.RequestTimeout, scheduler, time);
+        var reader = new BookReader(feeds, models, retries, scheduler);
+        var transactions = new TransactionReaders(
+            feeds, () => new JournalSteps(partitions, partitions is LocalPartitionClient ? feeds as BookFeeds : null), retries, scheduler,
+            time);
         var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time);
         var telemetry = new CommandTelemetry(observedAs, options.MaxTracesPerSecond);
-        var streams = new BookStreams(models, partitions, reader, subscriptions, options.MaxRecordBytes, telemetry);
-        return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry);
+        var streams = new BookStreams(models, partitions, reader, transactions, subscriptions, options.MaxRecordBytes, telemetry);
+        return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry) { Transactions = transactions };
     }
 
     /// <summary>Makes a client that owns nothing: it sends everything, reads included, as questions through a network.</summary>

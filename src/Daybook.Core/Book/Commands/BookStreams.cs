@@ -7,9 +7,9 @@ using Daybook.Core.Rpc;
 namespace Daybook;
 
 /// <summary>The event store of a book.</summary>
-internal sealed class BookStreams(CurrentModel models, IPartitionClient partitions, BookReader reader, NamedSubscriptions subscriptions,
-    int maxRecordBytes, CommandTelemetry telemetry)
-    : IEventStore
+internal sealed class BookStreams(CurrentModel models, IPartitionClient partitions, BookReader reader, TransactionReaders transactions,
+    NamedSubscriptions subscriptions, int maxRecordBytes, CommandTelemetry telemetry)
+    : IEventStore, ITransactionStore
 {
     public ValueTask<Outcome> AppendAsync(
         StreamId stream,
@@ -107,6 +107,9 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
 
     public ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
         subscriptions.DropAsync(parked, cancellationToken);
+
+    public ValueTask<(TransactionReaders Readers, CurrentModel Models)> TransactionsAsync(CancellationToken cancellationToken) =>
+        new((transactions, models));
 
     public ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default) => reader.HeadAsync(cancellationToken);
 

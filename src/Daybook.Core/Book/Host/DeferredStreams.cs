@@ -1,9 +1,11 @@
 using System.Runtime.CompilerServices;
+using Daybook.Core.Consumers;
+using Daybook.Core.Model;
 
 namespace Daybook;
 
 /// <summary>The streams of a book that may not be open yet when they are injected.</summary>
-internal sealed class DeferredStreams(IBookHost host) : IEventStore
+internal sealed class DeferredStreams(IBookHost host) : IEventStore, ITransactionStore
 {
     public async ValueTask<Outcome> AppendAsync(
         StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options = null,
@@ -41,6 +43,10 @@ internal sealed class DeferredStreams(IBookHost host) : IEventStore
 
     public async ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default) =>
         await (await OpenAsync(cancellationToken).ConfigureAwait(false)).HeadAsync(cancellationToken).ConfigureAwait(false);
+
+    public async ValueTask<(TransactionReaders Readers, CurrentModel Models)> TransactionsAsync(CancellationToken cancellationToken) =>
+        await TransactionExtensions.StoreOf(await OpenAsync(cancellationToken).ConfigureAwait(false)).TransactionsAsync(cancellationToken)
+            .ConfigureAwait(false);
 
     private async ValueTask<IEventStore> OpenAsync(CancellationToken cancellationToken) =>
         (await host.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Streams;

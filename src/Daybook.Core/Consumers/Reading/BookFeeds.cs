@@ -51,15 +51,26 @@ internal sealed class BookFeeds(
         },
         partition, cancellationToken);
 
-    private JournalOffset EndOf(PartitionId partition, FeedRange range) => owned(partition) is { } head && head > range.End ? head
-        : range.End;
+    public bool IsOwned(PartitionId partition) => owned(partition) is not null;
 
-    private async ValueTask<LedgerFeed> OpenLedgersAsync(PartitionId partition, CancellationToken cancellationToken)
+    /// <summary>What the ledgers of a partition hold, once they have had the time to show what was confirmed before this call.</summary>
+    public async ValueTask<JournalExtent> ExtentAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        var feed = await OpenLedgersAsync(partition, cancellationToken).ConfigureAwait(false);
+        await scheduler.DelayAsync(s_patience, time, cancellationToken).ConfigureAwait(false);
+        var end = EndOf(partition, await feed.RangeAsync(cancellationToken).ConfigureAwait(false));
+        return JournalExtent.Of(partition, feed.Manifest, end, await FormerAsync(cancellationToken).ConfigureAwait(false));
+    }
+
+    public async ValueTask<LedgerFeed> OpenLedgersAsync(PartitionId partition, CancellationToken cancellationToken)
     {
         var opened = await storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
         return await LedgerFeed.OpenAsync(partition, opened.Ledgers, opened.Coordinator, scheduler, time,
             cancellationToken).ConfigureAwait(false);
     }
+
+    private JournalOffset EndOf(PartitionId partition, FeedRange range) => owned(partition) is { } head && head > range.End ? head
+        : range.End;
 
     /// <summary>A feed of the application's events, whose reads end when the book is closed.</summary>
     private sealed class EndingFeed(LedgerFeed feed, BookClosing closing) : IEventFeed

@@ -11,6 +11,8 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     // What one batch may hold in memory; at least one entry is returned however large it is.
     private const long MaxBatchBytes = 32 << 20;
 
+    private const long MaxStepBytes = 1 << 20;
+
     private readonly JournalCursor _entries = new(journal, from);
     private readonly RecordReader _records = new(journal);
     private bool _lacksEvents;
@@ -40,6 +42,21 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
         }
         var batch = Next > first ? TagCopies.Batch(first, Next, events) : null;
         return batch is not null && _lacksEvents ? batch with { LacksEvents = true, HasCutCommit = _hasCutCommit } : batch;
+    }
+
+    /// <summary>Reads the next records for a reader by transaction.</summary>
+    /// <inheritdoc cref="ReadAsync"/>
+    public async ValueTask<StepBatch?> ReadStepsAsync(JournalOffset end, int maxRecords, CancellationToken cancellationToken)
+    {
+        var (first, steps) = (Next, new List<JournalStep>());
+        for (var bytes = 0L; Next.Value - first.Value < Math.Max(maxRecords, 1) && bytes < MaxStepBytes;)
+        {
+            if (await _entries.ReadAsync(end, cancellationToken).ConfigureAwait(false) is not { } entry)
+                break;
+            JournalStep.Read(partition, entry, first, steps);
+            bytes += entry.Data.Length;
+        }
+        return Next > first ? new StepBatch(Next, steps) : null;
     }
 
     /// <inheritdoc cref="JournalCursor.WaitAsync"/>

@@ -13,6 +13,7 @@ namespace Daybook.Core.Log;
 internal sealed class LedgerFeed : IEventFeed
 {
     private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(1));
+    private static readonly JournalOffset s_noEnd = new(long.MaxValue);
 
     private readonly FollowedManifest _manifest;
     private readonly Scheduler _scheduler;
@@ -34,6 +35,9 @@ internal sealed class LedgerFeed : IEventFeed
     /// <summary>The epoch of the newest owner that is known here.</summary>
     public Epoch Epoch => _manifest.Now.Epoch;
 
+    /// <summary>The newest manifest that is known here.</summary>
+    public JournalManifest Manifest => _manifest.Now;
+
     /// <summary>The first offset that was not truncated, as far as is known here.</summary>
     public JournalOffset Start => _manifest.Now.Start;
 
@@ -52,7 +56,15 @@ internal sealed class LedgerFeed : IEventFeed
     }
 
     public ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken = default) =>
-        FollowAsync(() => TryReadAsync(from, maxRecords, cancellationToken), cancellationToken);
+        FollowAsync(
+            () => TryReadAsync(from, cursor => cursor.ReadAsync(s_noEnd, maxRecords, cancellationToken), cancellationToken),
+            cancellationToken);
+
+    /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>
+    public ValueTask<StepBatch> ReadStepsAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
+        FollowAsync(
+            () => TryReadAsync(from, cursor => cursor.ReadStepsAsync(s_noEnd, maxRecords, cancellationToken), cancellationToken),
+            cancellationToken);
 
     /// <summary>What is kept and confirmed now, as far as the store knows here.</summary>
     public async ValueTask<FeedRange> RangeAsync(CancellationToken cancellationToken)
@@ -84,14 +96,16 @@ internal sealed class LedgerFeed : IEventFeed
     }
 
     /// <returns>Null when the last ledger of the chain as it is known has ended.</returns>
-    private async ValueTask<FeedBatch?> TryReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken)
+    private async ValueTask<T?> TryReadAsync<T>(JournalOffset from, Func<FeedCursor, ValueTask<T?>> read,
+        CancellationToken cancellationToken)
+        where T : class
     {
         var cursor = _cursors.Take(from);
         try
         {
-            FeedBatch? batch;
+            T? batch;
             do
-                batch = await cursor.ReadAsync(new JournalOffset(long.MaxValue), maxRecords, cancellationToken).ConfigureAwait(false);
+                batch = await read(cursor).ConfigureAwait(false);
             while (batch is null && await cursor.WaitAsync(cancellationToken).ConfigureAwait(false));
             Learn(cursor.Next);
             await _cursors.KeepAsync(cursor).ConfigureAwait(false);

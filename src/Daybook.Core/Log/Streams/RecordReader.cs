@@ -109,7 +109,8 @@ internal sealed class RecordReader(JournalReader journal)
                 $"The commit of transaction {record.Transaction} links {previous.Length} streams, but {record.Groups.Left} were prepared.");
     }
 
-    private static StreamSlice[] Slices(ReadOnlyMemory<byte> body, in JournalRecord record, Location[] previous, JournalOffset offset)
+    /// <summary>The events that a record stores, by stream.</summary>
+    public static StreamSlice[] Slices(ReadOnlyMemory<byte> body, in JournalRecord record, Location[] previous, JournalOffset offset)
     {
         var groups = record.Groups;
         var metadata = record.Command.Metadata();

@@ -8,6 +8,9 @@ namespace Daybook;
 /// <param name="storage">The store of the book.</param>
 internal sealed class BookAgreement(Func<StoredBook, bool, CancellationToken, ValueTask>? agree, Opening<StoredBook> storage)
 {
+    /// <summary>Where the records of the book that this one was re-partitioned from lie; null if there is none.</summary>
+    public FormerPositions? Former => storage.Value?.Former;
+
     /// <summary>How the book spells keys, which is known once its store is open.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: the store cannot be opened yet.</exception>
     public async ValueTask<BookNaming> NamingAsync(CancellationToken cancellationToken)

@@ -77,7 +77,21 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
         CutCommits.RequireNone(await ReadPastCutCommitsAsync(from, maxRecords, cancellationToken).ConfigureAwait(false), partition);
 
     /// <summary>Like <see cref="IEventFeed.ReadAsync"/>, but it leaves <see cref="CutCommits"/> to the caller.</summary>
-    public async ValueTask<FeedBatch> ReadPastCutCommitsAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken)
+    public ValueTask<FeedBatch> ReadPastCutCommitsAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
+        ReadAsync(from, cursor => cursor.ReadAsync(Head, maxRecords, cancellationToken), cancellationToken);
+
+    /// <summary>The same, but it also passes over the records before the start of the journal.</summary>
+    public ValueTask<FeedBatch> ReadKeptAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
+        journal.Manifest.Start is var start && from < start
+            ? new(new FeedBatch(from, start, []) { LacksEvents = true })
+            : ReadPastCutCommitsAsync(from, maxRecords, cancellationToken);
+
+    /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>
+    public ValueTask<StepBatch> ReadStepsAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
+        ReadAsync(from, cursor => cursor.ReadStepsAsync(Head, maxRecords, cancellationToken), cancellationToken);
+
+    private async ValueTask<T> ReadAsync<T>(JournalOffset from, Func<FeedCursor, ValueTask<T?>> read, CancellationToken cancellationToken)
+        where T : class
     {
         await WaitForRecordAsync(from, cancellationToken).ConfigureAwait(false);
         if (_stopped is { } stopped)
@@ -85,7 +99,7 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
         var cursor = _cursors.Take(from);
         try
         {
-            var batch = await ReadAsync(cursor, maxRecords, cancellationToken).ConfigureAwait(false);
+            var batch = await ReadAsync(cursor, read, cancellationToken).ConfigureAwait(false);
             await _cursors.KeepAsync(cursor).ConfigureAwait(false);
             return batch;
         }
@@ -96,18 +110,13 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
         }
     }
 
-    /// <summary>The same, but it also passes over the records before the start of the journal.</summary>
-    public ValueTask<FeedBatch> ReadKeptAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
-        journal.Manifest.Start is var start && from < start
-            ? new(new FeedBatch(from, start, []) { LacksEvents = true })
-            : ReadPastCutCommitsAsync(from, maxRecords, cancellationToken);
-
     /// <summary>What is durable can be read, though the store's reader may hear of it a little later.</summary>
-    private async ValueTask<FeedBatch> ReadAsync(FeedCursor cursor, int maxRecords, CancellationToken cancellationToken)
+    private async ValueTask<T> ReadAsync<T>(FeedCursor cursor, Func<FeedCursor, ValueTask<T?>> read, CancellationToken cancellationToken)
+        where T : class
     {
         for (var mayGrow = true; ; mayGrow = await cursor.WaitAsync(cancellationToken).ConfigureAwait(false))
         {
-            if (await cursor.ReadAsync(Head, maxRecords, cancellationToken).ConfigureAwait(false) is { } batch)
+            if (await read(cursor).ConfigureAwait(false) is { } batch)
                 return batch;
             if (!mayGrow)
                 throw new DaybookException(ErrorCode.Corrupted,

@@ -133,6 +133,8 @@ internal sealed class PartitionServer(
         RpcKind.Agreement => AgreementQuery.Read(ref decoder),
         RpcKind.Range => RangeRpc.Read(ref decoder),
         RpcKind.Feed => FeedRpc.Read(ref decoder),
+        RpcKind.Extent => ExtentRpc.Read(ref decoder),
+        RpcKind.Steps => StepsRpc.Read(ref decoder),
         RpcKind.Streams => StreamsRpc.Read(ref decoder),
         RpcKind.Subscription => SubscriptionRpc.Read(ref decoder),
         RpcKind.InDoubt => InDoubtQuery.Read(ref decoder),

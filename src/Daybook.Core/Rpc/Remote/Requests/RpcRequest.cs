@@ -22,6 +22,8 @@ internal enum RpcKind : byte
     InDoubt = 17,
     Naming = 18,
     History = 19,
+    Extent = 24,
+    Steps = 25,
 }
 
 /// <summary>A request to the owner of a partition in another process. Each kind defines its wire format and that of its response.</summary>

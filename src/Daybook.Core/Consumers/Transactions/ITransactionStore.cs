@@ -1,0 +1,10 @@
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>An event store that can be read by transaction.</summary>
+internal interface ITransactionStore
+{
+    /// <summary>The book's readers and what it has registered, once it is open.</summary>
+    ValueTask<(TransactionReaders Readers, CurrentModel Models)> TransactionsAsync(CancellationToken cancellationToken);
+}

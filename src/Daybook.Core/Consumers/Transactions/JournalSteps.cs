@@ -1,0 +1,36 @@
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>Where a reader by transaction finds the journals.</summary>
+internal interface IStepSource
+{
+    /// <summary>What a journal holds now, with every record that another partition has acted on.</summary>
+    ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken);
+
+    /// <summary>Reads on; waits when there is nothing new.</summary>
+    ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken);
+}
+
+/// <summary>Asks the owners, which know of a record as soon as it is durable. A process that cannot reach them reads the ledgers.</summary>
+/// <param name="partitions">Asks the owners.</param>
+/// <param name="stored">Opens the ledgers, if there is no network; otherwise null.</param>
+internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? stored) : IStepSource
+{
+    private readonly LedgerFeed?[] _feeds = new LedgerFeed?[stored?.Partitions ?? 0];
+
+    public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        stored?.IsOwned(partition) is false
+            ? stored.ExtentAsync(partition, cancellationToken)
+            : partitions.QueryAsync(new ExtentRpc(partition), cancellationToken);
+
+    public async ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords,
+        CancellationToken cancellationToken)
+    {
+        if (stored?.IsOwned(partition) is not false)
+            return await partitions.QueryAsync(new StepsRpc(partition, from, maxRecords), cancellationToken).ConfigureAwait(false);
+        var feed = _feeds[partition.Value] ??= await stored.OpenLedgersAsync(partition, cancellationToken).ConfigureAwait(false);
+        return await feed.ReadStepsAsync(from, maxRecords, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,43 @@
+namespace Daybook.Core.Consumers;
+
+/// <summary>What a reader by transaction waits for. Short waits are normal.</summary>
+/// <param name="Partition">The partition that must go on.</param>
+/// <param name="Since">When the wait began.</param>
+/// <param name="Reason">A sentence for a status or a log.</param>
+internal sealed record MergeStall(PartitionId Partition, DateTimeOffset Since, string Reason);
+
+/// <summary>Keeps the waits of a merge for other threads, each with the time at which it began.</summary>
+internal sealed class StallWatch(StepFetcher fetcher, int partitions, TimeProvider time)
+{
+    private volatile Dictionary<MergeWait, DateTimeOffset> _waits = [];
+
+    /// <summary>The longest wait; null if there is none.</summary>
+    public MergeStall? Stall
+    {
+        get
+        {
+            var waits = _waits.OrderBy(each => each.Value).ThenBy(each => each.Key.IsInDoubt);
+            if (waits.Select(each => Of(each.Key, each.Value)).FirstOrDefault() is { } longest)
+                return longest;
+            return (from partition in Enumerable.Range(0, partitions).Select(i => new PartitionId(i))
+                let failure = fetcher.FailureOf(partition)
+                where failure is not null
+                select new MergeStall(partition, failure.Since, $"Partition {partition} cannot be read: {failure.Error.Message}"))
+                .FirstOrDefault();
+        }
+    }
+
+    public void Note(TransactionMerge merge)
+    {
+        var (before, now, waits) = (_waits, time.GetUtcNow(), new Dictionary<MergeWait, DateTimeOffset>());
+        foreach (var wait in merge.Waits())
+            waits[wait] = before.GetValueOrDefault(wait, now);
+        _waits = waits;
+    }
+
+    private MergeStall Of(MergeWait wait, DateTimeOffset since) => new(wait.Partition, since,
+        (wait.IsInDoubt
+            ? $"Transaction {wait.Transaction} is in doubt: no decision has come from partition {wait.Partition}"
+            : $"Transaction {wait.Transaction} waits for its record in partition {wait.Partition}")
+        + (fetcher.FailureOf(wait.Partition) is { } failure ? $", which cannot be read: {failure.Error.Message}" : "."));
+}

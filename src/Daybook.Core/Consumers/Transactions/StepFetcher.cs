@@ -1,0 +1,119 @@
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Consumers;
+
+/// <summary>Reads the journals for a merge, one batch of each at a time, and tries again after failures that pass.</summary>
+/// <param name="source">The journals.</param>
+/// <param name="partitions">How many there are.</param>
+/// <param name="retries">Reads again.</param>
+/// <param name="closing">Ends the reads.</param>
+/// <param name="scheduler">Runs them.</param>
+/// <param name="time">Dates failures.</param>
+internal sealed class StepFetcher(
+    IStepSource source, int partitions, Retries retries, BookClosing closing, Scheduler scheduler, TimeProvider time)
+    : IAsyncDisposable
+{
+    /// <summary>About the most records that one batch of every partition has together.</summary>
+    private const int RecordsAhead = 32_768;
+
+    private readonly int _maxRecords = Math.Clamp(RecordsAhead / partitions, 16, 512);
+    private readonly Task<StepBatch>?[] _reading = new Task<StepBatch>?[partitions];
+    private readonly ReadFailure?[] _failures = new ReadFailure?[partitions];
+    private readonly Signal _read = new(scheduler);
+    private readonly CancellationTokenSource _stop = closing.Link(CancellationToken.None);
+
+    /// <summary>Why a partition cannot be read now; null if it can.</summary>
+    public ReadFailure? FailureOf(PartitionId partition) => Volatile.Read(ref _failures[partition.Value]);
+
+    /// <summary>Gives a merge the batches that have arrived.</summary>
+    /// <exception cref="DaybookException">A read has failed for good.</exception>
+    public async ValueTask DeliverAsync(TransactionMerge merge)
+    {
+        closing.Check();
+        for (var i = 0; i < partitions; i++)
+        {
+            if (_reading[i] is not { IsCompleted: true } read)
+                continue;
+            merge.Lanes[i].Add(await read.ConfigureAwait(false));
+            _reading[i] = null;
+        }
+    }
+
+    /// <summary>Starts the reads that a merge wants.</summary>
+    public void Request(TransactionMerge merge)
+    {
+        for (var i = 0; i < partitions; i++)
+        {
+            if (_reading[i] is null && merge.Wants(merge.Lanes[i]))
+                _ = RaiseAsync(_reading[i] = FetchAsync(new PartitionId(i), merge.Lanes[i].Read, _stop.Token));
+        }
+    }
+
+    /// <summary>Waits until a read has ended.</summary>
+    public ValueTask WaitAsync(CancellationToken cancellationToken) =>
+        _read.WaitForAsync(() => Array.Exists(_reading, static read => read is { IsCompleted: true }), cancellationToken);
+
+    /// <summary>Counts the branches that a merge has not delivered, by reading ahead of it.</summary>
+    public async ValueTask<BranchCensus> CountAsync(TransactionMerge merge, CancellationToken cancellationToken)
+    {
+        var (census, from) = (new BranchCensus(), merge.Output.Now);
+        foreach (var (partition, extent) in merge.Lanes.Select(lane => (lane.Partition, lane.Extent)))
+        {
+            var end = merge.IsInCopies ? extent.CopiedEnd
+                : (await RetryAsync(partition, () => source.MeasureAsync(partition, cancellationToken), cancellationToken)
+                    .ConfigureAwait(false)).End;
+            for (var next = from.LowestOf(partition); next < end;)
+            {
+                var batch = await FetchAsync(partition, next, cancellationToken).ConfigureAwait(false);
+                foreach (var step in batch.Steps.Where(step => step.IsBranch && step.Position.Offset < end && !from.Covers(step.Position)))
+                    census.Add(step);
+                next = batch.Next;
+            }
+        }
+        return census;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await scheduler.CancelAsync(_stop).ConfigureAwait(false);
+        _stop.Dispose();
+    }
+
+    private async Task RaiseAsync(Task read)
+    {
+        await read.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _read.Raise();
+    }
+
+    private async Task<StepBatch> FetchAsync(PartitionId partition, JournalOffset from, CancellationToken cancellationToken)
+    {
+        await scheduler.YieldAsync().ConfigureAwait(false); // the reader has the last run meanwhile
+        return await RetryAsync(partition, () => source.ReadAsync(partition, from, _maxRecords, cancellationToken), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private ValueTask<T> RetryAsync<T>(PartitionId partition, Func<ValueTask<T>> read, CancellationToken cancellationToken) =>
+        retries.RunAsync(
+            async _ =>
+            {
+                try
+                {
+                    // An idle journal does not answer, so after a failure only a measurement shows that it is back.
+                    if (FailureOf(partition) is not null)
+                        await source.MeasureAsync(partition, cancellationToken).ConfigureAwait(false);
+                    Volatile.Write(ref _failures[partition.Value], null);
+                    return await read().ConfigureAwait(false);
+                }
+                catch (DaybookException e)
+                {
+                    Volatile.Write(ref _failures[partition.Value], new ReadFailure(e, FailureOf(partition)?.Since ?? time.GetUtcNow()));
+                    throw;
+                }
+            },
+            isEndless: true, cancellationToken);
+}
+
+/// <summary>The last error in reading a partition, and when the errors began.</summary>
+internal sealed record ReadFailure(DaybookException Error, DateTimeOffset Since);

@@ -1,0 +1,60 @@
+using Daybook.Core.Consumers;
+using Daybook.Projections;
+
+namespace Daybook;
+
+/// <summary>The transactions of a book from a position on. Each enumeration reads them from that position.</summary>
+public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
+{
+    private const int UnitsOfRun = 128;
+
+    private readonly ITransactionStore _store;
+    private readonly (TransactionPosition? From, EventFilter? Filter, bool IsEndless, CancellationToken Token) _request;
+    private volatile TransactionReader? _reader;
+
+    internal TransactionFeed(ITransactionStore store, TransactionPosition? from, EventFilter? filter, bool isEndless,
+        CancellationToken token) => (_store, _request) = (store, (from, filter, isEndless, token));
+
+    /// <summary>What the running enumeration has been waiting for longest: a partition that cannot be read, or a transaction in doubt.
+    /// Null if there is no such wait. Waits of a few milliseconds are normal. Safe for any thread.</summary>
+    public TransactionWait? Wait => _reader?.Stall is { } stall ? new(stall.Partition, stall.Since, stall.Reason) : null;
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerator<BookTransaction> GetAsyncEnumerator(CancellationToken cancellationToken = default)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(_request.Token, cancellationToken);
+        var token = !cancellationToken.CanBeCanceled ? _request.Token : _request.Token.CanBeCanceled ? either.Token : cancellationToken;
+        token.ThrowIfCancellationRequested();
+        var (readers, models) = await _store.TransactionsAsync(token).ConfigureAwait(false);
+        var selection = new EventSelection(_request.Filter, readers.Feeds.Partitions, models);
+        Func<RecordedEvent, object> decode = recorded => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
+        var reader = _reader = await readers.OpenAsync(_request.From, _request.IsEndless, token).ConfigureAwait(false);
+        try
+        {
+            while (await reader.ReadAsync(UnitsOfRun, token).ConfigureAwait(false) is { } run)
+            {
+                List<RecordedEvent>[] selected = [.. run.Units.Select(unit => Select(unit, selection))];
+                await models.Now.Codec.Transform.PrepareAsync(selected.SelectMany(events => events), token).ConfigureAwait(false);
+                foreach (var (index, events) in selected.Index().Where(each => each.Item.Count > 0))
+                    yield return new BookTransaction(run, index, events.ConvertAll(recorded => new TransactionEvent(recorded, decode)));
+            }
+        }
+        finally
+        {
+            _reader = null;
+            await reader.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private List<RecordedEvent> Select(MergedUnit unit, EventSelection selection) =>
+    [
+        .. selection.CountedIn(new FeedBatch(default, default, unit.Events) { WithCopies = unit.WithCopies }).Where(recorded =>
+            selection.Has(recorded) && (_request.Filter?.Partition is not { } only || recorded.Position.Partition == only)),
+    ];
+}
+
+/// <summary>What a <see cref="TransactionFeed"/> waits for.</summary>
+/// <param name="Partition">The partition that must go on.</param>
+/// <param name="Since">When the wait began.</param>
+/// <param name="Reason">A sentence for a status or a log.</param>
+public sealed record TransactionWait(PartitionId Partition, DateTimeOffset Since, string Reason);

@@ -1,0 +1,63 @@
+namespace Daybook.Core.Log;
+
+/// <summary>A run of a journal as a reader by transaction needs it: events stand where they are stored, also if only prepared.</summary>
+/// <param name="Next">The offset to ask for next.</param>
+/// <param name="Steps">The records that store, commit or abort events, in order.</param>
+internal sealed record StepBatch(JournalOffset Next, IReadOnlyList<JournalStep> Steps);
+
+/// <summary>A record that stores, commits or aborts events.</summary>
+/// <param name="Position">The record.</param>
+/// <param name="Kind">Its role; <see cref="TransactionStep.None"/> for a command whose events are all here.</param>
+/// <param name="Transaction">The transaction, unless the role is none.</param>
+internal sealed record JournalStep(Position Position, TransactionStep Kind, TransactionId Transaction)
+{
+    /// <summary>For a decision, the other partitions that got events.</summary>
+    public PartitionId[] Participants { get; init; } = [];
+
+    /// <summary>When its command was decided; the least value for a record without a command.</summary>
+    public DateTimeOffset Time { get; init; }
+
+    /// <summary>The events that it stores, with the copies that <see cref="TagCopies"/> keeps.</summary>
+    public IReadOnlyList<RecordedEvent> Events { get; init; } = [];
+
+    /// <summary>Whether it stored further events, which have expired.</summary>
+    public bool LacksEvents { get; init; }
+
+    /// <summary>Whether it is the part of a transaction in one journal.</summary>
+    public bool IsBranch => Kind is TransactionStep.Prepared or TransactionStep.Decided;
+
+    /// <summary>Adds the steps of an entry from an offset on.</summary>
+    public static void Read(PartitionId partition, JournalEntry entry, JournalOffset first, List<JournalStep> steps)
+    {
+        var offset = entry.Frame.First;
+        for (var cursor = entry.Records; cursor.MoveNext(); offset = offset.Plus(1))
+        {
+            if (offset < first)
+                continue;
+            var record = cursor.Read();
+            record.ThrowIfUnknown(entry.Ledger);
+            if (record.Step is TransactionStep.Committed or TransactionStep.Aborted)
+                steps.Add(new JournalStep(new Position(partition, offset), record.Step, record.Transaction));
+            else if (record.Step is TransactionStep.Prepared or TransactionStep.Decided || record.Groups.Left > 0)
+                steps.Add(Of(new Position(partition, offset), record, entry.Data[cursor.BodyStart..]));
+        }
+    }
+
+    private static JournalStep Of(Position position, in JournalRecord record, ReadOnlyMemory<byte> body)
+    {
+        var (events, lacksEvents) = (Array.Empty<RecordedEvent>(), false);
+        foreach (var slice in RecordReader.Slices(body, record, [], position.Offset))
+        {
+            lacksEvents |= slice.HasExpired;
+            if (!slice.HasExpired)
+                events = events is [] ? slice.Events(position.Partition) : [.. events, .. slice.Events(position.Partition)];
+        }
+        return new JournalStep(position, record.Step, record.Transaction)
+        {
+            Participants = record.Participants.Count == 0 ? [] : record.Participants.ToArray(),
+            Time = record.Command.Time,
+            Events = Array.TrueForAll(events, TagCopies.IsFirstOfCategory) ? events : Array.FindAll(events, TagCopies.IsFirstOfCategory),
+            LacksEvents = lacksEvents,
+        };
+    }
+}

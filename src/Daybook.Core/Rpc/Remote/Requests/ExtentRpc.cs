@@ -1,0 +1,29 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>Which records a partition has, and which of them re-partitioning placed.</summary>
+internal sealed class ExtentRpc(PartitionId partition) : RpcRequest<JournalExtent>(RpcKind.Extent, partition)
+{
+    public static ExtentRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
+
+    public override ValueTask<JournalExtent> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    {
+        var owned = owner.Router.OwnerOf(Partition);
+        return new(JournalExtent.Of(Partition, owned.Journal.Manifest, owned.Feed.Head, owner.Agreement.Former));
+    }
+
+    public override JournalExtent ReadResponse(ref RecordDecoder decoder) => new(
+        new JournalOffset(decoder.ReadVarint()), new JournalOffset(decoder.ReadVarint()), new JournalOffset(decoder.ReadVarint()),
+        decoder.ReadGuid(), decoder.ReadByte() == 1);
+
+    protected override void WriteResponse(RecordEncoder encoder, JournalExtent response)
+    {
+        encoder.WriteVarint(response.Start.Value);
+        encoder.WriteVarint(response.End.Value);
+        encoder.WriteVarint(response.CopiedEnd.Value);
+        encoder.WriteGuid(response.FormerBook);
+        encoder.WriteByte(response.BeganWithoutEvents ? (byte)1 : (byte)0);
+    }
+}

@@ -1,0 +1,82 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Rpc;
+
+/// <summary>The next records of a partition for a reader by transaction, as soon as there are any. It fails when the partition has had no
+/// owner for the request timeout, so that the reader can report why it waits.</summary>
+/// <param name="partition">The partition.</param>
+/// <param name="from">The first record wanted.</param>
+/// <param name="most">About how many records are wanted. Fewer come when they are large.</param>
+internal sealed class StepsRpc(PartitionId partition, JournalOffset from, int most) : RpcRequest<StepBatch>(RpcKind.Steps, partition)
+{
+    private const int MostRecords = 1000;
+    private const int LeastStepBytes = 16;
+
+    public override bool MayBeSlow => true;
+
+    public static StepsRpc Read(ref RecordDecoder decoder) =>
+        new(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint()), decoder.ReadCount());
+
+    public override void Write(RecordEncoder encoder)
+    {
+        base.Write(encoder);
+        encoder.WriteVarint(from.Value);
+        encoder.WriteVarint(most);
+    }
+
+    public override ValueTask<StepBatch> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        owner.Router.Closing.EndsAsync(
+            (start, token) => owner.Router.OwnerOf(Partition).Feed.ReadStepsAsync(start, Math.Min(most, MostRecords), token), from,
+            cancellationToken);
+
+    public override StepBatch ReadResponse(ref RecordDecoder decoder)
+    {
+        var next = new JournalOffset(decoder.ReadVarint());
+        var steps = new JournalStep[decoder.ReadCountOf(LeastStepBytes)];
+        for (var i = 0; i < steps.Length; i++)
+        {
+            var position = new Position(Partition, new JournalOffset(decoder.ReadVarint()));
+            steps[i] = new JournalStep(position, (TransactionStep)decoder.ReadByte(), decoder.ReadTransaction())
+            {
+                Participants = Participants.Read(ref decoder).ToArray(),
+                Time = new DateTimeOffset(decoder.ReadInt64(), TimeSpan.Zero),
+                LacksEvents = decoder.ReadByte() == 1,
+                Events = ReadEvents(ref decoder),
+            };
+        }
+        return new StepBatch(next, steps);
+    }
+
+    protected override void WriteResponse(RecordEncoder encoder, StepBatch response)
+    {
+        encoder.WriteVarint(response.Next.Value);
+        encoder.WriteVarint(response.Steps.Count);
+        foreach (var step in response.Steps)
+        {
+            encoder.WriteVarint(step.Position.Offset.Value);
+            encoder.WriteByte((byte)step.Kind);
+            encoder.WriteTransaction(step.Transaction);
+            Participants.Write(encoder, step.Participants);
+            encoder.WriteInt64(step.Time.UtcTicks);
+            encoder.WriteByte(step.LacksEvents ? (byte)1 : (byte)0);
+            encoder.WriteVarint(step.Events.Count);
+            foreach (var recorded in step.Events)
+            {
+                encoder.WriteText(recorded.Stream.Value);
+                SentEvent.Write(encoder, recorded);
+            }
+        }
+    }
+
+    private RecordedEvent[] ReadEvents(ref RecordDecoder decoder)
+    {
+        var events = new RecordedEvent[decoder.ReadCountOf(SentEvent.LeastBytes)];
+        for (var i = 0; i < events.Length; i++)
+        {
+            var stream = decoder.ReadStream();
+            events[i] = SentEvent.Read(ref decoder, Partition, stream);
+        }
+        return events;
+    }
+}
