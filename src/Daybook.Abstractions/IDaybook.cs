@@ -68,6 +68,15 @@ public partial interface IDaybook
     ValueTask<Aggregate<TState>> ReadAsync<TState>(object key, StreamVersion? at = null, CancellationToken cancellationToken = default)
         where TState : class;
 
+    /// <summary>Reads several aggregates at one moment during the call, so no transaction is seen in part. Records nothing.</summary>
+    /// <param name="aggregates">The state type and key of each. <c>ReadTogetherExtensions</c> has typed overloads.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>One result for each item, in the same order. An aggregate that does not exist has version 0 and no state.</returns>
+    /// <exception cref="DaybookException">There are more than <c>MaxStreamsPerTransaction</c>, or one cannot be read.</exception>
+    ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
+
     /// <summary>
     /// Deletes the records of a partition before an offset, for good: their events can no longer be read
     /// (<see cref="ErrorCode.Truncated"/>), states and later events stay. Writes a snapshot of every aggregate of the partition that

@@ -71,6 +71,22 @@ public static class DaybookEndpoints
     }
 
     /// <summary>
+    /// Maps an endpoint that reads several aggregates at one moment: <c>GET {prefix}/aggregates?id=account/alice&amp;id=account/bob</c>.
+    /// It serves the aggregates that the gateway exposes, and requires the policies of all that a request names.
+    /// </summary>
+    /// <remarks>It has no route value <c>key</c>. If the application limits access by that value or by the path, apply the same limit to
+    /// the query parameter <c>id</c>.</remarks>
+    /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
+    /// <param name="pattern">The address.</param>
+    /// <returns>The endpoint, for conventions such as <c>RequireAuthorization</c>.</returns>
+    public static RouteHandlerBuilder MapReadTogether(this RouteGroupBuilder group, string pattern = "/aggregates")
+    {
+        ArgumentNullException.ThrowIfNull(group);
+        return group.MapGet(pattern, new ReadTogetherEndpoint().ReadAsync)
+            .Produces<AggregateState[]>().ProducesProblems(400, 404, 410, 503);
+    }
+
+    /// <summary>
     /// Maps an endpoint that sends the events of all streams to other programs, as server-sent events: those that there are, then each that
     /// becomes durable. The id of an event is the place after it; a client that connects again names its last one,
     /// and misses none and gets none twice. While there is no event, a comment keeps the connection open

@@ -94,6 +94,11 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         where TState : class => _client.ReadAsync<TState>(key, at, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default) =>
+        _client.Moments.ReadAsync(aggregates, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before,
         CancellationToken cancellationToken = default) =>
         _client.TruncateAsync(partition, before, cancellationToken);

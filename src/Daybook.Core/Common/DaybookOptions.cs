@@ -44,7 +44,7 @@ public sealed partial class DaybookOptions
     /// <summary>The largest record, that is all events of a command in one partition, in bytes; 1 KiB to 16 MiB. Default 1 MiB.</summary>
     public int MaxRecordBytes { get; set; } = 1024 * 1024;
 
-    /// <summary>How many aggregates one command may name; 2 to 1,000. Default 100.</summary>
+    /// <summary>How many aggregates one command or read may name; 2 to 1,000. Default 100.</summary>
     public int MaxStreamsPerTransaction { get; set; } = 100;
 
     /// <summary>How many requests may be in flight before further ones are refused as overloaded; at least 1. Default 100,000; 10,000 in a

@@ -33,6 +33,22 @@ public sealed class RollingReleaseTests
     }
 
     [Fact]
+    public async Task Read_at_one_moment_has_the_shape_of_its_process_whichever_coordinates()
+    {
+        await using var books = await StartAsync();
+        await FillAsync(books, s_onOld, times: 3);
+        await FillAsync(books, s_onNew, times: 2);
+
+        var throughOld = await books[New].ReadTogetherAsync<After.Till>([s_onOld, s_onNew, "none"]);
+        var throughNew = await books[New].ReadTogetherAsync<After.Till>([s_onNew, s_onOld]);
+        var byOld = await books[Old].ReadTogetherAsync<Before.Till>([s_onNew, s_onOld]);
+
+        Assert.Equal([new(30, 3), new(20, 2), null], throughOld.Select(till => till.State));
+        Assert.Equal([new(20, 2), new(30, 3)], throughNew.Select(till => till.State));
+        Assert.Equal([new(20), new(30)], byOld.Select(till => till.State));
+    }
+
+    [Fact]
     public async Task Events_of_a_long_stream_are_fetched_once()
     {
         await using var books = await StartAsync();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 
 namespace Daybook.Core.Tests.Transcripts;
@@ -18,6 +19,8 @@ internal static class TranscriptCommands
             case "book": return await OpenAsync(rest);
             case "post": await PostAsync(book, rest); break;
             case "read": await ReadAsync(book, rest[0]); break;
+            case "together": await ReadTogetherAsync(book, rest); break;
+            case "confirm": await SendAsync(book, Running(book, rest), new ConfirmRequest(new Epoch(Number(rest[1]))), line); break;
             case "snapshot": await SnapshotAsync(book, rest[0]); break;
             case "outcome": await AskAsync(book, rest); break;
             case "deliver": await book.DeliverAsync(Take(book, rest)); break;
@@ -107,6 +110,13 @@ internal static class TranscriptCommands
     {
         var request = new ReadRequest(StreamId.For("account", Account(book, account)), TranscriptBook.Model.Aggregate(typeof(Account)));
         return SendAsync(book, book.OwnerOf(request.Stream), request, account);
+    }
+
+    private static Task ReadTogetherAsync(TranscriptBook book, string[] accounts)
+    {
+        var model = TranscriptBook.Model.Aggregate(typeof(Account));
+        var request = new MomentRequest([.. accounts.Select(name => new Target(model.StreamOf(Account(book, name)), model, false))]);
+        return SendAsync(book, book.OwnerOf(request.Targets[0].Stream), request, string.Join(' ', accounts));
     }
 
     private static Task SnapshotAsync(TranscriptBook book, string account)

@@ -42,6 +42,9 @@ internal static class TranscriptWords
         Outcome.InDoubt => "in doubt",
         DaybookException error => $"{error.Code}: {error.Message}",
         StreamView view => $"{BalanceOf(view.State)}@{view.Version}",
+        Moment moment => string.Join(' ', moment.States.Select(stream => $"{BalanceOf(stream.State)}@{stream.Version}"))
+            + string.Concat(moment.Unconfirmed.Select(owner => $", if {Of(owner.Partition)} confirms epoch {owner.Epoch}")),
+        true => "confirmed",
         Location => "written",
         null => "unknown",
         _ => answer.GetType().Name,

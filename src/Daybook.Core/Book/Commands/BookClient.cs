@@ -11,7 +11,7 @@ namespace Daybook;
 /// <param name="models">What is registered.</param>
 /// <param name="partitions">Where requests go.</param>
 /// <param name="streams">The event store.</param>
-/// <param name="maxStreams">The most aggregates that a command may name.</param>
+/// <param name="maxStreams">The most aggregates that a command or a read may name.</param>
 /// <param name="telemetry">Measures commands.</param>
 internal sealed class BookClient(CurrentModel models, IPartitionClient partitions, IEventStore streams, int maxStreams,
     CommandTelemetry telemetry)
@@ -22,6 +22,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
 
     /// <summary>Finds the outcomes of earlier attempts.</summary>
     public RecordedOutcomes Recorded => field ??= new(models, partitions);
+
+    /// <summary>Reads several aggregates at one moment.</summary>
+    public MomentReads Moments => field ??= new(models, partitions, Keys, maxStreams);
 
     /// <summary>What adapters send commands through.</summary>
     public CommandGateway Gateway => field ??= new(this);

@@ -52,6 +52,10 @@ internal abstract class BookHost : IDaybook, IBookHost
         object key, StreamVersion? at = null, CancellationToken cancellationToken = default)
         where TState : class => CallAsync(client => client.ReadAsync<TState>(key, at, cancellationToken), cancellationToken);
 
+    public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default) =>
+        CallAsync(client => client.Moments.ReadAsync(aggregates, cancellationToken), cancellationToken);
+
     public ValueTask<JournalOffset> TruncateAsync(
         PartitionId partition, JournalOffset before, CancellationToken cancellationToken = default) =>
         CallAsync(client => client.TruncateAsync(partition, before, cancellationToken), cancellationToken);

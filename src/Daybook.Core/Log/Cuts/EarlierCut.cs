@@ -8,6 +8,9 @@ namespace Daybook.Core.Log;
 /// <param name="ends">Where they end.</param>
 internal sealed class EarlierCut(IReadOnlyList<JournalReader?> journals, IReadOnlyList<long> ends)
 {
+    /// <summary>A transaction carries the time of its decision, so its records may follow those of later commands by this much.</summary>
+    private static readonly TimeSpan s_longestVote = TimeSpan.FromMinutes(1);
+
     /// <summary>For a position that is not beyond the end.</summary>
     public ValueTask<JournalOffset[]> AtAsync(BookPosition position, CancellationToken cancellationToken) =>
         CloseAsync(Array.ConvertAll(position.Places.ToArray(), place => place.Next), cancellationToken);
@@ -68,7 +71,7 @@ internal sealed class EarlierCut(IReadOnlyList<JournalReader?> journals, IReadOn
         ? CutRecord.ReadAsync(journal, from, end, cancellationToken)
         : AsyncEnumerable.Empty<CutRecord>();
 
-    /// <summary>The start of the last ledger whose first command was decided by a time.</summary>
+    /// <summary>The start of the last ledger that no command decided after a time can precede.</summary>
     private static async ValueTask<JournalOffset> LedgerAtAsync(JournalReader journal, DateTimeOffset time,
         CancellationToken cancellationToken)
     {
@@ -78,7 +81,7 @@ internal sealed class EarlierCut(IReadOnlyList<JournalReader?> journals, IReadOn
             if (reader.LastAddConfirmed < new EntryId(0))
                 continue;
             var entry = JournalReader.Verified(link.Id, await reader.ReadAsync(new EntryId(0), cancellationToken).ConfigureAwait(false));
-            if (entry.FirstTime() <= time)
+            if (time - entry.FirstTime() >= s_longestVote)
                 return link.First;
         }
         return journal.Manifest.Start;

@@ -63,16 +63,16 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     }
 
     /// <summary>Records a rejection.</summary>
-    public void Reject(WriteRequest request, in Verdict verdict)
+    public void Reject(WriteRequest request, in Verdict verdict, long time)
     {
-        var at = recorder.Rejected(request, verdict.Rejection.Reason, verdict.RecordedDetail);
+        var at = recorder.Rejected(request, verdict.Rejection.Reason, verdict.RecordedDetail, time);
         Conclude(request, at, new Outcome.Rejected(request.Id, verdict.Rejection.Reason, verdict.Rejection.Detail));
     }
 
     /// <summary>Records a command whose events are all in this partition.</summary>
-    public void Record(WriteRequest request, object? result, LockedWrites writes, long resultVersion)
+    public void Record(WriteRequest request, object? result, LockedWrites writes, long resultVersion, long time)
     {
-        var at = recorder.Events(request, result, writes, resultVersion);
+        var at = recorder.Events(request, result, writes, resultVersion, time);
         Accept(request, at, resultVersion);
         Apply(writes, at);
     }
@@ -113,8 +113,8 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         switch (verdict.Kind)
         {
             case VerdictKind.Accepted when verdict.Writes is [var write]: Record(request, verdict.RecordedResult, head, write); break;
-            case VerdictKind.Accepted: Record(request, verdict.RecordedResult, default(LockedWrites), state.Version); break;
-            case VerdictKind.Rejected: Reject(request, verdict); break;
+            case VerdictKind.Accepted: Record(request, verdict.RecordedResult, default, state.Version, context.Now); break;
+            case VerdictKind.Rejected: Reject(request, verdict, context.Now); break;
             case VerdictKind.NeedsLoad: context.Load(request, verdict.Missing); break;
         }
         return verdict.Kind != VerdictKind.NeedsStreams;

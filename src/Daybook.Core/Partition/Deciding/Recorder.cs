@@ -14,10 +14,10 @@ internal sealed class Recorder(PartitionContext context)
     private const int Unlimited = int.MaxValue;
 
     /// <summary>A command and its events in this partition, which is all of it.</summary>
-    public Location Events(WriteRequest request, object? result, LockedWrites writes, long resultVersion)
+    public Location Events(WriteRequest request, object? result, LockedWrites writes, long resultVersion, long time)
     {
         using var record = Begin(RecordKind.Events);
-        EventsRecord.Write(record.Encoder, request.Header(context.Now, result), resultVersion, writes.Count);
+        EventsRecord.Write(record.Encoder, request.Header(time, result), resultVersion, writes.Count);
         WriteGroups(record.Encoder, writes, request);
         return record.Commit();
     }
@@ -43,17 +43,17 @@ internal sealed class Recorder(PartitionContext context)
         return record.Commit();
     }
 
-    public Location Rejected(WriteRequest request, string reason, string? detail)
+    public Location Rejected(WriteRequest request, string reason, string? detail, long time)
     {
         using var record = Begin(RecordKind.Rejected);
-        RecordBodies.WriteRejected(record.Encoder, HeaderOfFailure(request), reason, detail);
+        RecordBodies.WriteRejected(record.Encoder, HeaderOfFailure(request, time), reason, detail);
         return record.Commit();
     }
 
     public Location Conflict(WriteRequest request, StreamHead head)
     {
         using var record = Begin(RecordKind.Conflict);
-        RecordBodies.WriteConflict(record.Encoder, HeaderOfFailure(request), head.Name, head.Version);
+        RecordBodies.WriteConflict(record.Encoder, HeaderOfFailure(request, context.Now), head.Name, head.Version);
         return record.Commit();
     }
 
@@ -66,11 +66,11 @@ internal sealed class Recorder(PartitionContext context)
     }
 
     public Location Decision(TransactionId id, ReadOnlySpan<PartitionId> participants, WriteRequest request, object? result,
-        LockedWrites writes, long resultVersion)
+        LockedWrites writes, long resultVersion, long time)
     {
         using var record = Begin(RecordKind.Decision);
         RecordBodies.BeginDecision(record.Encoder, id, participants);
-        EventsRecord.Write(record.Encoder, request.Header(context.Now, result), resultVersion, writes.Count);
+        EventsRecord.Write(record.Encoder, request.Header(time, result), resultVersion, writes.Count);
         WriteGroups(record.Encoder, writes, request);
         return record.Commit();
     }
@@ -155,8 +155,8 @@ internal sealed class Recorder(PartitionContext context)
     }
 
     /// <summary>The result of a failed attempt is not sealed, so a book that seals values must not record it.</summary>
-    private CommandHeader HeaderOfFailure(WriteRequest request) =>
-        request.Header(context.Now, context.Model.Codec.Transforms ? null : request.Result);
+    private CommandHeader HeaderOfFailure(WriteRequest request, long time) =>
+        request.Header(time, context.Model.Codec.Transforms ? null : request.Result);
 
     private void WriteGroups(RecordEncoder encoder, LockedWrites writes, WriteRequest? request)
     {

@@ -79,7 +79,8 @@ internal static class RequestCheck
         }
     }
 
-    private static StreamId? Doubled(Target[] targets)
+    /// <summary>A stream that is named twice; null if there is none.</summary>
+    public static StreamId? Doubled(Target[] targets)
     {
         if (targets.Length == 2)
             return targets[0].Stream == targets[1].Stream ? targets[0].Stream : null;

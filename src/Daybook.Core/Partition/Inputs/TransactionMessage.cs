@@ -66,6 +66,9 @@ internal sealed class GrantMessage(
 
     public DaybookException? Error { get; } = error;
 
+    /// <summary>True if the states are known to be durable. It is not sent to other processes, which get only durable states.</summary>
+    public bool IsDurable { get; init; }
+
     /// <summary>The grant that this refusal stands for until its <see cref="ForeignState"/>s are folded here; null otherwise.</summary>
     public GrantMessage? Foreign { get; private init; }
 

@@ -30,7 +30,7 @@ internal sealed class PartitionInspector(PartitionContext context, Coordinator c
     /// <summary>Shows a queue as waiting for the stream that most of its commands name.</summary>
     private static LockWait WaitBehind(TransactionBatch batch)
     {
-        var streams = batch.Queue!.SelectMany(member => member.Request.All!).CountBy(target => target.Stream);
+        var streams = batch.Queue!.SelectMany(member => member.Wanted).CountBy(target => target.Stream);
         return new LockWait(streams.MaxBy(stream => stream.Value).Key, ((LockHolder)batch).ToString(), batch.Queue!.Count);
     }
 }

@@ -137,6 +137,8 @@ internal sealed class PartitionMachine
             case WriteRequest write: Begin(write); break;
             case EntryDurable: _outbox.OnEntryDurable(); _context.Cache.Durable = _context.Batches.Durable; break;
             case ReadRequest read: Read(read); break;
+            case MomentRequest read: _coordinator.Begin(read); break;
+            case ConfirmRequest request: _coordinator.Confirm(request); break;
             case StateLoaded loaded: Loaded(loaded); break;
             case TransformLoaded loaded: Loaded(loaded); break;
             case CommandLoaded loaded: Loaded(loaded); break;

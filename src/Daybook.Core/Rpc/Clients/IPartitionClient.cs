@@ -44,6 +44,12 @@ internal interface IPartitionClient : ISubscriptionRecords
     ValueTask<(StreamVersion Version, object? State)> ReadStateAsync(
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken);
 
+    /// <summary>The states that several aggregates had at one moment during the call. The partition of the first one coordinates.</summary>
+    /// <param name="targets">At least one aggregate, and each only once.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>The states to be used, in the order of the targets.</returns>
+    ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken);
+
     /// <summary>Waits until a projection shows everything up to an event.</summary>
     async ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken)
     {

@@ -55,6 +55,21 @@ internal sealed class LocalPartitionClient(
         return (version, await OpenAsync(owner, stream, model, kept, cancellationToken).ConfigureAwait(false));
     }
 
+    public async ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken)
+    {
+        var owner = router.OwnerOf(Map.Of(targets[0].Stream));
+        var (states, unconfirmed) = await AskAsync(owner, new MomentRequest(targets), cancellationToken).ConfigureAwait(false);
+        foreach (var (partition, epoch) in unconfirmed)
+            await AskAsync(router.OwnerOf(partition), new ConfirmRequest(epoch), cancellationToken).ConfigureAwait(false);
+        for (var i = 0; i < states.Length; i++)
+        {
+            var state = await OpenAsync(owner, targets[i].Stream, targets[i].Model, states[i].State, cancellationToken)
+                .ConfigureAwait(false);
+            states[i] = new StreamState(state, states[i].Version);
+        }
+        return states;
+    }
+
     public async IAsyncEnumerable<RecordedEvent> ReadEventsAsync(
         StreamId stream, StreamVersion? from, ReadDirection direction, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -166,9 +181,14 @@ internal sealed class LocalPartitionClient(
     private async ValueTask<(PartitionOwner Owner, StreamView View)> LookAsync(ReadRequest request, CancellationToken cancellationToken)
     {
         var owner = router.OwnerOf(Map.Of(request.Stream));
+        return (owner, await AskAsync(owner, request, cancellationToken).ConfigureAwait(false));
+    }
+
+    private ValueTask<TResponse> AskAsync<TResponse>(PartitionOwner owner, Request<TResponse> request, CancellationToken cancellationToken)
+    {
         request.Enter(admission);
         owner.Post(request);
-        return (owner, await request.AnswerAsync(cancellationToken).ConfigureAwait(false));
+        return request.AnswerAsync(cancellationToken);
     }
 
     /// <summary>A state that is kept in its stored form is read by the serializer, which is user code.</summary>

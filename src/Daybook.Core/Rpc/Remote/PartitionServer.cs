@@ -127,6 +127,7 @@ internal sealed class PartitionServer(
         RpcKind.Transaction => TransactionRpc.Read(ref decoder),
         RpcKind.Resolution => ResolutionRpc.Read(ref decoder),
         RpcKind.State => StateRpc.Read(ref decoder, model),
+        RpcKind.Moment => MomentRpc.Read(ref decoder, model),
         RpcKind.Events => EventsRpc.Read(ref decoder),
         RpcKind.Projected => ProjectedRpc.Read(ref decoder),
         RpcKind.Truncation => TruncationQuery.Read(ref decoder),

@@ -46,6 +46,19 @@ internal sealed class RemotePartitions(
             : (version, state);
     }
 
+    public async ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken)
+    {
+        var states = await QueryAsync(new MomentRpc(Map.Of(targets[0].Stream), targets), cancellationToken).ConfigureAwait(false);
+        for (var i = 0; i < states.Length; i++)
+        {
+            if (states[i] is not { State: ForeignState sent, Version: var version })
+                continue;
+            var folded = await Folds.ReadAsync(targets[i].Stream, targets[i].Model, version, sent, cancellationToken).ConfigureAwait(false);
+            states[i] = new StreamState(folded, version);
+        }
+        return states;
+    }
+
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
         QueryAsync(new NamingRpc(partition), cancellationToken);
 

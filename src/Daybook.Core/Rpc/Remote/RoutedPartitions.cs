@@ -43,6 +43,9 @@ internal sealed class RoutedPartitions(PartitionRouter router, LocalPartitionCli
         StreamId stream, AggregateModel model, StreamVersion? at, CancellationToken cancellationToken) =>
         AskAsync(Map.Of(stream), client => client.ReadStateAsync(stream, model, at, cancellationToken));
 
+    public ValueTask<StreamState[]> ReadStatesAsync(Target[] targets, CancellationToken cancellationToken) =>
+        AskAsync(Map.Of(targets[0].Stream), client => client.ReadStatesAsync(targets, cancellationToken));
+
     public ValueTask<BookNaming> NamingAsync(PartitionId partition, CancellationToken cancellationToken) =>
         here.NamingAsync(partition, cancellationToken);
 

@@ -42,6 +42,21 @@ public sealed class BatchCutTests
         Assert.Equal((amount, amount), await AmountsAsync(restored));
     }
 
+    /// <summary>Transaction 2 waits for its votes while a later one is recorded, and the journal moves to its next ledger.</summary>
+    [Fact]
+    public async Task Cut_at_a_time_has_no_later_command_even_if_the_next_ledger_begins_with_an_earlier_one()
+    {
+        var book = await CreateAsync();
+        book.Participant.Prepare(1, Alice).Prepare(2, Carol).Commit(1).Prepare(4, Alice);
+        await book.Coordinator.Decide(1).Decide(4).RollAsync();
+        book.Coordinator.Decide(2);
+        await book.CloseAsync();
+
+        var earlier = new EarlierCut([book.Coordinator.Reader, book.Participant.Reader], [3, 4]);
+
+        Assert.Equal(1, (await earlier.AtAsync(HandJournal.Start.AddSeconds(3), default))[0].Value);
+    }
+
     [Fact]
     public async Task Book_restored_between_the_commits_of_a_batch_commits_the_rest()
     {

@@ -29,13 +29,20 @@ internal enum MemberStatus
     Done,
 }
 
-/// <summary>A command at its coordinator, from its arrival until it is done. It is a new transaction in each batch it joins.</summary>
+/// <summary>A command or a read at its coordinator, from its arrival until it is done. It is a new transaction in each batch it joins.
+/// </summary>
 internal sealed class BatchMember
 {
     private StreamWrite[] _ownWrites = [];
 
-    /// <summary>The command. The first aggregate that it names is in the coordinator's partition.</summary>
+    /// <summary>The command. The first aggregate that it names is in the coordinator's partition. Not set for a read.</summary>
     public WriteRequest Request { get; set; } = null!;
+
+    /// <summary>The read of several aggregates; null for a command.</summary>
+    public MomentRequest? Read { get; init; }
+
+    /// <summary>The aggregates that it needs now.</summary>
+    public Target[] Wanted => Read?.Targets ?? Request.All!;
 
     /// <summary>Further requests with the same command id, which wait until this one is done; null if there are none.</summary>
     public List<WriteRequest>? Retries { get; set; }
@@ -64,21 +71,23 @@ internal sealed class BatchMember
     public long ResultVersion { get; set; }
 
     /// <summary>Makes it a new transaction.</summary>
-    public void Begin(TransactionId id) => (Id, Targets, Status, OwnWrites) = (id, Request.All!, MemberStatus.Undecided, []);
+    public void Begin(TransactionId id) => (Id, Targets, Status, OwnWrites) = (id, Wanted, MemberStatus.Undecided, []);
 
     /// <summary>Sizes <see cref="OwnWrites"/> for the caller to fill.</summary>
     public StreamWrite[] ReserveOwnWrites(int count) =>
         OwnWrites = _ownWrites.Length == count ? _ownWrites : _ownWrites = new StreamWrite[count];
 
     /// <summary>Whether the command has a stream in a partition.</summary>
-    public bool Needs(PartitionId partition, PartitionMap map) => Request.All!.Any(target => map.Of(target.Stream) == partition);
+    public bool Needs(PartitionId partition, PartitionMap map) => Wanted.Any(target => map.Of(target.Stream) == partition);
 
     /// <summary>
     /// Takes the attempts that get an error: its own, and unless the error is transient, the waiting retries of the same command. No record
     /// would answer those, so each would run again, and a client that times out and retries would always be last in line.
     /// </summary>
-    public WriteRequest[] TakeFailing(DaybookException error)
+    public Request[] TakeFailing(DaybookException error)
     {
+        if (Read is not null)
+            return [Read];
         var fails = (Retries ?? []).ToLookup(retry => !error.IsTransient && retry.Fingerprint == Request.Fingerprint);
         Retries = [.. fails[false]];
         return [Request, .. fails[true]];

@@ -13,7 +13,7 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
         var members = batch.Members;
         for (var i = 0; i < members.Length; i++)
         {
-            if (members[i].Status == MemberStatus.NeedsOwnBatch)
+            if (members[i].Status is MemberStatus.NeedsOwnBatch or MemberStatus.Done)
                 continue;
             var canContinue = Conclude(batch, members[i]);
             members[i].Status = MemberStatus.Done;
@@ -58,7 +58,7 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
             }
             if (context.History.AnswerFromWindow(member.Request))
                 return false;
-            Record(member, batch.Locked(member.OwnWrites));
+            Record(member, batch.Locked(member.OwnWrites), batch.DecidedAt);
             return true;
         }
         catch (DaybookException e)
@@ -68,20 +68,20 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
         }
     }
 
-    private void Record(BatchMember member, LockedWrites own)
+    private void Record(BatchMember member, LockedWrites own, long time)
     {
         if (member.Status == MemberStatus.Rejected)
-            decider.Reject(member.Request, member.Verdict);
+            decider.Reject(member.Request, member.Verdict, time);
         else if (member.Participants is [])
-            decider.Record(member.Request, member.Verdict.RecordedResult, own, member.ResultVersion);
+            decider.Record(member.Request, member.Verdict.RecordedResult, own, member.ResultVersion, time);
         else
-            Commit(member, own);
+            Commit(member, own, time);
     }
 
-    private void Commit(BatchMember member, LockedWrites own)
+    private void Commit(BatchMember member, LockedWrites own, long time)
     {
         var (request, version) = (member.Request, member.ResultVersion);
-        var at = recorder.Decision(member.Id, member.Participants, request, member.Verdict.RecordedResult, own, version);
+        var at = recorder.Decision(member.Id, member.Participants, request, member.Verdict.RecordedResult, own, version, time);
         committed.Add(member.Id, member.Participants);
         decider.Accept(request, at, version);
         decider.Apply(own, at);

@@ -26,7 +26,7 @@ internal sealed class BatchScheduler(PartitionContext context)
     /// <returns>False if the command should run at once.</returns>
     public bool TryQueue(BatchMember member)
     {
-        if (ContentionOf(member).Ahead(member.Request.All!) is not { } ahead)
+        if (ContentionOf(member).Ahead(member.Wanted) is not { } ahead)
             return false;
         (ahead.Queue ??= []).Enqueue(member);
         Queued++;
@@ -46,10 +46,10 @@ internal sealed class BatchScheduler(PartitionContext context)
     {
         _members.Clear();
         var group = _ready.Peek();
-        while (group.TryPeek(out var member) && (_members.Count == 0 || Fits(member.Request.All!)))
+        while (group.TryPeek(out var member) && (_members.Count == 0 || Fits(member.Wanted)))
         {
             _members.Add(group.Dequeue());
-            foreach (var target in member.Request.All!)
+            foreach (var target in member.Wanted)
                 _streams.TryAdd(target.Stream.Value, target);
         }
         if (group.Count == 0)
@@ -97,7 +97,7 @@ internal sealed class BatchScheduler(PartitionContext context)
 
     private Contention ContentionOf(BatchMember member) => _silent.Count > 0 && NeedsSilent(member) ? _stalled : _running;
 
-    private bool NeedsSilent(BatchMember member) => member.Request.All!.Any(target => _silent.Contains(context.Map.Of(target.Stream)));
+    private bool NeedsSilent(BatchMember member) => member.Wanted.Any(target => _silent.Contains(context.Map.Of(target.Stream)));
 
     /// <summary>While handlers are replaced, two commands may fold one stream with different models. They cannot share its state.</summary>
     private bool Fits(Target[] targets)

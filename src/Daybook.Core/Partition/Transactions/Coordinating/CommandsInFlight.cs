@@ -3,19 +3,27 @@ using System.Runtime.InteropServices;
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// The commands that a coordinator has taken and not finished, whether they are in a batch or wait for one. A retry waits here until the
+/// The commands and reads that a coordinator has not finished, whether they are in a batch or wait for one. A retry waits here until the
 /// first attempt is done, so the two never share a batch, and the retry holds no locks that would delay others and cause more retries.
 /// </summary>
 internal sealed class CommandsInFlight(PartitionContext context)
 {
     private const int MostKept = 1024;
     private readonly Dictionary<CommandId, BatchMember> _members = [];
+    private readonly HashSet<MomentRequest> _reads = [];
     private readonly Stack<BatchMember> _unused = [];
 
-    public int Count => _members.Count;
+    public int Count => _members.Count + _reads.Count;
 
-    /// <summary>The commands and their retries.</summary>
-    public IEnumerable<WriteRequest> Requests => _members.Values.SelectMany(member => (member.Retries ?? []).Prepend(member.Request));
+    /// <summary>The commands, their retries, and the reads.</summary>
+    public IEnumerable<Request> Requests =>
+        _members.Values.SelectMany(member => (member.Retries ?? []).Prepend(member.Request)).Concat<Request>(_reads);
+
+    public BatchMember Add(MomentRequest read)
+    {
+        _reads.Add(read);
+        return new BatchMember { Read = read };
+    }
 
     /// <returns>Null for a retry of a command in flight.</returns>
     public BatchMember? Add(WriteRequest request)
@@ -34,6 +42,11 @@ internal sealed class CommandsInFlight(PartitionContext context)
     /// <summary>Removes a command that is done. Its retries start from the beginning, and find its record if it has one.</summary>
     public void Remove(BatchMember member)
     {
+        if (member.Read is { } read)
+        {
+            _reads.Remove(read);
+            return;
+        }
         _members.Remove(member.Request.Id);
         foreach (var retry in CollectionsMarshal.AsSpan(member.Retries))
             context.PendingRedecisions.Enqueue((retry, null));

@@ -16,6 +16,7 @@ internal sealed class Coordinator
     private readonly BatchScheduler _scheduler;
     private readonly ActiveBatches _active;
     private readonly BatchDecider _decider;
+    private readonly BatchReads _reads;
     private readonly BatchRecorder _recorder;
     private readonly BatchEnding _ending;
     private readonly CommittedTransactions _committed;
@@ -26,7 +27,7 @@ internal sealed class Coordinator
         (_context, _locks) = (context, locks);
         (_commands, _scheduler, _active) = (new CommandsInFlight(context), new BatchScheduler(context), new ActiveBatches(context));
         _committed = new CommittedTransactions(context, recorder);
-        _decider = new BatchDecider(context, decider);
+        (_decider, _reads) = (new BatchDecider(context, decider), new BatchReads(context));
         _recorder = new BatchRecorder(context, decider, recorder, _committed);
         _ending = new BatchEnding(context, locks, _active, _commands, _scheduler);
     }
@@ -35,7 +36,7 @@ internal sealed class Coordinator
     public bool IsWaiting => _commands.Count > 0 || _context.State.Decided.Count > 0;
 
     /// <summary>The requests that have no answer yet.</summary>
-    public IEnumerable<WriteRequest> Undecided => _commands.Requests;
+    public IEnumerable<Request> Undecided => _commands.Requests;
 
     /// <inheritdoc cref="BatchScheduler.Queued"/>
     public int Queued => _scheduler.Queued;
@@ -55,6 +56,17 @@ internal sealed class Coordinator
         if (check == IdCheck.New && _commands.Add(request) is { } member && !_scheduler.TryQueue(member))
             Begin([member], targets);
     }
+
+    /// <summary>Takes a read of several aggregates.</summary>
+    public void Begin(MomentRequest read)
+    {
+        var member = _commands.Add(read);
+        if (!_scheduler.TryQueue(member))
+            Begin([member], read.Targets);
+    }
+
+    /// <inheritdoc cref="BatchReads.Confirm"/>
+    public void Confirm(ConfirmRequest request) => _reads.Confirm(request);
 
     /// <summary>Begins the next batch of commands whose wait is over.</summary>
     /// <returns>False if there is none.</returns>
@@ -199,7 +211,7 @@ internal sealed class Coordinator
     private void Decide(TransactionBatch batch)
     {
         _decider.Decide(batch);
-        if (Array.Exists(batch.Members, static member => member.Status is MemberStatus.Accepted or MemberStatus.Rejected))
+        if (batch.HasReads || Array.Exists(batch.Members, static member => member.Status is MemberStatus.Accepted or MemberStatus.Rejected))
             Prepare(batch);
         else if (batch.Members is [{ Status: MemberStatus.NeedsStreams }])
             Widen(batch);
@@ -226,7 +238,12 @@ internal sealed class Coordinator
             Conclude(batch);
     }
 
-    private void Conclude(TransactionBatch batch) => _ending.Conclude(batch, _recorder.Record(batch));
+    private void Conclude(TransactionBatch batch)
+    {
+        if (batch.HasReads)
+            _reads.Answer(batch);
+        _ending.Conclude(batch, _recorder.Record(batch));
+    }
 
     private void Stalled(TransactionBatch batch)
     {
@@ -247,7 +264,7 @@ internal sealed class Coordinator
         foreach (ref readonly var part in batch.Parts)
         {
             if (part.IsAwaited)
-                _context.Outbox.Send(new PrepareMessage(batch.Id, part.Partition, part.Epoch, _context.Now, part.Proposals));
+                _context.Outbox.Send(new PrepareMessage(batch.Id, part.Partition, part.Epoch, batch.DecidedAt, part.Proposals));
         }
     }
 

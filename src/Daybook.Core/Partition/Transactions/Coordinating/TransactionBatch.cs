@@ -21,6 +21,12 @@ internal sealed class TransactionBatch : Branch
     /// <summary>Where its members count as demand for their streams; null if nowhere.</summary>
     public Contention? CountedIn { get; set; }
 
+    /// <summary>When its handlers were called, in UTC ticks. All its records carry this time, in every partition.</summary>
+    public long DecidedAt { get; set; }
+
+    /// <summary>Whether a member only reads.</summary>
+    public bool HasReads { get; set; }
+
     /// <summary>When to ask the participants again.</summary>
     public ResendBackoff Resends;
 
@@ -68,6 +74,7 @@ internal sealed class TransactionBatch : Branch
         Array.Clear(_parts);
         Array.Clear(Members);
         (Queue, CountedIn, Resends, IsWidened, _locking) = (null, null, default, false, 0);
+        (DecidedAt, HasReads) = (0, false);
     }
 
     /// <summary>Whether it waits for a partition, or has locks there of an owner before the given epoch;
@@ -100,6 +107,9 @@ internal sealed class TransactionBatch : Branch
         Resends.Reset();
         (Locking.Grant, Locking.IsLocked) = (grant, true);
     }
+
+    /// <summary>Its part in a partition that it has streams in.</summary>
+    public ref readonly TransactionPart PartIn(PartitionId partition) => ref _parts[TransactionPart.PlaceOf(partition, _parts)];
 
     /// <summary>The state in which a stream of a part was locked.</summary>
     public StreamState StateOf(in TransactionPart part, int target) => part.Grant is { } grant ? grant.States[target] : StateOf(target);

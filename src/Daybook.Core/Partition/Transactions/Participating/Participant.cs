@@ -54,11 +54,17 @@ internal sealed class Participant(PartitionContext context, BranchLocks locks, D
     public void Settled(ParticipantBranch branch)
     {
         branch.IsGranted = branch.Error is null;
-        if (branch.IsGranted)
-            context.Outbox.SendWhenSafe(
-                new GrantMessage(branch.Id, context.Id, context.Epoch, branch.Targets, branch.States(), null), branch.SafeAfter());
-        else
+        if (!branch.IsGranted)
+        {
             context.Outbox.Send(new GrantMessage(branch.Id, context.Id, context.Epoch, default, [], branch.Error));
+            return;
+        }
+        var changedIn = branch.SafeAfter();
+        var grant = new GrantMessage(branch.Id, context.Id, context.Epoch, branch.Targets, branch.States(), null)
+        {
+            IsDurable = changedIn <= context.Batches.Durable,
+        };
+        context.Outbox.SendWhenSafe(grant, changedIn);
     }
 
     public void Prepare(PrepareMessage message)

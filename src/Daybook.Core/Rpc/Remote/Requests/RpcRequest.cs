@@ -22,6 +22,7 @@ internal enum RpcKind : byte
     InDoubt = 17,
     Naming = 18,
     History = 19,
+    Moment = 20,
     Extent = 24,
     Steps = 25,
 }

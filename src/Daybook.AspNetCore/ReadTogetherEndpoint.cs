@@ -1,0 +1,102 @@
+using System.ComponentModel;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Policy;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Daybook.AspNetCore;
+
+/// <summary>One aggregate in the response of <see cref="DaybookEndpoints.MapReadTogether"/>.</summary>
+/// <param name="Stream">Its stream.</param>
+/// <param name="Version">Its version; 0 if it does not exist.</param>
+/// <param name="State">Its state; null if it does not exist.</param>
+internal sealed record AggregateState(string Stream, long Version, object? State);
+
+/// <summary>Reads several aggregates at one moment. Each is served to those who may read it alone.</summary>
+internal sealed class ReadTogetherEndpoint
+{
+    private Served? _served;
+
+    public async Task<IResult> ReadAsync(
+        HttpContext context, [FromQuery, Description("An aggregate as CATEGORY/KEY, such as account/alice.")] string[] id,
+        CancellationToken cancellationToken)
+    {
+        var served = _served ??= new Served(context); // the options are those of the endpoint's group
+        if (id.Length == 0)
+            throw BadId("Name the aggregates in the query, as in '?id=account/alice&id=account/bob'.");
+        var named = Array.ConvertAll(id, served.Find);
+        var policies = named.Select(each => each.State).Distinct().SelectMany(served.Options.PoliciesOf).Cast<IAuthorizeData>();
+        if (!await AuthorizeAsync(context, [.. policies]).ConfigureAwait(false))
+            return TypedResults.Empty;
+
+        var all = await ServedBook.Of(context)
+            .ReadTogetherAsync([.. named.SelectMany(each => each.Spellings.Select(key => (each.State, key)))], cancellationToken)
+            .ConfigureAwait(false);
+        var (states, next) = (new List<AggregateState>(), 0);
+        foreach (var (_, spellings) in named)
+        {
+            var read = all.Skip(next).Take(spellings.Length).FirstOrDefault(each => each.Version.Value > 0, all[next]);
+            states.Add(new AggregateState(read.Stream.Value, read.Version.Value, read.State));
+            next += spellings.Length;
+        }
+        context.Response.Headers.CacheControl = "private, no-cache";
+        return TypedResults.Json(states, served.Json.Responses);
+    }
+
+    /// <summary>Does what the authorization middleware does, for policies that depend on the query.</summary>
+    /// <returns>False if the request was challenged or forbidden.</returns>
+    private static async Task<bool> AuthorizeAsync(HttpContext context, IAuthorizeData[] required)
+    {
+        if (required is [] || context.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null)
+            return true;
+        var services = context.RequestServices;
+        var (provider, evaluator) = (services.GetRequiredService<IAuthorizationPolicyProvider>(),
+            services.GetRequiredService<IPolicyEvaluator>());
+        foreach (var each in required) // one by one, so that a policy sees only the identities of its own schemes
+        {
+            var policy = (await AuthorizationPolicy.CombineAsync(provider, [each]).ConfigureAwait(false))!;
+            var user = context.User;
+            var authenticated = await evaluator.AuthenticateAsync(policy, context).ConfigureAwait(false);
+            var result = await evaluator.AuthorizeAsync(policy, authenticated, context, context).ConfigureAwait(false);
+            var isAllowed = false;
+            await services.GetRequiredService<IAuthorizationMiddlewareResultHandler>()
+                .HandleAsync(_ => { isAllowed = true; return Task.CompletedTask; }, context, policy, result).ConfigureAwait(false);
+            if (!isAllowed)
+                return false;
+            context.User = user;
+        }
+        return true;
+    }
+
+    private static HttpProblemException BadId(string detail) => new(StatusCodes.Status400BadRequest, "Bad query", detail, "id");
+
+    private sealed class Served
+    {
+        private readonly Dictionary<string, (AggregateInfo Aggregate, Func<string, IEnumerable<object>>? ParseKey)> _categories;
+
+        public Served(HttpContext context)
+        {
+            Options = ServedBook.OptionsOf(context) ?? throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Call {nameof(DaybookEndpoints.MapReadTogether)} on the group that {nameof(DaybookEndpoints.MapDaybook)} returns.");
+            var catalog = context.RequestServices.GetRequiredKeyedService<BookCatalog>(Options.Book);
+            Json = new GatewayJson(context.RequestServices, catalog);
+            _categories = catalog.Aggregates.Where(aggregate => Options.ServesAggregate(aggregate.StateType)).ToDictionary(
+                aggregate => aggregate.Category, aggregate => (aggregate, aggregate.CreateKeyParser(Json.Strict)));
+        }
+
+        public DaybookHttpOptions Options { get; }
+
+        public GatewayJson Json { get; }
+
+        /// <summary>The keys that an id may stand for, its own text first. All are read, since any may come into being meanwhile.</summary>
+        public (Type State, object[] Spellings) Find(string? id)
+        {
+            if (id?.Split('/', 2) is not [{ Length: > 0 } category, { Length: > 0 } key])
+                throw BadId($"Each 'id' must be CATEGORY/KEY, such as 'account/alice'; one was '{id}'.");
+            return _categories.TryGetValue(category, out var found)
+                ? (found.Aggregate.StateType, [key, .. found.ParseKey?.Invoke(key) ?? []])
+                : throw AggregateInfo.UnknownCategory(category, _categories.Values.Select(each => each.Aggregate));
+        }
+    }
+}

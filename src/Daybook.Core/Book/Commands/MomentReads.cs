@@ -1,0 +1,62 @@
+using Daybook.Core.Model;
+using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
+
+namespace Daybook;
+
+/// <summary>Reads several aggregates at one moment: finds their streams, and asks for each of them once.</summary>
+/// <param name="models">Knows the state types.</param>
+/// <param name="partitions">Where the read goes.</param>
+/// <param name="keys">Finds the streams of keys with two spellings.</param>
+/// <param name="maxStreams">The most aggregates that a read may name.</param>
+internal sealed class MomentReads(CurrentModel models, IPartitionClient partitions, KeyedStreams keys, int maxStreams)
+{
+    /// <inheritdoc cref="IDaybook.ReadTogetherAsync"/>
+    public async ValueTask<IReadOnlyList<Aggregate<object>>> ReadAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(aggregates);
+        cancellationToken.ThrowIfCancellationRequested();
+        var (model, named) = (models.Now, new Target[aggregates.Count]);
+        for (var i = 0; i < named.Length; i++)
+        {
+            var (type, key) = aggregates[i];
+            var aggregate = model.Aggregate(type ?? throw new ArgumentException($"Item {i} has no state type.", nameof(aggregates)));
+            var stream = aggregate.StreamOf(KeyText.Of(key));
+            if (KeyText.HasTwoSpellings(key))
+                stream = await keys.OfAsync(aggregate, key, cancellationToken).ConfigureAwait(false);
+            named[i] = new Target(stream, aggregate, Required: false);
+        }
+        if (named is [])
+            return [];
+
+        var (targets, places) = Distinct(named);
+        if (targets.Length > maxStreams)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The read names {targets.Length} aggregates; at most {maxStreams} are allowed (option " +
+                $"{nameof(DaybookOptions.MaxStreamsPerTransaction)}). For a report over many aggregates, use an atomic projection.");
+        var states = await partitions.ReadStatesAsync(targets, cancellationToken).ConfigureAwait(false);
+        var read = new Aggregate<object>[named.Length];
+        for (var i = 0; i < read.Length; i++)
+        {
+            var found = states[places?[i] ?? i];
+            read[i] = new Aggregate<object>(named[i].Stream, new StreamVersion(found.Version), found.State);
+        }
+        return read;
+    }
+
+    /// <returns>Each aggregate once, and the index there of each named one; null if the two lists are the same.</returns>
+    private static (Target[] Targets, int[]? Places) Distinct(Target[] named)
+    {
+        if (RequestCheck.Doubled(named) is null)
+            return (named, null);
+        var (known, places, targets) = (new Dictionary<StreamId, int>(), new int[named.Length], new List<Target>());
+        for (var i = 0; i < named.Length; i++)
+        {
+            if (known.TryAdd(named[i].Stream, targets.Count))
+                targets.Add(named[i]);
+            places[i] = known[named[i].Stream];
+        }
+        return ([.. targets], places);
+    }
+}
