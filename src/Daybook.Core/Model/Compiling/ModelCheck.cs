@@ -23,7 +23,7 @@ internal sealed class ModelCheck(IReadOnlyCollection<AggregateModel> aggregates,
         foreach (var type in _read.Where(type => aggregates.Count > 0 && !unchanging.Contains(type)).OrderBy(type => type.FullName,
             StringComparer.Ordinal))
         {
-            if (!aggregates.Any(aggregate => aggregate.Knows(type)))
+            if (type != typeof(object) && !aggregates.Any(aggregate => aggregate.Knows(type))) // an upcast may return any type
                 warnings.Add(
                     $"No state takes events of type '{type}'. Add a Create or Apply method to the state they belong to; if they change " +
                     $"no state, mark the type with [EventType(\"…\", ChangesState = false)].");
