@@ -1,5 +1,6 @@
 using Daybook.Hosting;
 using Daybook.Orleans.Grains;
+using Daybook.Orleans.Journals;
 using Daybook.Orleans.Partitions;
 using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
@@ -14,9 +15,9 @@ public static class ClientExtensions
     private const int RequestsInFlight = 10_000;
 
     /// <summary>
-    /// Adds the book of a cluster to a host that is a client of it (<c>UseOrleansClient</c>), such as a web front end. Injects
-    /// <see cref="IDaybook"/>, <see cref="IEventStore"/>, <see cref="IProjections"/> and the read model of every projection added,
-    /// which mean the same as in a silo.
+    /// Adds the book of a cluster to a host that is a client of it (<c>UseOrleansClient</c>), such as a web front end, or to a silo that
+    /// does not host the book. Injects <see cref="IDaybook"/>, <see cref="IEventStore"/>, <see cref="IProjections"/> and the read model
+    /// of every projection added, which mean the same as in a silo.
     /// </summary>
     /// <param name="builder">The host's builder.</param>
     /// <param name="configure">Registers the handlers whose commands are sent and whose aggregates are read: those of the silos, or some of
@@ -32,7 +33,7 @@ public static class ClientExtensions
         if (services.Any(service => service.ServiceType == typeof(IDaybook)))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The host has a book already. A silo has it by {nameof(DaybookHostingExtensions.AddDaybook)}; " +
-                $"{nameof(AddDaybookClient)} is for hosts that are no silo.");
+                $"{nameof(AddDaybookClient)} is for hosts that own no partitions.");
         var book = new DaybookBuilder().Configure(options => options.MaxRequestsInFlight = RequestsInFlight);
         configure(book);
         if (book.DocumentTypes.Count > 0 && !book.Setup.HasProjectionSink)
@@ -44,13 +45,24 @@ public static class ClientExtensions
             provider.GetRequiredService<SendLog>()));
         OtherErrorsCodec.AddTo(services);
         services.AddHostedService(provider => new HostedBook(provider.GetServices<BookHost>().First())); // AddDaybook may add another
-        book.Setup.RegisterClient(services, provider => provider.GetRequiredService<GrainNetwork>(), DescribeAsync);
+        if (services.Any(service => service.ServiceType == typeof(ILocalSiloDetails)))
+            SiloExtensions.StartBookFirst(services);
+        GrainRegistration.Of(book)?.AddTo(services);
+        book.Setup.RegisterClient(services, NetworkOf, DescribeAsync);
         return builder;
     }
 
+    private static IPartitionNetwork NetworkOf(IServiceProvider services) => services.GetService<ILocalSiloDetails>() is null
+        ? services.GetRequiredService<GrainNetwork>()
+        : new BookSiloNetwork(
+            ActivatorUtilities.CreateInstance<BookSilos>(services), new RemoteSilos(services), services.GetRequiredService<TimeProvider>());
+
     private static async Task<(Guid Book, int Partitions)> DescribeAsync(IServiceProvider services)
     {
-        var described = await services.GetRequiredService<IGrainFactory>().GetGrain<IRelayGrain>(0).DescribeAsync().ConfigureAwait(false);
+        var describing = NetworkOf(services) is BookSiloNetwork silo
+            ? silo.DescribeAsync()
+            : services.GetRequiredService<IGrainFactory>().GetGrain<IRelayGrain>(0).DescribeAsync();
+        var described = await describing.ConfigureAwait(false);
         return (described.Book, described.Partitions);
     }
 }

@@ -92,6 +92,9 @@ public static class SiloExtensions
     /// <summary>A host stops its services in reverse order: the silo gives its partitions away before the book is closed.</summary>
     internal static void StartBookFirst(IServiceCollection services)
     {
+        if (services.Any(service => service.ServiceType == typeof(BookStartsFirst)))
+            return;
+        services.AddSingleton<BookStartsFirst>();
         var book = services.Last(service => service.ServiceType == typeof(IHostedService));
         services.Remove(book);
         services.Insert(0, book);
@@ -105,6 +108,9 @@ public static class SiloExtensions
             : throw new DaybookException(ErrorCode.InvalidArgument,
             $"{nameof(OnSilos)} needs a host that is a silo: call builder.UseOrleans(…), and add the book with builder.AddDaybook(…). " +
             $"{nameof(ReplicaExtensions.OnReplicas)} needs only the latter.");
+
+    /// <summary>Marks a container in which the book has been moved to the front.</summary>
+    private sealed class BookStartsFirst;
 
     /// <summary>The services of a silo, for extensions that ask for its builder.</summary>
     private sealed class SiloServices(IServiceCollection services) : ISiloBuilder

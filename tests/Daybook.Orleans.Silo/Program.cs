@@ -11,9 +11,9 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 
-if (args is ["replica", var postgres, var ownership])
+if (args is ["replica", var postgres, var kind])
 {
-    await Replica.RunAsync(postgres, spreads: ownership == "spread");
+    await Replica.RunAsync(postgres, kind);
     return;
 }
 

@@ -20,12 +20,15 @@ public sealed class Replica(IDaybook book, IBookStatus status)
     private int _filled;
     private string? _failure;
 
-    public static async Task RunAsync(string postgres, bool spreads)
+    /// <param name="postgres">The book.</param>
+    /// <param name="kind"><c>one</c> owner, <c>spread</c> partitions, or one owner with the streams of <c>grains</c>.</param>
+    public static async Task RunAsync(string postgres, string kind)
     {
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        builder.AddDaybook(book => book.UsePostgres(postgres, options => options with { RequiresFsync = false })
-            .OnReplicas(options => (options.SpreadPartitions, options.Address) = (spreads, IPAddress.Loopback))
+        builder.AddDaybook(book => (kind == "grains" ? book.AddGrainStreams() : book)
+            .UsePostgres(postgres, options => options with { RequiresFsync = false })
+            .OnReplicas(options => (options.SpreadPartitions, options.Address) = (kind == "spread", IPAddress.Loopback))
             .Configure(options => options.RequestTimeout = options.HandlerTimeout = TimeSpan.FromMinutes(1))
             .AddHandlers(typeof(PurseHandlers)).AddProjection<PurseTotals, PurseTotal>());
         using var host = builder.Build();

@@ -1,10 +1,14 @@
+using Daybook.Orleans.Storage;
+
 namespace Daybook.Orleans.Forwarding;
 
 /// <summary>
 /// Has a replica compete for the book only while it is an active member, so that the others can reach the owner. A replica that stops hands
 /// the book over first, and keeps forwarding until its silo has stopped.
 /// </summary>
-internal sealed class OwnerCandidacy(IBookHost host, OwnerNetwork network) : ILifecycleParticipant<ISiloLifecycle>
+internal sealed class OwnerCandidacy(
+    IBookHost host, OwnerNetwork network, IClusterMembershipService members, ILocalSiloDetails self, GrainBook? grainStreams = null)
+    : ILifecycleParticipant<ISiloLifecycle>
 {
     private BookNode? _node;
 
@@ -22,7 +26,9 @@ internal sealed class OwnerCandidacy(IBookHost host, OwnerNetwork network) : ILi
     private async Task StopAsync(CancellationToken cancellationToken)
     {
         network.Leave();
-        if (_node is { } node)
+        var isLast = !members.CurrentSnapshot.Members.Values.Any(
+            member => member.Status == SiloStatus.Active && !member.SiloAddress.Equals(self.SiloAddress));
+        if (_node is { } node && !(isLast && grainStreams is not null)) // the last replica's grains write as they are deactivated
             await node.StopAllAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 }

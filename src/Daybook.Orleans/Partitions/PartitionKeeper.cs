@@ -1,4 +1,5 @@
 using Daybook.Diagnostics;
+using Daybook.Orleans.Storage;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 
@@ -13,7 +14,7 @@ internal sealed partial class PartitionKeeper(
     SiloPartitions partitions, IGrainFactory grains, IClusterMembershipService members, BookSilos book, RemoteSilos remote,
     MoveRehearsal rehearsal,
     Scheduler scheduler, TimeProvider time,
-    ILogger<PartitionKeeper> log)
+    ILogger<PartitionKeeper> log, GrainBook? grainStreams = null)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private const int MostTogether = 16;
@@ -128,8 +129,10 @@ internal sealed partial class PartitionKeeper(
         var others = book.Active();
         others.Remove(book.Self);
         var places = others.Count > 0 ? PartitionPlaces.Of(partitions.Count, others, partitions.Node.Moved) : null;
+        partitions.OutlivesGrains = places is null && grainStreams is not null; // the last silo's grains write as they are deactivated
         var stopping = partitions.StopFollowingAsync();
-        var moving = partitions.Active.Select(active => MoveAsync(active.Key, active.Value, places?[active.Key.Value]));
+        var moving = partitions.OutlivesGrains ? []
+            : partitions.Active.Select(active => MoveAsync(active.Key, active.Value, places?[active.Key.Value]));
         await Task.WhenAll([stopping, .. moving]).ConfigureAwait(false);
     }
 

@@ -31,6 +31,10 @@ internal interface IPartitionService : IGrainService, IAnswers
     [OneWay]
     Task AskAsync(int partition, IAnswers asker, [Immutable] Letter[] questions);
 
+    /// <inheritdoc cref="IPartitionNetwork.AskAsync"/>
+    [Alias("request")]
+    Task<byte[]> RequestAsync(int partition, [Immutable] byte[] request, TimeSpan timeout);
+
     /// <inheritdoc cref="IRelayGrain.DescribeAsync"/>
     [Alias("describe")]
     [ResponseTimeout("00:00:05")]
@@ -80,6 +84,9 @@ internal sealed class PartitionService(GrainId id, global::Orleans.Runtime.Silo 
 
     public Task AskAsync(int partition, IAnswers asker, Letter[] questions) =>
         grains.ForwardAsync(new PartitionId(partition), asker, questions);
+
+    public Task<byte[]> RequestAsync(int partition, byte[] request, TimeSpan timeout) =>
+        grains.AskAsync(new PartitionId(partition), request, timeout).AsTask();
 
     public Task<BookDescription> DescribeAsync() => grains.GrainOf(default).DescribeAsync();
 

@@ -41,6 +41,9 @@ internal sealed class SiloPartitions(IBookHost host, int count, Scheduler schedu
     /// <returns>Null while that is not known.</returns>
     public SiloAddress? PlaceOf(PartitionId partition) => Places is { Length: > 0 } places ? places[partition.Value] : null;
 
+    /// <summary>Whether partitions stay owned after their grains are deactivated, until the book is closed.</summary>
+    public bool OutlivesGrains { get; set; }
+
     public void Take(PartitionId partition, PartitionGrain grain)
     {
         Node.Start(partition);
@@ -69,7 +72,7 @@ internal sealed class SiloPartitions(IBookHost host, int count, Scheduler schedu
     /// <summary>Ends the ownership and releases the lease, so that the next silo need not wait for either.</summary>
     public async Task ReleaseAsync(PartitionId partition, PartitionGrain grain)
     {
-        if (_active.TryRemove(KeyValuePair.Create(partition, grain)))
+        if (_active.TryRemove(KeyValuePair.Create(partition, grain)) && !OutlivesGrains)
             await Node.StopAsync(partition).ConfigureAwait(false);
     }
 

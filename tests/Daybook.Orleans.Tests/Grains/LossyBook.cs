@@ -8,7 +8,7 @@ internal sealed class LossyBook(IDaybook book) : IDaybook, IEventStore
     private int _appends;
 
     /// <summary>How many answers are lost.</summary>
-    public int Lost { get; init; }
+    public int Lost { get; set; }
 
     /// <summary>Refuses what is sent after the first loss.</summary>
     public bool RefusesAfterLoss { get; init; }
@@ -19,13 +19,15 @@ internal sealed class LossyBook(IDaybook book) : IDaybook, IEventStore
 
     public IEventStore Streams => this;
 
+    public void LoseNext(int answers) => Lost = _appends + answers;
+
     public async ValueTask<Outcome> AppendAsync(
         StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options = null,
         CancellationToken cancellationToken = default)
     {
         if (Gate is not null)
             await Gate.WaitForAsync(IsOpen, cancellationToken);
-        if (_appends++ > 0 && RefusesAfterLoss)
+        if (Interlocked.Increment(ref _appends) > 1 && RefusesAfterLoss)
             throw new DaybookException(ErrorCode.NotOwner, "Refused.");
         var outcome = await book.Streams.AppendAsync(stream, expected, events, id, options, cancellationToken);
         return _appends > Lost ? outcome : new Outcome.InDoubt(id, "The answer was lost.");

@@ -11,10 +11,13 @@ internal sealed class ReplicaProcess(ServerProcess process) : IAsyncDisposable
 
     public ServerProcess Process => process;
 
-    public static async Task<ReplicaProcess> StartAsync(string postgres, bool spreads)
+    public static Task<ReplicaProcess> StartAsync(string postgres, bool spreads) => StartAsync(postgres, spreads ? "spread" : "one");
+
+    /// <inheritdoc cref="Replica.RunAsync"/>
+    public static async Task<ReplicaProcess> StartAsync(string postgres, string kind)
     {
         var program = Path.Combine(AppContext.BaseDirectory, "Daybook.Orleans.Silo.dll");
-        var replica = new ReplicaProcess(ServerProcess.Start("dotnet", [program, "replica", postgres, spreads ? "spread" : "one"]));
+        var replica = new ReplicaProcess(ServerProcess.Start("dotnet", [program, "replica", postgres, kind]));
         try
         {
             await replica.ReadAsync("started");

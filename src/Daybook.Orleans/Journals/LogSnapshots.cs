@@ -1,0 +1,135 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Daybook.Orleans.Storage;
+using Microsoft.Extensions.Logging;
+using Orleans.EventSourcing;
+
+namespace Daybook.Orleans.Journals;
+
+/// <summary>A place in the stream of a journaled grain.</summary>
+/// <param name="Version">The version of the stream.</param>
+/// <param name="ClearedAt">The version of the last <see cref="GrainLogCleared"/> up to there; 0 for none.</param>
+/// <param name="Command">The command that appended the event at <paramref name="Version"/>.</param>
+internal readonly record struct LogPlace(long Version, long ClearedAt, Guid Command);
+
+/// <summary>The stored form of a snapshot.</summary>
+/// <param name="At">The last event in it.</param>
+/// <param name="Layout">Identifies the members of the state and the <see cref="GrainStreamOptions.SnapshotGeneration"/>.</param>
+/// <param name="State">Null for a snapshot that only tells where the log was cleared.</param>
+internal sealed record LogSnapshot(LogPlace At, string Layout, [property: JsonConverter(typeof(EmbeddedJsonConverter))] byte[]? State)
+{
+    public const string EventType = "orleans.snapshot.v1";
+}
+
+/// <summary>The snapshots of one activation's grain, in a separate stream. They are a cache: one that cannot be used is ignored.</summary>
+internal sealed class LogSnapshots<TState>(GrainBook book, CheckedSerializer serializer, ILogConsistencyProtocolServices grain)
+    where TState : class, new()
+{
+    private readonly StreamId _stream = GrainStreams.SnapshotsOf(grain.GrainId);
+    private readonly string _layout = $"{TypeLayout.HashOf(typeof(TState))}.{book.Options.SnapshotGeneration}";
+    private (long Events, long Bytes) _since;
+    private (long Bytes, long ClearedAt) _last;
+    private bool _storesStates = book.Limits.SnapshotEvery > 0;
+
+    /// <summary>The write in flight. It never fails.</summary>
+    public Task Writing { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Where an activation can start to read a log, and the state there.</summary>
+    public async Task<(LogPlace At, TState State)> LoadAsync(StreamId log)
+    {
+        if (await LastAsync() is not { } recorded || Try(() => Parse(recorded)) is not { } snapshot)
+            return (default, new TState());
+
+        // The two streams are in different partitions, so a restored book may have a snapshot of events that it lacks.
+        if (!await HasEventAsync(log, snapshot.At))
+            return (default, new TState());
+        _last.ClearedAt = snapshot.At.ClearedAt;
+        if (snapshot.State is not { } data || snapshot.Layout != _layout || Try(() => serializer.Read<TState>(data)) is not { } state)
+            return (new LogPlace(snapshot.At.ClearedAt, snapshot.At.ClearedAt, default), new TState());
+        _last.Bytes = data.Length;
+        return (snapshot.At, state);
+    }
+
+    /// <summary>Counts an event that was applied. A snapshot would keep personal data readable after its subject is forgotten.</summary>
+    public void Count(object? body, int bytes)
+    {
+        _since = (_since.Events + 1, _since.Bytes + bytes);
+        _storesStates &= body is null || !TypeLayout.HasPersonalData(body.GetType());
+    }
+
+    /// <summary>Starts to write a snapshot if one is due. A large state waits for as many bytes of events as its last snapshot had, so that
+    /// snapshots add a constant share to the cost of an event.</summary>
+    public void WriteIfDue(LogPlace at, TState state)
+    {
+        var isDue = _storesStates && _since.Events >= book.Limits.SnapshotEvery && _since.Bytes >= _last.Bytes;
+        if (!Writing.IsCompleted || (!isDue && at.ClearedAt == _last.ClearedAt))
+            return;
+        var data = isDue ? Try(() => serializer.WriteExactly(state)) : null;
+        _storesStates &= !isDue || data is not null;
+        if (data is null && at.ClearedAt == _last.ClearedAt)
+            return;
+        (_since, _last) = (default, (data?.Length ?? 0, at.ClearedAt));
+        Writing = WriteAsync(new LogSnapshot(at, _layout, data));
+    }
+
+    private static LogSnapshot? Parse(RecordedEvent recorded) =>
+        recorded.Type != LogSnapshot.EventType ? null
+            : JsonSerializer.Deserialize<LogSnapshot>(recorded.Data.Span, JsonSerializerOptions.Web);
+
+    private async Task WriteAsync(LogSnapshot snapshot)
+    {
+        var stored = new EventData(LogSnapshot.EventType, JsonSerializer.SerializeToUtf8Bytes(snapshot, JsonSerializerOptions.Web));
+        try
+        {
+            await book.AppendAsync(grain.GrainId, _stream, ExpectedVersion.Any, [stored], static _ => Task.FromResult(false));
+        }
+        catch (DaybookException e)
+        {
+            _storesStates &= GrainBook.MayPass(e);
+            Warn(e);
+        }
+    }
+
+    private async Task<bool> HasEventAsync(StreamId log, LogPlace at)
+    {
+        try
+        {
+            await foreach (var recorded in book.Book.Streams.ReadAsync(log, new StreamVersion(at.Version), ReadDirection.Backwards))
+                return recorded.Version.Value == at.Version && recorded.Metadata.CommandId.Value == at.Command;
+            return false;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            return true;
+        }
+    }
+
+    private async Task<RecordedEvent?> LastAsync()
+    {
+        try
+        {
+            return await book.Book.Streams.ReadAsync(_stream, null, ReadDirection.Backwards).FirstOrDefaultAsync();
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            return null;
+        }
+    }
+
+    private T? Try<T>(Func<T?> convert)
+        where T : class
+    {
+        try
+        {
+            return convert();
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            Warn(e);
+            return null;
+        }
+    }
+
+    private void Warn(Exception error) =>
+        grain.Log(LogLevel.Warning, "A snapshot is skipped, so an activation reads more events: {0}", error.Message);
+}

@@ -1,0 +1,17 @@
+namespace Daybook.Orleans;
+
+/// <summary>How the events and states of Orleans grains are stored, set by <c>AddGrainStreams</c>.</summary>
+public sealed class GrainStreamOptions
+{
+    /// <summary>
+    /// Whether each state and event is compared with what the grain storage serializer reads back, so that a call fails instead of losing
+    /// a member. Default true. False only checks that it can be read.
+    /// </summary>
+    public bool ComparesValues { get; set; } = true;
+
+    /// <summary>
+    /// Snapshots of a <c>JournaledGrain</c> that were taken under another number are ignored. Change it when you change how events are
+    /// applied. Default 0.
+    /// </summary>
+    public int SnapshotGeneration { get; set; }
+}

@@ -1,0 +1,83 @@
+using System.Globalization;
+using Orleans.Serialization.Serializers;
+using Orleans.Storage;
+
+namespace Daybook.Orleans.Storage;
+
+/// <summary>Keeps each persistent state in a stream. A write is an event with the whole state, and the ETag is the stream's
+/// version.</summary>
+internal sealed class StateStorage(GrainBook book, CheckedSerializer serializer, IActivatorProvider activators) : IGrainStorage
+{
+    public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
+        ReadStateAsync(stateName, grainId, grainState, CancellationToken.None);
+
+    public Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
+        WriteStateAsync(stateName, grainId, grainState, CancellationToken.None);
+
+    public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
+        ClearStateAsync(stateName, grainId, grainState, CancellationToken.None);
+
+    public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
+    {
+        var stored = await ReadAsync(GrainStreams.StateOf(grainId, stateName), cancellationToken);
+        var data = stored.State?.Data;
+        var state = data is null ? default : Deserialize<T>(stored.Stream, data);
+        (grainState.State, grainState.ETag, grainState.RecordExists) = (state ?? New<T>(), ETagOf(stored.Version), data is not null);
+    }
+
+    public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
+    {
+        // Before the first await, as another call of the grain may change the state afterwards.
+        var written = new GrainStateWritten(stateName, serializer.Write(grainState.State).Data);
+        grainState.ETag = await AppendAsync(grainId, stateName, grainState.ETag, written, cancellationToken);
+        grainState.RecordExists = true;
+    }
+
+    public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
+    {
+        var stream = GrainStreams.StateOf(grainId, stateName);
+        if (!string.IsNullOrEmpty(grainState.ETag))
+            grainState.ETag = await AppendAsync(grainId, stateName, grainState.ETag, new GrainStateCleared(stateName), cancellationToken);
+        else if (await ReadAsync(stream, cancellationToken) is { State.Data: not null } stored)
+            throw Stale(stream, stored.Version, grainState.ETag);
+        (grainState.State, grainState.RecordExists) = (New<T>(), false);
+    }
+
+    private Task<Aggregate<StoredGrainState>> ReadAsync(StreamId stream, CancellationToken cancellationToken) => GrainBook.RetryAsync(
+        () => book.Book.ReadAsync<StoredGrainState>(GrainStreams.KeyOf(stream), null, cancellationToken), book.Briefly());
+
+    /// <returns>The new ETag.</returns>
+    private async Task<string?> AppendAsync(GrainId grain, string stateName, string? etag, object @event, CancellationToken token)
+    {
+        var (stream, version) = (GrainStreams.StateOf(grain, stateName), 0L);
+        if (!string.IsNullOrEmpty(etag) && !long.TryParse(etag, NumberStyles.None, CultureInfo.InvariantCulture, out version))
+            throw Stale(stream, (await ReadAsync(stream, token)).Version, etag);
+        var stored = (await book.CatalogAsync(token)).Encode(@event);
+        token.ThrowIfCancellationRequested();
+        var outcome = await book.AppendAsync(grain, stream, ExpectedVersion.Exactly(new StreamVersion(version)), [stored], book.Briefly());
+        return outcome is Outcome.Accepted accepted ? ETagOf(accepted.Version)
+            : throw Stale(stream, ((Outcome.Conflict)outcome).Actual, etag);
+    }
+
+    private T? Deserialize<T>(StreamId stream, byte[] data)
+    {
+        try
+        {
+            return serializer.Read<T>(data);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            throw new DaybookException(ErrorCode.Corrupted,
+                $"The state in '{stream}' cannot be read as a '{typeof(T)}'. Use the type and the grain storage serializer that wrote " +
+                $"it. {e.Message}", e);
+        }
+    }
+
+    private T New<T>() => activators.GetActivator<T>().Create();
+
+    private static string? ETagOf(StreamVersion version) => version.Value == 0 ? null : version.ToString();
+
+    private static InconsistentStateException Stale(StreamId stream, StreamVersion actual, string? etag) => new(
+        $"The state in '{stream}' has the ETag {ETagOf(actual) ?? "null"}, not {etag ?? "null"}. Nothing was written; read it again.",
+        ETagOf(actual), etag);
+}

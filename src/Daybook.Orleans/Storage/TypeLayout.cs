@@ -1,0 +1,77 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Daybook.Orleans.Storage;
+
+/// <summary>Looks at the fields of types that were not written for Daybook, whatever serializer stores them.</summary>
+internal static class TypeLayout
+{
+    private const int MaxTypes = 1000;
+    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    private static readonly ConcurrentDictionary<Type, Field[]> s_fields = new();
+    private static readonly ConcurrentDictionary<Type, string> s_hashes = new();
+    private static readonly ConcurrentDictionary<Type, bool> s_personal = new();
+
+    /// <summary>The fields of a type and of its bases.</summary>
+    public static Field[] FieldsOf(Type type) => s_fields.GetOrAdd(type, static type =>
+        [.. type.GetFields(Declared).Select(field => new Field(field)), .. type.BaseType is { } parent ? FieldsOf(parent) : []]);
+
+    public static bool IsOfFramework(Type type) =>
+        type.Namespace is { } name && (name == "System" || name.StartsWith("System.", StringComparison.Ordinal));
+
+    /// <summary>Changes when a member of a type, or of a type that it declares, is added, removed, renamed or given another type.</summary>
+    public static string HashOf(Type type) => s_hashes.GetOrAdd(type, static type =>
+    {
+        var members = Reachable(type).SelectMany(part => FieldsOf(part).Select(field => $"{part} {field.Name} {field.Info.FieldType}"));
+        var text = string.Join('\n', members.Order(StringComparer.Ordinal).Prepend($"{type}"));
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
+    });
+
+    /// <summary>Whether a type, or a type that it declares, has a member that is marked as personal data.</summary>
+    public static bool HasPersonalData(Type type) => s_personal.GetOrAdd(type, static type => Reachable(type).Any(part =>
+        part.GetProperties().Concat<ICustomAttributeProvider>(part.GetConstructors().SelectMany(made => made.GetParameters()))
+            .Any(member => member.IsDefined(typeof(PersonalDataAttribute), inherit: true))));
+
+    /// <summary>The application's types among the members of a type. A generic type can declare new ones without end.</summary>
+    private static IEnumerable<Type> Reachable(Type root)
+    {
+        var (seen, next) = (new HashSet<Type>(), new Queue<Type>([root]));
+        while (seen.Count < MaxTypes && next.TryDequeue(out var type))
+        {
+            if (!seen.Add(type))
+                continue;
+            var isOwn = !type.IsArray && !IsOfFramework(type);
+            Type[] parts = type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments;
+            foreach (var part in isOwn ? parts.Concat(FieldsOf(type).Select(field => field.Info.FieldType)) : parts)
+                next.Enqueue(part);
+            if (isOwn)
+                yield return type;
+        }
+    }
+
+    /// <summary>A field, or the property that the compiler has made it for.</summary>
+    internal sealed class Field
+    {
+        public Field(FieldInfo info)
+        {
+            var end = info.Name.IndexOf('>', StringComparison.Ordinal);
+            (Info, Name) = (info, end > 0 ? info.Name[1..end] : info.Name);
+            var property = end > 0 ? Array.Find(info.DeclaringType!.GetProperties(Declared), found => found.Name == Name) : null;
+            IsOfFramework = TypeLayout.IsOfFramework(info.DeclaringType!);
+            IsLeftOut = info.CustomAttributes.Concat(property?.CustomAttributes ?? []).Select(mark => mark.AttributeType.Name)
+                .Any(mark => mark == nameof(NonSerializedAttribute) || mark.Contains("Ignore", StringComparison.Ordinal));
+        }
+
+        public FieldInfo Info { get; }
+
+        public string Name { get; }
+
+        public bool IsOfFramework { get; }
+
+        /// <summary>Whether an attribute of any serializer says that it is not stored.</summary>
+        public bool IsLeftOut { get; }
+    }
+}
