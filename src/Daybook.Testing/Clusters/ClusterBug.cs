@@ -62,6 +62,9 @@ internal enum ClusterBug
     /// as if a subscriber acknowledged them before it handles them.</summary>
     HastyProgress,
 
+    /// <summary>A reader by transaction delivers a prepared branch without waiting for its decision.</summary>
+    EarlyBranch,
+
     /// <summary>A participant aborts the last transaction of a batch that was committed.</summary>
     PartialBatch,
 

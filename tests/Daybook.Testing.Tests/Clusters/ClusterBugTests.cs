@@ -88,6 +88,11 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     public void T9_T14_T15_seeded_bug_of_batches_is_found_on_hot_accounts(string name, string how) =>
         Find(name, how, null, HotAccounts.Register, HotAccounts.RunAsync, isSpread: true, HotAccounts.Limit, Timeout.InfiniteTimeSpan);
 
+    [Fact]
+    public void Seeded_bug_is_found_by_a_reader_by_transaction() => Find(
+        nameof(ClusterBug.EarlyBranch), "transactions: the total changed", null, HotAccounts.Register, TransactionFollower.RunAsync,
+        isSpread: true, HotAccounts.Limit, Timeout.InfiniteTimeSpan);
+
     /// <summary>These show only if a crash hits a batch in flight, which takes many seeds.</summary>
     [Theory, Soak]
     [InlineData(nameof(ClusterBug.EarlyReply), "was accepted, and is not committed")]

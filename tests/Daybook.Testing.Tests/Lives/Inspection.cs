@@ -63,6 +63,7 @@ internal sealed class Inspection(Life life)
             await life.Clients.SubscribeAsync();
             foreach (var feature in life.Expected.Features)
                 await feature.CompareAsync(inspection);
+            await life.Transactions.CompareAsync(inspection);
         }
         catch (DaybookException e)
         {

@@ -28,6 +28,8 @@ internal sealed class Life
 
     public Rush Rush { get; }
 
+    public TransactionAudit Transactions => field ??= new(this);
+
     public LifeLog Log { get; }
 
     public ExpectedBook Expected { get; set; }
