@@ -44,8 +44,8 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
         var end = BookImage.PositionAt(id, cut.Ends);
         var carried = LetterCopies.Restore(records, cut.Ends, Time, dropped);
         await _book.CarryAsync(carried, subscription => Rewind(subscription, end), cancellationToken).ConfigureAwait(false);
-        if (former?.IsWithin(cut.Ends) is true) // otherwise a reader could pass offsets that other events get
-            await former.WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
+        if (former is not null)
+            await former.UpTo(cut.Ends).WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var (partition, journal) in cut.Journals)
         {
             var raised = journal with { Epoch = new Epoch(journal.Epoch.Value + NewBook.EpochGap) };

@@ -68,6 +68,15 @@ internal sealed record FormerPositions
     public bool IsWithin(IReadOnlyList<long> ends) =>
         Marks[^1].Length == Partitions + ends.Count && ends.Index().All(end => end.Item >= Marks[^1][Partitions + end.Index]);
 
+    /// <summary>For a copy whose journals end at some offsets. If it lacks records of the former book, a position of that book could pass
+    /// offsets that other events get. It then keeps only where the placed records end.</summary>
+    public FormerPositions UpTo(IReadOnlyList<long> ends) => IsWithin(ends) ? this : new FormerPositions
+    {
+        Book = Guid.Empty,
+        Partitions = Partitions,
+        Marks = [[.. Marks[^1][..Partitions], .. Marks[^1][Partitions..].Zip(ends, Math.Min)]],
+    };
+
     /// <summary>Stores them in a new book: in one record, or in several if there are very many partitions or reactions.</summary>
     public async ValueTask WriteAsync(ICoordinator coordinator, CancellationToken cancellationToken)
     {
