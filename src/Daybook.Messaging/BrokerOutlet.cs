@@ -86,10 +86,10 @@ internal sealed class BrokerOutlet(
                 throw last.Diverged(_name);
         }
         claim.Last = null;
-        var messages = new List<OutgoingMessage>(batch.Events.Count - at);
+        var (messages, countOf) = (new List<OutgoingMessage>(batch.Events.Count - at), EventCountsIn(batch));
         for (; at < batch.Events.Count; at++)
         {
-            if (MessageOf(claim.Producer, batch.Events[at]) is { } message)
+            if (MessageOf(claim.Producer, batch.Events[at], countOf(batch.Events[at].Recorded)) is { } message)
                 messages.Add(message);
         }
         return messages;
@@ -98,14 +98,14 @@ internal sealed class BrokerOutlet(
     private bool IsOf(LastMessage last, RecordedEvent recorded) =>
         recorded.Position.Offset == last.Offset && IdempotencyId.Of(_name, recorded).Value == last.Id;
 
-    private OutgoingMessage? MessageOf(Producer producer, ProjectedEvent projected)
+    private OutgoingMessage? MessageOf(Producer producer, ProjectedEvent projected, int? transactionEvents)
     {
         try
         {
             if (!MayPublish(projected.Recorded) || select(projected) is not { } content)
                 return null;
             var id = IdempotencyId.Of(_name, projected.Recorded).Value;
-            return new OutgoingMessage(id, content, MessageHeaders.Of(producer, id, projected.Recorded, content.Headers),
+            return new OutgoingMessage(id, content, MessageHeaders.Of(producer, id, projected.Recorded, content.Headers, transactionEvents),
                 projected.Recorded);
         }
         catch (Exception error)

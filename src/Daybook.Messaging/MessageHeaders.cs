@@ -38,6 +38,13 @@ public static class MessageHeaders
     /// <summary>The id of the command behind it.</summary>
     public const string Command = "daybook-command";
 
+    /// <summary>The id of the transaction: the same for all events of a command, in every partition. It is the command's id.</summary>
+    public const string Transaction = "daybook-transaction";
+
+    /// <summary>How many events the transaction has in all partitions, whether or not the outlet selects them. Missing for a transaction
+    /// across partitions that was recorded while the book had no outlet.</summary>
+    public const string TransactionEvents = "daybook-transaction-events";
+
     /// <summary>The causation id; missing where the event has none.</summary>
     public const string Causation = "daybook-causation";
 
@@ -53,7 +60,7 @@ public static class MessageHeaders
     private const string Prefix = "daybook-";
 
     internal static List<KeyValuePair<string, string>> Of(Producer producer, Guid id, RecordedEvent recorded,
-        IReadOnlyDictionary<string, string> others)
+        IReadOnlyDictionary<string, string> others, int? transactionEvents = null)
     {
         var metadata = recorded.Metadata;
         List<KeyValuePair<string, string>> headers =
@@ -69,7 +76,9 @@ public static class MessageHeaders
             new(Type, recorded.Type),
             new(Time, metadata.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)),
             new(Command, metadata.CommandId.ToString()),
+            new(Transaction, metadata.CommandId.ToString()),
         ];
+        Add(TransactionEvents, transactionEvents?.ToString(CultureInfo.InvariantCulture));
         Add(Causation, metadata.CausationId);
         Add(Correlation, metadata.CorrelationId);
         Add(Tenant, metadata.Tenant);

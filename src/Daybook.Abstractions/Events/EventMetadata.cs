@@ -28,4 +28,6 @@ public sealed record EventMetadata
     /// <summary>What the application recorded beside it, such as the user, by name; null for none. What
     /// <see cref="IPrepare{TCommand, TResult}"/> has prepared stands here as <see cref="PreparedAttribute.Header"/>.</summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
+
+    internal BranchSize Size { get; init; }
 }

@@ -44,6 +44,8 @@ public abstract class BrokerTests
         Assert.Equal("noted.v1", headers[MessageHeaders.Type]);
         Assert.Equal(last.Offset.ToString(), headers[MessageHeaders.Offset]);
         Assert.Equal("1", headers[MessageHeaders.Epoch]);
+        Assert.Equal(headers[MessageHeaders.Command], headers[MessageHeaders.Transaction]);
+        Assert.Equal("1", headers[MessageHeaders.TransactionEvents]);
     }
 
     [SkippableFact(typeof(MissingToolException))]

@@ -182,6 +182,8 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     /// <summary>Whether the commands that handlers schedule are sent; a scenario only looks at them. Default true.</summary>
     internal bool SendsScheduled { get; init; } = true;
 
+    internal bool HasOutlets { get; set; }
+
     /// <summary>Adds side effects that no class of the application names; <paramref name="kind"/> stands for them where classes are
     /// listed.</summary>
     internal DaybookBuilder AddSideEffects(
@@ -308,6 +310,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
             Tiers = Setup.Tiers,
             KeyNaming = _keyNaming,
             AllowsMissingKeys = AllowsMissingKeys,
+            HasOutlets = HasOutlets,
             Retention = Retention?.For(models.First),
             ReadModels = PlanOf(Projections, new CodecDecoder(models), services),
             Models = models,

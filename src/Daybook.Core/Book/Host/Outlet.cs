@@ -1,5 +1,6 @@
 using System.Reflection;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -27,9 +28,25 @@ internal abstract partial class Outlet(MethodInfo selector)
     /// <param name="create">Gets the outlet's id, the number of partitions, the scheduler and the clock, each time the book is
     /// opened.</param>
     public static DaybookBuilder Add(DaybookBuilder builder, string name, Type kind, ReactionStart start,
-        Func<ProjectionId, int, Scheduler, TimeProvider, Outlet> create) =>
-        builder.AddSideEffects(name, kind, start, (id, checkpoints, parts) =>
+        Func<ProjectionId, int, Scheduler, TimeProvider, Outlet> create)
+    {
+        builder.HasOutlets = true;
+        return builder.AddSideEffects(name, kind, start, (id, checkpoints, parts) =>
             new Writer(create(id, builder.Options.Partitions, parts.Scheduler, parts.Time), id, start, checkpoints, parts.Scheduler));
+    }
+
+    /// <summary>For an event of a batch, how many events readers get of its whole command; null if its record does not tell.</summary>
+    protected static Func<RecordedEvent, int?> EventCountsIn(ProjectionBatch batch)
+    {
+        var ofRecords = batch.Events.Where(each => !EngineEvents.Has(each.Recorded.Type)).CountBy(each => each.Recorded.Position.Offset)
+            .ToDictionary();
+        return recorded => recorded.Metadata.Size switch
+        {
+            { IsBranch: false } => ofRecords.GetValueOrDefault(recorded.Position.Offset),
+            { Events: > 0 and var stored } => stored,
+            _ => null,
+        };
+    }
 
     /// <summary>Whether an event may be published. Batches also contain the engine's own events: earlier releases published those, so the
     /// last message at a broker may be one.</summary>

@@ -25,6 +25,8 @@ internal sealed record BookPlan
 
     public bool AllowsMissingKeys { get; init; }
 
+    public bool HasOutlets { get; init; }
+
     public required ReadModelPlan ReadModels { get; init; }
 
     public required CurrentModel Models { get; init; }
@@ -51,6 +53,7 @@ internal sealed record BookPlan
         RecoveryPointEvery = Options.RecoveryPointEvery,
         CommandRetention = Options.CommandRetention,
         MaxStreams = Options.MaxStreamsPerTransaction,
+        CountsEvents = HasOutlets,
         LedgerBytes = Options.LedgerBytes,
         HandlerTimeout = Options.HandlerTimeout,
     });

@@ -28,9 +28,13 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
     public static CommandHeader Read(ref RecordDecoder decoder)
     {
         var command = RecordedCommand.Read(ref decoder);
-        var header = Of(command.Metadata(), command.Fingerprint);
+        var metadata = command.Metadata();
+        var header = Of(metadata, command.Fingerprint).WithEventCount(metadata.Size.Events);
         return command.CausedAt is var cause and not 0 ? header with { Options = header.Options with { CausedAt = cause } } : header;
     }
+
+    /// <inheritdoc cref="CustomHeaders.WithEventCount"/>
+    public CommandHeader WithEventCount(int events) => this with { Options = CustomHeaders.WithEventCount(Options, events) };
 
     public void Write(RecordEncoder encoder)
     {

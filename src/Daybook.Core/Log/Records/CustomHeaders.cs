@@ -14,6 +14,13 @@ internal static class CustomHeaders
     /// <summary>Holds <see cref="CommandOptions.CausedAt"/>. Earlier releases pass it on like any header; this one hides it.</summary>
     private const string Cause = "daybook.cause";
 
+    /// <summary>Holds <see cref="BranchSize.Events"/>. Earlier releases store and show it like any header; this one hides it.</summary>
+    private const string EventCount = "daybook.events";
+
+    /// <summary>The options for the branches of a command that has so many events; unchanged for 0.</summary>
+    public static CommandOptions WithEventCount(CommandOptions options, int events) =>
+        events == 0 ? options : options.With(EventCount, events.ToString(CultureInfo.InvariantCulture));
+
     public static bool AreIn(CommandOptions options) => options.Headers is not null || options.CausedAt != 0;
 
     public static void Write(RecordEncoder encoder, CommandOptions options)
@@ -33,13 +40,15 @@ internal static class CustomHeaders
         encoder.EndLength(place);
     }
 
-    /// <returns>Null if the command had none of its own.</returns>
-    public static Dictionary<string, string>? Read(ReadOnlySpan<byte> block)
+    /// <returns>Null if the command had none of its own, and the count of its events, which is 0 if none is stored.</returns>
+    public static (Dictionary<string, string>? Headers, int Events) Read(ReadOnlySpan<byte> block)
     {
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var decoder = new RecordDecoder(block); !decoder.AtEnd;)
             headers[decoder.ReadText()] = decoder.ReadText();
-        return headers.Remove(Cause) && headers.Count == 0 ? null : headers;
+        var hasHidden = headers.Remove(Cause) | headers.Remove(EventCount, out var count);
+        return (hasHidden && headers.Count == 0 ? null : headers,
+            int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var events) ? events : 0);
     }
 
     /// <summary>The <see cref="CommandOptions.CausedAt"/> among stored headers.</summary>

@@ -46,12 +46,14 @@ internal readonly ref struct RecordedCommand
         return new RecordedCommand(decoder.Since(start));
     }
 
-    public EventMetadata Metadata()
+    /// <param name="isBranch">Whether the record is a part of a transaction across partitions.</param>
+    public EventMetadata Metadata(bool isBranch = false)
     {
         var decoder = new RecordDecoder(_bytes);
         decoder.Skip(TimeAt);
         var time = decoder.ReadTime();
         decoder.Skip(Has(HeaderFields.Fingerprint) ? 1 + sizeof(ulong) : 1);
+        var (headers, events) = Has(HeaderFields.Custom) ? CustomHeaders.Read(BlockAfter(HeaderFields.Texts)) : default;
         return new EventMetadata
         {
             CommandId = Id,
@@ -60,7 +62,8 @@ internal readonly ref struct RecordedCommand
             CorrelationId = Has(HeaderFields.Correlation) ? decoder.ReadText() : null,
             Tenant = Has(HeaderFields.Tenant) ? decoder.ReadText() : null,
             TraceParent = Has(HeaderFields.Trace) ? decoder.ReadText() : null,
-            Headers = Has(HeaderFields.Custom) ? CustomHeaders.Read(decoder.ReadBlock()) : null,
+            Headers = headers,
+            Size = new BranchSize(isBranch, events),
         };
     }
 

@@ -113,7 +113,7 @@ internal sealed class RecordReader(JournalReader journal)
     public static StreamSlice[] Slices(ReadOnlyMemory<byte> body, in JournalRecord record, Location[] previous, JournalOffset offset)
     {
         var groups = record.Groups;
-        var metadata = record.Command.Metadata();
+        var metadata = record.Command.Metadata(isBranch: record.Step != TransactionStep.None);
         var slices = new StreamSlice[groups.Left];
         for (var i = 0; i < slices.Length; i++)
         {

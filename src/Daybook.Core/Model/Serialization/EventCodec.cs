@@ -177,6 +177,11 @@ internal sealed class EventCodec(
         StoredEvent.End(encoder, place);
     }
 
+    /// <summary>Whether readers of all events get what is written to a stream: it is neither a copy nor one of the engine.</summary>
+    public bool IsShown(object written, StreamId stream) => written is TaggedEvent tagged
+        ? tagged.Streams[0] == stream.Value && IsShown(tagged.Event, stream)
+        : !EngineEvents.Has(written is EventData raw ? raw.Type : TypeOf(written).Name);
+
     /// <summary>Reads a body back and brings it up to date.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/> for a name that is not registered.</exception>
     public object Read(string type, ReadOnlySpan<byte> data) =>

@@ -17,6 +17,9 @@ internal sealed record PartitionLimits
     /// <summary>The largest record.</summary>
     public int MaxRecordBytes { get; init; } = 1024 * 1024;
 
+    /// <summary>Whether the branches of a transaction store how many events it has. Only outlets need that.</summary>
+    public bool CountsEvents { get; init; }
+
     /// <summary>How many streams a transaction may have.</summary>
     public int MaxStreams { get; init; } = 100;
 

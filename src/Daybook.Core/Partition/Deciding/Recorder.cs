@@ -66,11 +66,11 @@ internal sealed class Recorder(PartitionContext context)
     }
 
     public Location Decision(TransactionId id, ReadOnlySpan<PartitionId> participants, WriteRequest request, object? result,
-        LockedWrites writes, long resultVersion, long time)
+        LockedWrites writes, long resultVersion, long time, int events)
     {
         using var record = Begin(RecordKind.Decision);
         RecordBodies.BeginDecision(record.Encoder, id, participants);
-        EventsRecord.Write(record.Encoder, request.Header(time, result), resultVersion, writes.Count);
+        EventsRecord.Write(record.Encoder, request.Header(time, result).WithEventCount(events), resultVersion, writes.Count);
         WriteGroups(record.Encoder, writes, request);
         return record.Commit();
     }

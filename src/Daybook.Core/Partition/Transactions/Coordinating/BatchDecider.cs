@@ -67,7 +67,9 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
     /// <summary>Hands the writes of a member to their partitions, and shows them to the members after it.</summary>
     private MemberStatus Accept(TransactionBatch batch, BatchMember member, long version)
     {
-        var (writes, options) = (member.Verdict.Writes, member.Request.RecordedOptions);
+        var writes = member.Verdict.Writes;
+        member.EventCount = context.Limits.CountsEvents ? writes.Sum(EventsShownOf) : 0;
+        var options = CustomHeaders.WithEventCount(member.Request.RecordedOptions, member.EventCount);
         member.ResultVersion = writes is [var first, ..] && first.Stream == member.Request.First.Stream ? first.LastVersion : version;
         _order.Clear();
         for (var i = 0; i < writes.Count; i++)
@@ -85,6 +87,9 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
         member.Participants = _participants is [var only] ? s_alone.GetOrAdd(only, static partition => [partition]) : [.. _participants];
         return MemberStatus.Accepted;
     }
+
+    private int EventsShownOf(StreamWrite write) =>
+        write.Events.Count(written => (write.Model?.Codec ?? context.Model.Codec).IsShown(written, write.Stream));
 
     private void HandOver(BatchMember member, CommandOptions options, PartitionId partition, ReadOnlySpan<(int Place, int Write)> order)
     {

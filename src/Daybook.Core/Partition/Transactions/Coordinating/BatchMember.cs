@@ -67,6 +67,9 @@ internal sealed class BatchMember
     /// <summary>The other partitions that get events.</summary>
     public PartitionId[] Participants { get; set; } = [];
 
+    /// <summary>How many events readers get of it; 0 unless <see cref="PartitionLimits.CountsEvents"/>.</summary>
+    public int EventCount { get; set; }
+
     /// <summary>The version of its first aggregate once it is committed.</summary>
     public long ResultVersion { get; set; }
 

@@ -81,7 +81,8 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
     private void Commit(BatchMember member, LockedWrites own, long time)
     {
         var (request, version) = (member.Request, member.ResultVersion);
-        var at = recorder.Decision(member.Id, member.Participants, request, member.Verdict.RecordedResult, own, version, time);
+        var at = recorder.Decision(member.Id, member.Participants, request, member.Verdict.RecordedResult, own, version, time,
+            member.EventCount);
         committed.Add(member.Id, member.Participants);
         decider.Accept(request, at, version);
         decider.Apply(own, at);
