@@ -32,7 +32,7 @@ public sealed class MovedTransactionTests
         Assert.Contains(before, transaction => transaction.Events.DistinctBy(e => e.Recorded.Position.Partition).Count() > 1);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Book_that_is_restored_to_a_time_before_its_repartitioning_is_read_by_transaction()
     {
         using var fair = new FairBook();
