@@ -12,7 +12,7 @@ namespace Daybook.Testing.Tests.Clusters;
 /// </summary>
 internal sealed class TransactionFollower(SimulatedCluster cluster)
 {
-    private static readonly TimeSpan s_turn = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_turn = TimeSpan.FromSeconds(1.5);
 
     private readonly List<BookTransaction> _seen = [];
     private readonly Dictionary<StreamId, long> _versions = [];

@@ -59,7 +59,8 @@ internal sealed class BookFeeds(
         var feed = await OpenLedgersAsync(partition, cancellationToken).ConfigureAwait(false);
         await scheduler.DelayAsync(s_patience, time, cancellationToken).ConfigureAwait(false);
         var end = EndOf(partition, await feed.RangeAsync(cancellationToken).ConfigureAwait(false));
-        return JournalExtent.Of(partition, feed.Manifest, end, await FormerAsync(cancellationToken).ConfigureAwait(false));
+        return JournalExtent.Of(partition, feed.Manifest, end, await FormerAsync(cancellationToken).ConfigureAwait(false))
+            with { MayEndLater = true };
     }
 
     public async ValueTask<LedgerFeed> OpenLedgersAsync(PartitionId partition, CancellationToken cancellationToken)

@@ -55,6 +55,10 @@ internal sealed record TransactionReaders(
                 throw new DaybookException(ErrorCode.Truncated,
                     $"The position needs partition {partition} from offset {position.LowestOf(partition)}, but it was truncated before " +
                     $"offset {extent.Start}. To begin with what is kept, read without a position.");
+            if (position.NextOf(partition) > extent.End && extent.MayEndLater)
+                throw new DaybookException(ErrorCode.NotOwner,
+                    $"The position goes on at offset {position.NextOf(partition)} of partition {partition}, whose ledgers end at " +
+                    $"{extent.End} for a process that does not own it. Try again, or read in the owner's process.");
             if (position.NextOf(partition) > extent.End)
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"The position lies beyond the head: it goes on at offset {position.NextOf(partition)} of partition {partition}, " +

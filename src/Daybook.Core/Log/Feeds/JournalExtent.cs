@@ -9,6 +9,9 @@ namespace Daybook.Core.Log;
 internal sealed record JournalExtent(
     JournalOffset Start, JournalOffset End, JournalOffset CopiedEnd, Guid FormerBook, bool BeganWithoutEvents)
 {
+    /// <summary>Whether it comes from the ledgers, which may not show the last records until the partition has an owner again.</summary>
+    public bool MayEndLater { get; init; }
+
     /// <summary>Whether whole records may be missing, and not only their events.</summary>
     public bool MayLackRecords => Start.Value > 0 || BeganWithoutEvents;
 

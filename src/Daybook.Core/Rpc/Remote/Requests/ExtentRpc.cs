@@ -1,17 +1,23 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
 /// <summary>Which records a partition has, and which of them re-partitioning placed.</summary>
 internal sealed class ExtentRpc(PartitionId partition) : RpcRequest<JournalExtent>(RpcKind.Extent, partition)
 {
+    private static readonly StreamId s_noStream = new("daybook.none/0");
+
     public static ExtentRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
-    public override ValueTask<JournalExtent> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    /// <summary>An owner that was replaced knows an earlier end. A read fails there, because it needs the lease (invariant F4).</summary>
+    public override async ValueTask<JournalExtent> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
-        var owned = owner.Router.OwnerOf(Partition);
-        return new(JournalExtent.Of(Partition, owned.Journal.Manifest, owned.Feed.Head, owner.Agreement.Former));
+        var (owned, read) = (owner.Router.OwnerOf(Partition), new ReadRequest(s_noStream, null) { SkipsLock = true });
+        owned.Post(read);
+        await read.AnswerAsync(cancellationToken).ConfigureAwait(false);
+        return JournalExtent.Of(Partition, owned.Journal.Manifest, owned.Feed.Head, owner.Agreement.Former);
     }
 
     public override JournalExtent ReadResponse(ref RecordDecoder decoder) => new(
