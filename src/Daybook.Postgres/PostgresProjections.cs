@@ -151,7 +151,8 @@ public sealed class PostgresProjections
 
     /// <summary>The writing side of a build of a requested projection.</summary>
     internal PostgresProjectionWriter BuildOf(PostgresProjectionWriter first, BuildKey build) =>
-        build == first.Target.Build ? first : _builds.GetOrAdd(build, key => new PostgresProjectionWriter(Database, first.Target.Of(key)));
+        build == first.Target.Build ? first
+        : _builds.GetOrAdd(build, key => new PostgresProjectionWriter(Database, first.Target.Of(key), first.IsAtomic));
 
     private PostgresProjectionWriter Of<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => Of(projection, typeof(TDocument),
@@ -163,7 +164,7 @@ public sealed class PostgresProjections
         var (type, id) = (projection.GetType(), ProjectionId.Of(projection.GetType()));
         foreach (var other in _writers.Keys)
             BuildKey.RequireApart(id, other);
-        var writer = _writers.GetOrAdd(id, key => new PostgresProjectionWriter(Database, target(key)));
+        var writer = _writers.GetOrAdd(id, key => new PostgresProjectionWriter(Database, target(key), ProjectionAttribute.IsAtomic(type)));
         var code = _codes.GetOrAdd(id, (type, stored));
         return code == (type, stored) ? writer : throw new DaybookException(ErrorCode.InvalidArgument,
             $"The class {type.Name}, which keeps {stored.Name}, and the class {code.Projection.Name}, which keeps {code.Stored.Name}, " +

@@ -10,4 +10,10 @@ public sealed class ProjectionAttribute(string name) : Attribute
 
     /// <summary>The version, from 1. Default 1.</summary>
     public int Version { get; init; } = 1;
+
+    /// <summary>Whether every commit of the read model holds whole transactions only. Changing it needs a new version.</summary>
+    public bool Atomic { get; init; }
+
+    internal static bool IsAtomic(Type projection) => GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute
+        { Atomic: true };
 }

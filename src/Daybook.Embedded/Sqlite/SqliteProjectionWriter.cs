@@ -5,7 +5,7 @@ namespace Daybook.Embedded.Sqlite;
 /// <summary>One version of a projection in SQLite.</summary>
 internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database, IDocumentProjection<TDocument> projection,
     SqliteProjectionOptions options)
-    : SqliteWriter(database, ProjectionId.Of(projection.GetType()))
+    : SqliteWriter(database, ProjectionId.Of(projection.GetType()), ProjectionAttribute.IsAtomic(projection.GetType()))
     where TDocument : class
 {
     internal SqliteDocuments<TDocument> Documents { get; } = new(ProjectionId.Of(projection.GetType()), projection, options);
@@ -18,15 +18,13 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
                 SqliteSchema.CreateTable(scope.Session, Projection);
                 SqliteContents.Check(scope.Session, Projection, Database.Path);
                 Documents.Shapes.Admit(scope.Session);
-                return Checkpoints.Claim(scope.Session, partition, epoch);
+                return Claim(scope.Session, partition, epoch);
             },
             cancellationToken);
 
-    public override async ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default)
+    protected override async ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(batch);
-        ArgumentNullException.ThrowIfNull(batch.Events, nameof(batch));
-        await Database.Writes.RunAsync(scope => Apply(scope, batch), cancellationToken).ConfigureAwait(false);
+        await Database.Writes.RunAsync(scope => Apply(scope, batch, atomic), cancellationToken).ConfigureAwait(false);
         await ScrubAsync(batch, projected => projection.KeysOf(projected).Any()).ConfigureAwait(false);
     }
 
@@ -52,13 +50,13 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
             },
             cancellationToken);
 
-    private void Apply(SqliteTransactionScope scope, ProjectionBatch batch)
+    private void Apply(SqliteTransactionScope scope, ProjectionBatch batch, AtomicBatch? atomic)
     {
-        if (!Checkpoints.IsNew(scope.Session, batch, out var next))
+        if (!IsNew(scope.Session, batch, atomic, out var next))
             return;
         scope.WriteLater(Documents);
         Documents.Fold(scope.Session, batch, next);
-        Checkpoints.Advance(scope.Session, batch, next);
+        Advance(scope.Session, batch, atomic, next);
     }
 
     private int DropOutdated(SqliteSession session)
@@ -70,6 +68,7 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
             SqliteContents.Remove(session, SqliteSchema.TableOf(Projection.Name, version));
             SqliteShapes.Remove(session, SqliteSchema.TableOf(Projection.Name, version));
             Checkpoints.Remove(session, version);
+            Positions.Remove(session, version);
         }
         return versions.Count;
     }

@@ -4,7 +4,7 @@ namespace Daybook.Embedded.Sqlite;
 
 /// <summary>One version of a projection that writes its own tables, in the transaction that moves its checkpoint.</summary>
 internal sealed class SqliteRelationalWriter(SqliteDatabase database, ProjectionId projection, IRelationalProjection code)
-    : SqliteWriter(database, projection)
+    : SqliteWriter(database, projection, ProjectionAttribute.IsAtomic(code.GetType()))
 {
     public override ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch,
         CancellationToken cancellationToken = default) =>
@@ -13,21 +13,19 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
             {
                 if (!Checkpoints.HasStarted(session))
                     await CreateAsync(session, cancellationToken).ConfigureAwait(false);
-                return Checkpoints.Claim(session, partition, epoch);
+                return Claim(session, partition, epoch);
             },
             cancellationToken);
 
-    public override async ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default)
+    protected override async ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(batch);
-        ArgumentNullException.ThrowIfNull(batch.Events, nameof(batch));
         await Database.Writes.RunAloneAsync(
             async session =>
             {
-                if (!Checkpoints.IsNew(session, batch, out var next))
+                if (!IsNew(session, batch, atomic, out var next))
                     return false;
                 await ApplyAsync(session, batch.From(next), cancellationToken).ConfigureAwait(false);
-                Checkpoints.Advance(session, batch, next);
+                Advance(session, batch, atomic, next);
                 return true;
             },
             cancellationToken).ConfigureAwait(false);

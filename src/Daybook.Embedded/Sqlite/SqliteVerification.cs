@@ -14,6 +14,8 @@ internal sealed class SqliteVerification(SqliteSession session, CancellationToke
         {
             Collect("PRAGMA integrity_check", read => read.Text(0) is var text && text == "ok" ? null : text);
             Collect($"SELECT projection, version, partition, {SqliteCheckpoint.Columns} FROM daybook_checkpoints", CheckpointFinding);
+            if (SqlitePositions.HasTable(session))
+                Collect("SELECT projection, version, position, checksum FROM daybook_positions", PositionFinding);
             foreach (var table in SqliteSchema.DocumentTables(session))
             {
                 if (SqliteContents.Finding(session, table) is { } finding)
@@ -38,6 +40,11 @@ internal sealed class SqliteVerification(SqliteSession session, CancellationToke
             ? null
             : $"The checkpoint of projection {projection} v{version} on partition {partition} does not have its checksum.";
     }
+
+    private static string? PositionFinding(SqliteStatement read) =>
+        read.Int64(3) == SqlitePositions.ChecksumOf(read.Text(0), read.Int64(1), read.Text(2))
+            ? null
+            : $"The position of projection {read.Text(0)} v{read.Int64(1)} does not have its checksum.";
 
     private void Collect(string sql, Func<SqliteStatement, string?> findingOf)
     {

@@ -3,17 +3,32 @@ using Daybook.Projections;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>What writers of documents and of other tables have in common: their checkpoints.</summary>
-internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId projection) : IProjectionWriter
+internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId projection, bool isAtomic) : IAtomicWriter
 {
     public ProjectionId Projection => projection;
+
+    public bool IsAtomic => isAtomic;
 
     protected SqliteDatabase Database => database;
 
     protected SqliteCheckpoints Checkpoints { get; } = new(projection, database);
 
+    protected SqlitePositions Positions { get; } = new(projection, database);
+
     public abstract ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default);
 
-    public abstract ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default);
+    public async ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(batch);
+        ArgumentNullException.ThrowIfNull(batch.Events, nameof(batch));
+        await WriteAsync(batch, null, cancellationToken).ConfigureAwait(false);
+    }
+
+    public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default) =>
+        WriteAsync(batch.Whole, batch, cancellationToken);
+
+    public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) => database.Writes.RunAsync(
+        scope => (SqlitePositions.HasTable(scope.Session) ? Positions.Read(scope.Session) : null) ?? "", cancellationToken);
 
     public abstract ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default);
 
@@ -24,6 +39,44 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
         database.Writes.RunAsync(scope => Checkpoints.Skipped(scope.Session, partition), cancellationToken);
 
     public ValueTask FlushAsync(CancellationToken cancellationToken = default) => database.FlushAsync();
+
+    /// <summary>Writes a batch in one transaction, between <see cref="IsNew"/> and <see cref="Advance"/>.</summary>
+    /// <param name="batch">The events.</param>
+    /// <param name="atomic">What an atomic projection stores with them; null for any other.</param>
+    /// <param name="cancellationToken">Stops waiting for the batch's turn.</param>
+    protected abstract ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="SqliteCheckpoints.Claim"/>
+    protected JournalOffset Claim(SqliteSession session, PartitionId partition, Epoch epoch)
+    {
+        Positions.Admit(session, isAtomic, Checkpoints.HasStarted(session));
+        return Checkpoints.Claim(session, partition, epoch);
+    }
+
+    /// <summary>Whether a batch has events that are not applied yet: those from the offset <paramref name="next"/> on.</summary>
+    protected bool IsNew(SqliteSession session, ProjectionBatch batch, AtomicBatch? atomic, out JournalOffset next)
+    {
+        if (atomic is null)
+            return Checkpoints.IsNew(session, batch, out next);
+        var claimed = Checkpoints.Claimed(session, batch.Partition, batch.Epoch); // first, because a new file has no table of positions
+        atomic.Check(projection, claimed.Epoch, Positions.Read(session));
+        next = default;
+        return true;
+    }
+
+    protected void Advance(SqliteSession session, ProjectionBatch batch, AtomicBatch? atomic, JournalOffset from)
+    {
+        if (atomic is null)
+        {
+            Checkpoints.Advance(session, batch, from);
+            return;
+        }
+        foreach (var moved in atomic.Checkpoints)
+            Checkpoints.Advance(session, moved, moved.First);
+        foreach (var skipped in batch.Skipped)
+            Checkpoints.Skip(session, skipped);
+        Positions.Write(session, atomic.Position);
+    }
 
     /// <summary>Removes the traces of what a committed batch has deleted about forgotten subjects.</summary>
     /// <param name="batch">The batch.</param>

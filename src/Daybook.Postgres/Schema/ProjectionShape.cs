@@ -1,4 +1,5 @@
 using System.Reflection;
+using Daybook.Projections;
 
 namespace Daybook.Postgres.Schema;
 
@@ -19,7 +20,7 @@ internal static class ProjectionShape
         var names = MentionedTypes.In(projection)
             .Select(t => t.GetCustomAttribute<EventTypeAttribute>()?.Name)
             .OfType<string>().Distinct().Order(StringComparer.Ordinal);
-        return $"events {string.Join(", ", names)}";
+        return $"{(ProjectionAttribute.IsAtomic(projection) ? "atomic; " : "")}events {string.Join(", ", names)}";
     }
 
     internal static string Describe(Type type, HashSet<Type> within)

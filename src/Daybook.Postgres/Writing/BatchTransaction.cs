@@ -11,7 +11,8 @@ namespace Daybook.Postgres.Writing;
 /// commit. It is REPEATABLE READ: a transaction that changes a row changed by another since it was read fails, and is repeated. So
 /// partitions may share rows, even across nodes, and no row is locked while the projection's code runs.
 /// </summary>
-internal sealed class BatchTransaction(PostgresDatabase database, BuildKey build, CheckpointCommands checkpoints)
+internal sealed class BatchTransaction(
+    PostgresDatabase database, BuildKey build, CheckpointCommands checkpoints, PositionCommands positions)
 {
     private const int CarefulBatches = 64;
 
@@ -21,7 +22,7 @@ internal sealed class BatchTransaction(PostgresDatabase database, BuildKey build
 
     /// <summary>Applies a batch, or finds that it has already been applied. The caller holds the partition's turn and clears the fold
     /// afterwards.</summary>
-    internal async ValueTask ApplyAsync(ProjectionBatch batch, PartitionWork work, CancellationToken cancellationToken)
+    internal async ValueTask ApplyAsync(ProjectionBatch batch, AtomicBatch? atomic, PartitionWork work, CancellationToken cancellationToken)
     {
         for (var attempt = 0; ; attempt++)
         {
@@ -31,7 +32,7 @@ internal sealed class BatchTransaction(PostgresDatabase database, BuildKey build
             using var turn = careful ? await _oneByOne.EnterAsync(cancellationToken).ConfigureAwait(false) : null;
             try
             {
-                if (await TryApplyAsync(batch, work, cancellationToken).ConfigureAwait(false))
+                if (await TryApplyAsync(batch, atomic, work, cancellationToken).ConfigureAwait(false))
                     return;
             }
             catch (PostgresException conflict) when (PostgresErrors.IsConflict(conflict) && attempt < database.Options.ConflictRetries)
@@ -44,32 +45,41 @@ internal sealed class BatchTransaction(PostgresDatabase database, BuildKey build
 
     /// <summary>False when the batch must be repeated: the checkpoint was not the expected one (it is now known), or the batch must be
     /// split.</summary>
-    private async ValueTask<bool> TryApplyAsync(ProjectionBatch batch, PartitionWork work, CancellationToken cancellationToken)
+    private async ValueTask<bool> TryApplyAsync(
+        ProjectionBatch batch, AtomicBatch? atomic, PartitionWork work, CancellationToken cancellationToken)
     {
-        var from = work.Expected ?? batch.First;
+        var from = atomic is null ? work.Expected ?? batch.First : default;
         var poison = Plan(batch, work, from);
         await using var connection = await database.OpenAsync(cancellationToken).ConfigureAwait(false);
         // sent with the next command
         await using var transaction = await connection.BeginTransactionAsync(IsolationLevel.RepeatableRead,
             cancellationToken).ConfigureAwait(false);
-        var (next, epoch) = await BeginAsync(connection, batch, poison is null ? work.Fold : null, cancellationToken).ConfigureAwait(false);
+        var (next, epoch, position) = await BeginAsync(
+            connection, batch, atomic is not null, poison is null ? work.Fold : null, cancellationToken).ConfigureAwait(false);
         if (epoch < batch.Epoch && work.Claimed == batch.Epoch)
             throw PostgresErrors.ClaimLost(build.Projection, batch.Partition, batch.Epoch, epoch, database);
-        var isNew = new CheckpointRules(build.Projection).CheckBatch(batch, epoch, next);
-        work.Expected = next;
-        if (!isNew)
-            return true;
-        if (next != from)
-            return false;
+        atomic?.Check(build.Projection, epoch, position);
+        if (atomic is null)
+        {
+            var isNew = new CheckpointRules(build.Projection).CheckBatch(batch, epoch, next);
+            work.Expected = next;
+            if (!isNew || next != from)
+                return !isNew;
+        }
         if (poison is not null)
             throw poison;
         await work.Fold.FoldAsync(transaction, cancellationToken).ConfigureAwait(false);
         // The point of no return: from here on the token has no effect.
-        if (!await CommitAsync(connection, batch, work, next).ConfigureAwait(false))
+        if (!await CommitAsync(connection, batch, work, Advance(batch, atomic, next)).ConfigureAwait(false))
             return false;
         work.Expected = batch.Next;
         return true;
     }
+
+    /// <summary>Checkpoints are locked in the order of their partitions, as a switch of builds locks them.</summary>
+    private NpgsqlBatchCommand[] Advance(ProjectionBatch batch, AtomicBatch? atomic, JournalOffset from) => atomic is null
+        ? [checkpoints.Advance(batch, from)]
+        : [.. atomic.Checkpoints.Select(moved => checkpoints.Advance(moved, moved.First)), positions.Write(atomic.Position)];
 
     // An event is poison only for the current owner and only after the checkpoint, so the checkpoint is read first.
     private static PoisonEventException? Plan(ProjectionBatch batch, PartitionWork work, JournalOffset from)
@@ -85,27 +95,33 @@ internal sealed class BatchTransaction(PostgresDatabase database, BuildKey build
         }
     }
 
-    private async ValueTask<(JournalOffset Next, Epoch Epoch)> BeginAsync(
-        NpgsqlConnection connection, ProjectionBatch batch, IPartitionFold? fold, CancellationToken cancellationToken)
+    private async ValueTask<(JournalOffset Next, Epoch Epoch, string? Position)> BeginAsync(
+        NpgsqlConnection connection, ProjectionBatch batch, bool isAtomic, IPartitionFold? fold, CancellationToken cancellationToken)
     {
         await using var begin = new NpgsqlBatch(connection);
         if (!database.Options.SynchronousCommit)
             begin.BatchCommands.Add(new("set local synchronous_commit to off"));
         begin.BatchCommands.Add(checkpoints.Read(batch.Partition));
+        if (isAtomic)
+            begin.BatchCommands.Add(positions.Read());
         var load = fold?.Load();
         if (load is not null)
             begin.BatchCommands.Add(load);
         await using var reader = await begin.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
         var row = await CheckpointCommands.RowAsync(reader, cancellationToken).ConfigureAwait(false);
+        var hasPosition = isAtomic && await reader.NextResultAsync(cancellationToken).ConfigureAwait(false)
+            && await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+        var position = hasPosition ? reader.GetString(0) : null;
         if (load is not null && await reader.NextResultAsync(cancellationToken).ConfigureAwait(false))
             await fold!.LoadedAsync(reader, cancellationToken).ConfigureAwait(false);
-        return row;
+        return (row.Next, row.Epoch, position);
     }
 
-    private async ValueTask<bool> CommitAsync(NpgsqlConnection connection, ProjectionBatch batch, PartitionWork work, JournalOffset from)
+    private async ValueTask<bool> CommitAsync(
+        NpgsqlConnection connection, ProjectionBatch batch, PartitionWork work, NpgsqlBatchCommand[] advances)
     {
-        await using var commit = new NpgsqlBatch(connection) { BatchCommands = { checkpoints.Advance(batch, from) } };
-        foreach (var write in work.Fold.Writes())
+        await using var commit = new NpgsqlBatch(connection);
+        foreach (var write in advances.Concat(work.Fold.Writes()))
             commit.BatchCommands.Add(write);
         foreach (var skipped in batch.Skipped)
             commit.BatchCommands.Add(_skips.Add(skipped));

@@ -6,7 +6,7 @@ using Npgsql;
 namespace Daybook.Postgres.Writing;
 
 /// <summary>Writes one build of a projection of any kind: its claims, its batches, and its tables.</summary>
-internal sealed class PostgresProjectionWriter : IProjectionWriter
+internal sealed class PostgresProjectionWriter : IAtomicWriter
 {
     private readonly PostgresDatabase _database;
     private readonly IProjectionTarget _target;
@@ -14,13 +14,15 @@ internal sealed class PostgresProjectionWriter : IProjectionWriter
     private readonly BatchTransaction _transaction;
     private readonly ProjectionVersions _versions;
     private readonly SkipCommands _skips;
+    private readonly PositionCommands _positions;
     private readonly ConcurrentDictionary<PartitionId, PartitionWork> _partitions = new();
 
-    internal PostgresProjectionWriter(PostgresDatabase database, IProjectionTarget target)
+    internal PostgresProjectionWriter(PostgresDatabase database, IProjectionTarget target, bool isAtomic)
     {
-        (_database, _target) = (database, target);
+        (_database, _target, IsAtomic) = (database, target, isAtomic);
+        _positions = new PositionCommands(target.Build, database.Schema);
         _checkpoints = new CheckpointCommands(target.Build, database);
-        _transaction = new BatchTransaction(database, target.Build, _checkpoints);
+        _transaction = new BatchTransaction(database, target.Build, _checkpoints, _positions);
         _versions = new ProjectionVersions(database);
         _skips = new SkipCommands(target.Build, database);
     }
@@ -28,6 +30,8 @@ internal sealed class PostgresProjectionWriter : IProjectionWriter
     public ProjectionId Projection => _target.Build.Projection;
 
     public int Build => _target.Build.Number;
+
+    public bool IsAtomic { get; }
 
     internal IProjectionTarget Target => _target;
 
@@ -61,11 +65,22 @@ internal sealed class PostgresProjectionWriter : IProjectionWriter
     {
         ArgumentNullException.ThrowIfNull(batch);
         ArgumentNullException.ThrowIfNull(batch.Events, nameof(batch));
+        await ApplyAsync(batch, null, cancellationToken).ConfigureAwait(false);
+    }
+
+    public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default) =>
+        ApplyAsync(batch.Whole, batch, cancellationToken);
+
+    public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) =>
+        InTransactionAsync(connection => _positions.ReadAsync(connection, cancellationToken), cancellationToken);
+
+    private async ValueTask ApplyAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken)
+    {
         var work = Work(batch.Partition);
         using var turn = await work.Turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            await _transaction.ApplyAsync(batch, work, cancellationToken).ConfigureAwait(false);
+            await _transaction.ApplyAsync(batch, atomic, work, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error)
         {
@@ -98,6 +113,8 @@ internal sealed class PostgresProjectionWriter : IProjectionWriter
         if (!_database.AreBuildsKnown)
             throw PostgresErrors.BuildsUnknown(_database);
         await _versions.EnsureAsync(connection, _target, cancellationToken).ConfigureAwait(false);
+        if (IsAtomic && partition.Value == 0)
+            await _positions.EnsureAsync(connection, cancellationToken).ConfigureAwait(false);
         return await _checkpoints.ClaimAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false)
             ?? throw await StaleAsync(connection, partition, epoch, cancellationToken).ConfigureAwait(false);
     }

@@ -1,3 +1,5 @@
+using Daybook.Projections;
+
 namespace Daybook.Testing.Clusters;
 
 /// <summary>What a simulated cluster is like, beside its seed.</summary>
@@ -40,6 +42,9 @@ public sealed record ClusterSettings
     internal TimeProvider? Clock { get; init; }
 
     internal ClusterBug Bug { get; init; }
+
+    /// <summary>Wraps the store of read models for each process, so that a test sees every commit.</summary>
+    internal Func<IProjectionSink, IProjectionSink> WatchSink { get; init; } = static sink => sink;
 
     /// <summary>Changes what is written to a coordination record, given its key, for a seeded bug.</summary>
     internal Func<string, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Tamper { get; init; } = static (_, value) => value;

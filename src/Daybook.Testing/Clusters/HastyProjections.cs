@@ -11,7 +11,8 @@ internal sealed class HastyProjections(MemoryProjections sink) : IProjectionSink
     public bool CanRollBack => false;
 
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)
-        where TDocument : class => new HastyWriter(sink.Writer(projection));
+        where TDocument : class =>
+        sink.Writer(projection) is var writer && writer is IAtomicWriter { IsAtomic: true } ? writer : new HastyWriter(writer);
 
     public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => sink.ReadModel(projection);

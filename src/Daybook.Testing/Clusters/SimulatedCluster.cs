@@ -44,6 +44,9 @@ public sealed class SimulatedCluster
     /// <summary>Whether the store keeps an order across ledgers.</summary>
     internal bool IsOrdered => _world.IsOrdered;
 
+    /// <summary>The book in each process that is up.</summary>
+    internal IEnumerable<Book> Books => _nodes.Select(node => node.Book).OfType<Book>();
+
     /// <summary>The seeded bug, for those that a workload commits itself.</summary>
     internal ClusterBug Bug => _world.Settings.Bug;
 

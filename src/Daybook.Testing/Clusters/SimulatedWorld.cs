@@ -57,7 +57,8 @@ internal sealed class SimulatedWorld
         _builder.UseScheduler(process).UseSubjectKeysByDefault(_subjectKeys)
             .UseLedgers(_ => new(Ledgers.For(process)))
             .UseCoordinator(_ => new(new ProcessCoordinator(_records, _leases, session, Settings.Tamper)))
-            .UseProjectionSink(_ => new(Settings.Bug == ClusterBug.HastyReadModel ? new HastyProjections(_projections) : _projections));
+            .UseProjectionSink(_ => new(
+                Settings.Bug == ClusterBug.HastyReadModel ? new HastyProjections(_projections) : Settings.WatchSink(_projections)));
         var network = Settings.IsSpread ? new SimulatedNetwork(process, this) : null;
         return _books.Start(process.Time, new SimulatedTransport(process, Faults).Send, network);
     }

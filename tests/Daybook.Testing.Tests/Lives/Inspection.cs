@@ -16,6 +16,8 @@ internal sealed class Inspection(Life life)
 
     public Outside Outside => life.Deployment.Outside;
 
+    public LossySink Sink => life.Deployment.Sink;
+
     public Situation Now => life.Now;
 
     /// <summary>Waits until the book has done what the model expects.</summary>

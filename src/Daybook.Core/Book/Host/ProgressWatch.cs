@@ -56,6 +56,10 @@ internal sealed class ProgressWatch(TimeProvider time)
         return found;
     }
 
+    /// <summary>Whether the owner of a partition runs a projection. One owner runs an atomic projection for all partitions.</summary>
+    public static bool RunsOn(Book book, ProjectionId projection, PartitionId partition) =>
+        partition == AtomicSource.Lead || !book.Running.IsAtomic(projection.Name);
+
     /// <summary>What the checks of keys and unique values have found. The book still works, but an operator should look.</summary>
     public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe();
 

@@ -17,6 +17,7 @@ internal sealed class BookEngine
     private readonly BookClosing _closing = new();
     private readonly BookAgreement _agreement;
     private readonly MessageCodec _codec;
+    private readonly AtomicSource _atomic;
 
     /// <param name="plan">What the book is started with.</param>
     /// <param name="open">One attempt to open its stores.</param>
@@ -28,7 +29,9 @@ internal sealed class BookEngine
         _agreement = new BookAgreement(plan.Agree, Storage);
         Progress = Parts.Own(new BookProgress(Storage, scheduler, time, plan.Logger));
         var readModels = Parts.Own(new ReadModels(plan.ReadModels, _readiness, _closing, time, plan.Logging));
-        Projections = Parts.Own(new BookProjections(new ProjectionSet(readModels, Progress), Progress, options.Partitions, _closing));
+        _atomic = new AtomicSource(options.Partitions);
+        Projections = Parts.Own(
+            new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
         Services = NewServices();
         Router = Parts.Own(new PartitionRouter(Services, Projections.Attach));
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
@@ -41,6 +44,8 @@ internal sealed class BookEngine
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);
         Client = BookClient.For(plan.Models, partitions, Feeds, options, scheduler, time, plan.Seams.ObservedAs);
+        Projections.Owners = partitions;
+        _atomic.Connect(Client.Transactions, partitions, Router.HeadOf);
         Node = NewNode(remote);
     }
 
@@ -76,7 +81,7 @@ internal sealed class BookEngine
 
     /// <summary>Makes projections that are added while the book runs.</summary>
     public ProjectionSet NewProjections(ReadModelPlan added) =>
-        new(new ReadModels(added, new BookReadiness(Plan.Scheduler), _closing, Plan.Time, Plan.Logging), Progress);
+        new(new ReadModels(added, new BookReadiness(Plan.Scheduler), _closing, Plan.Time, Plan.Logging), Progress, _atomic);
 
     /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
     public BookStart NewStart(Func<Task> checkedAsync) =>

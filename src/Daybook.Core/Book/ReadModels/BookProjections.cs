@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Daybook.Core.Features;
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 using Daybook.Reactions;
 
@@ -12,7 +13,7 @@ namespace Daybook;
 /// <param name="partitions">How many partitions the book has.</param>
 /// <param name="closing">Ends all waits.</param>
 internal sealed class BookProjections(ProjectionSet own, BookProgress progress, int partitions, BookClosing closing)
-    : IProjections, IAsyncDisposable
+    : IProjections, IAtomicProjections, IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private ImmutableArray<ProjectionSet> _sets = [own];
@@ -29,6 +30,9 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     /// <summary>Set before the book starts.</summary>
     public LocalDeadLetters DeadLetters { get; set; } = null!;
 
+    /// <summary>Reaches the process that runs the atomic projections. Set before the book starts.</summary>
+    public IPartitionClient Owners { get; set; } = null!;
+
     /// <summary>Reports pending timers in a book that sends none; null in one that does.</summary>
     public UnsentTimers? Unsent { get; set; }
 
@@ -42,10 +46,39 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     {
         RequestCheck.Position(position, partitions);
         await closing.EndsAsync(
-            async token => await (await SetOf(projection).OpenedAsync(position.Partition, token).ConfigureAwait(false))
-                .WaitForAsync(projection, position, token).ConfigureAwait(false),
+            async token =>
+            {
+                var host = await SetOf(projection).OpenedAsync(position.Partition, token).ConfigureAwait(false);
+                if (host.Atomic.Contains(projection))
+                    await SendAsync(AtomicOrder.Wait, projection, position, token).ConfigureAwait(false);
+                else
+                    await host.WaitForAsync(projection, position, token).ConfigureAwait(false);
+            },
             cancellationToken).ConfigureAwait(false);
     }
+
+    public bool IsAtomic(string projection) => SetOf(projection).Host?.Atomic.Contains(projection) == true;
+
+    public async ValueTask SendAsync(AtomicOrder order, string projection, Position position, CancellationToken cancellationToken) =>
+        await Owners.QueryAsync(new AtomicRpc(AtomicSource.Lead, order, projection, position), cancellationToken).ConfigureAwait(false);
+
+    public ValueTask CarryOutAsync(AtomicOrder order, string projection, Position position, CancellationToken cancellationToken) =>
+        closing.EndsAsync(
+            async token =>
+            {
+                var host = await SetOf(projection).OpenedAsync(AtomicSource.Lead, token).ConfigureAwait(false);
+                if (order == AtomicOrder.Wait)
+                    await host.WaitForAsync(projection, position, token).ConfigureAwait(false);
+                else if (order == AtomicOrder.Settle)
+                    await host.SettleAsync(projection, position, token).ConfigureAwait(false);
+                else if (order == AtomicOrder.Accept)
+                    await host.AcceptIncompleteAsync(projection, position.Partition, token).ConfigureAwait(false);
+                else if (order == AtomicOrder.Skip)
+                    host.Skip(projection, position);
+                else
+                    host.Retry(projection, position.Partition);
+            },
+            cancellationToken);
 
     public void Retry(string projection, PartitionId partition)
     {
@@ -75,7 +108,11 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
     {
         cancellationToken.ThrowIfCancellationRequested();
         RequestCheck.Partition(partition, partitions);
-        await SetOf(projection).Models.Opened().Host.AcceptIncompleteAsync(projection, partition, cancellationToken).ConfigureAwait(false);
+        var host = SetOf(projection).Models.Opened().Host;
+        if (host.Atomic.Contains(projection))
+            await SendAsync(AtomicOrder.Accept, projection, new Position(partition, default), cancellationToken).ConfigureAwait(false);
+        else
+            await host.AcceptIncompleteAsync(projection, partition, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Starts every projection on a partition, now or when its sink is open. A later feed of the partition replaces it.</summary>
@@ -99,10 +136,17 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
         async token =>
         {
             List<ProjectionId> running = [FailedTimers.Id]; // its events never expire, and the TimerCarrier checks a cut for them
+            var last = new Position(partition, next.Plus(-1));
             foreach (var set in _sets)
             {
                 var host = await set.OpenedAsync(partition, token).ConfigureAwait(false);
-                await host.SettleAsync(partition, next, token).ConfigureAwait(false);
+                foreach (var (name, _) in host.Registered)
+                {
+                    if (host.Atomic.Contains(name))
+                        await SendAsync(AtomicOrder.Settle, name, last, token).ConfigureAwait(false);
+                    else
+                        await host.SettleAsync(name, last, token).ConfigureAwait(false);
+                }
                 running.AddRange(host.Registered);
             }
             await progress.ExpectPassedAsync(partition, next, running, token).ConfigureAwait(false);

@@ -55,7 +55,7 @@ internal sealed partial class ProjectionRegistrations
         _all.Add(new Registration(typeof(TProjection), typeof(TDocument), ProjectionId.Of, (sink, parts) =>
         {
             var projection = Make<TProjection>(parts.Services);
-            return new OpenProjection(sink.Writer(projection), typeof(TDocument), sink.ReadModel(projection))
+            return new OpenProjection(Checked(sink.Writer(projection), projection, sink), typeof(TDocument), sink.ReadModel(projection))
             {
                 Audience = AudienceOf(projection.GetType()),
             };
@@ -67,7 +67,10 @@ internal sealed partial class ProjectionRegistrations
         where TProjection : class => _all.Add(new Registration(typeof(TProjection), null, ProjectionId.Of, (sink, parts) =>
         {
             var projection = Make<TProjection>(parts.Services);
-            return new OpenProjection(open(sink, projection), null, null) { Audience = AudienceOf(projection.GetType()) };
+            return new OpenProjection(Checked(open(sink, projection), projection, sink), null, null)
+            {
+                Audience = AudienceOf(projection.GetType()),
+            };
         }));
 
     /// <summary>Adds what keeps the timers of the book, and what sends their commands.</summary>
@@ -124,6 +127,13 @@ internal sealed partial class ProjectionRegistrations
 
     private static EventAudience AudienceOf(Type reader) =>
         reader == typeof(TimerTable) || reader == typeof(FailedTimers) ? EventAudience.Timers : EventAudience.Of(reader);
+
+    private static IProjectionWriter Checked(IProjectionWriter writer, object projection, IProjectionSink sink) =>
+        !ProjectionAttribute.IsAtomic(projection.GetType()) || writer is IAtomicWriter { IsAtomic: true }
+            ? writer
+            : throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{writer.Projection.Label} is atomic, but the writers of {sink.GetType().Name} do not implement " +
+                $"{nameof(IAtomicWriter)}. Choose memory, SQLite or PostgreSQL for read models.");
 
     private static DaybookException Refused(Type first, Type second, string why) => new(ErrorCode.InvalidArgument, first == second
         ? $"The class {first.FullName} was added twice."

@@ -11,7 +11,8 @@ namespace Daybook;
 /// </summary>
 /// <param name="models">The projections and their sink.</param>
 /// <param name="progress">Keeps the progress of the reactions among them in the book.</param>
-internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
+/// <param name="source">What the atomic ones read.</param>
+internal sealed class ProjectionSet(ReadModels models, BookProgress progress, AtomicSource source)
 {
     private readonly ConcurrentDictionary<PartitionId, Attachment> _attached = new();
 
@@ -55,7 +56,7 @@ internal sealed class ProjectionSet(ReadModels models, BookProgress progress)
             if (_attached[attachment.Feed.Partition] == attachment)
             {
                 var incomplete = new IncompleteRecord(progress.Storage.Coordinator, attachment.Feed.Partition);
-                await opened.Host.AttachAsync(attachment.Feed, incomplete, CancellationToken.None).ConfigureAwait(false);
+                await opened.Host.AttachAsync(attachment.Feed, incomplete, source, CancellationToken.None).ConfigureAwait(false);
             }
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Closed)

@@ -16,11 +16,14 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
     /// <summary>Where the book notes read models that lack events; null outside a book.</summary>
     internal IncompleteRecord? Incomplete { get; init; }
 
+    /// <summary>What atomic projections read; null outside a book.</summary>
+    internal AtomicSource? Source { get; init; }
+
     /// <summary>Starts a runner for each build that has none, and ends those of builds that are not named.</summary>
     internal async ValueTask RunAsync(IReadOnlyCollection<ProjectionBuild> wanted, Func<Random> random)
     {
         var before = _builds;
-        var after = wanted.Select(
+        var after = wanted.Where(w => !w.IsAtomic || Partition == AtomicSource.Lead).Select(
             w => before.FirstOrDefault(b => b.IsOf(w))?.As(w) ?? new AttachedBuild(w, RunnerOf(w, random()), context));
         _builds = [.. after];
         foreach (var added in _builds.Where(b => !before.Any(b.IsSame)))
@@ -35,13 +38,23 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
         await _tail.DisposeAsync().ConfigureAwait(false);
     }
 
-    private ProjectionRunner RunnerOf(ProjectionBuild build, Random random) => build.Feed is not null
-        ? new(build, feed, null, context, random)
-        : new(build, feed, _tail.Join(), context, random, GuardOf(build.Writer), CompletenessOf(build.Writer));
+    private IProjectionRunner RunnerOf(ProjectionBuild build, Random random)
+    {
+        var isWhole = build.Feed is null;
+        var guard = isWhole ? GuardOf(build.Writer, build.IsAtomic ? Source!.Partitions : [Partition]) : null;
+        var completeness = isWhole ? CompletenessOf(build.Writer) : null;
+        return build.IsAtomic
+            ? new AtomicRunner(build, (PartitionFeed)feed, Source!, context, random, guard, completeness)
+            : new ProjectionRunner(build, feed, isWhole ? _tail.Join() : null, context, random, guard, completeness);
+    }
 
-    private CheckpointGuard? GuardOf(IProjectionWriter writer) => context.Watch is { } watch && writer is not ISideEffectWriter
-        ? new(watch.Sink, writer, feed, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to))
-        : null;
+    private CheckpointGuard? GuardOf(IProjectionWriter writer, IEnumerable<PartitionId> partitions) =>
+        context.Watch is { } watch && writer is not ISideEffectWriter
+            ? new(watch.Sink, writer, feed, context.Scheduler, (from, to) => RolledBack(writer.Projection, from, to))
+            {
+                Keys = [.. partitions.Select(partition => new CheckpointKey(writer.Projection, writer.Build, partition))],
+            }
+            : null;
 
     private Completeness? CompletenessOf(IProjectionWriter writer) =>
         Incomplete is { } record && feed is PartitionFeed owned && writer is not ISideEffectWriter
@@ -58,7 +71,7 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
 }
 
 /// <summary>A build on a partition, with its runner.</summary>
-internal sealed class AttachedBuild(ProjectionBuild build, ProjectionRunner runner, ProjectionRunnerContext context) : IAsyncDisposable
+internal sealed class AttachedBuild(ProjectionBuild build, IProjectionRunner runner, ProjectionRunnerContext context) : IAsyncDisposable
 {
     /// <summary>How long the end of a runner is waited for. Only user code that does not return takes longer.</summary>
     internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
@@ -75,9 +88,10 @@ internal sealed class AttachedBuild(ProjectionBuild build, ProjectionRunner runn
     /// <summary>Whether it reads the partition's own feed, and so may be shown one day.</summary>
     internal bool IsWhole => build.Feed is null;
 
-    internal ProjectionRunner Runner => runner;
+    internal IProjectionRunner Runner => runner;
 
-    internal ProjectionStatus Status => runner.Status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent };
+    internal IEnumerable<ProjectionStatus> Statuses =>
+        runner.Statuses.Select(status => status with { Build = build.Writer.Build, IsCurrent = build.IsCurrent });
 
     internal bool IsOf(ProjectionBuild other) => ReferenceEquals(build.Writer, other.Writer);
 

@@ -35,18 +35,27 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
         try
         {
             var batch = await feed.ReadAsync(from, maxRecords, cancellationToken).ConfigureAwait(false);
-            if (batch.LacksEvents && !_lacksEvents)
-                await MarkAsync(cancellationToken).ConfigureAwait(false);
+            if (batch.LacksEvents)
+                await NoteLossAsync(cancellationToken).ConfigureAwait(false);
             return batch;
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
         {
-            if (!_isAccepted)
-                Learn(await record.ReadAsync(writer.Projection, cancellationToken).ConfigureAwait(false));
-            if (!_isAccepted)
-                throw new DaybookException(ErrorCode.Truncated, $"{e.Message} The events are gone. {Remedy}", e);
+            await RequireAcceptedAsync(e, cancellationToken).ConfigureAwait(false);
             return await feed.ReadKeptAsync(from, maxRecords, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Records that events were passed over. Await it before the sink gets the batch.</summary>
+    public ValueTask NoteLossAsync(CancellationToken cancellationToken) => _lacksEvents ? default : MarkAsync(cancellationToken);
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: no operator has accepted the loss.</exception>
+    public async ValueTask RequireAcceptedAsync(DaybookException truncated, CancellationToken cancellationToken)
+    {
+        if (!_isAccepted)
+            Learn(await record.ReadAsync(writer.Projection, cancellationToken).ConfigureAwait(false));
+        if (!_isAccepted)
+            throw new DaybookException(ErrorCode.Truncated, $"{truncated.Message} The events are gone. {Remedy}", truncated);
     }
 
     public async ValueTask AcceptAsync(CancellationToken cancellationToken) =>

@@ -30,6 +30,14 @@ public static class ProjectionErrors
     public static string LostFrom(string? book, JournalOffset head) => $"{book} with records from offset {head} on that this book's " +
         "journal has lost";
 
+    /// <summary>The checkpoint counts records that the journal has lost.</summary>
+    internal static DaybookException BeyondHead(ProjectionId projection, PartitionId partition, JournalOffset at, JournalOffset head) =>
+        new(ErrorCode.Corrupted,
+            $"The checkpoint {at} of projection {projection} lies beyond the head {head} of " +
+            $"partition {partition}: its journal was restored from a backup, or lost its end. What the projection wrote of the lost " +
+            "records is there; it is refused from now on, also once the journal has grown past that. Remove its read model and start " +
+            "again to have it rebuilt.");
+
     /// <summary>Whether an error is about a different book, and not about records that this book has lost.</summary>
     internal static bool IsForeign(Exception? error) => error is DaybookException && error.Data[ForeignMark] is true;
 

@@ -55,22 +55,26 @@ public sealed partial class ProjectionHost(
     /// <summary>Whether a projection that did not stop may still use its sink.</summary>
     internal bool HasLeftBehind => _context.HasLeftBehind;
 
+    /// <inheritdoc cref="HostedBuilds.Atomic"/>
+    internal IReadOnlySet<string> Atomic => _builds.Atomic;
+
     /// <inheritdoc/>
     public IReadOnlyList<ProjectionId> Registered => _builds.Registered;
 
     /// <inheritdoc/>
     public IReadOnlyList<ProjectionStatus> Status =>
     [
-        .. Attached().SelectMany(a => a.Builds).Select(b => b.Status)
+        .. Attached().SelectMany(a => a.Builds).SelectMany(b => b.Statuses)
             .OrderBy(s => s.Projection.Name, StringComparer.Ordinal).ThenBy(s => s.Partition).ThenBy(s => s.Build),
     ];
 
     /// <summary>Starts every projection on a partition. A feed of the same partition that was attached before is detached first.</summary>
     /// <param name="feed">The feed of the partition's owner.</param>
     /// <param name="cancellationToken">Stops waiting for the earlier feed's runners to end.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host was stopped.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host was stopped.
+    /// <see cref="ErrorCode.InvalidArgument"/>: a projection is atomic; only a book can run it.</exception>
     public ValueTask AttachAsync(IEventFeed feed, CancellationToken cancellationToken = default) =>
-        AttachAsync(feed, null, cancellationToken);
+        AttachAsync(feed, null, null, cancellationToken);
 
     /// <summary>Stops every projection on a partition and waits until the last one has; nothing happens when none runs there.</summary>
     public async ValueTask DetachAsync(PartitionId partition, CancellationToken cancellationToken = default)
@@ -102,7 +106,7 @@ public sealed partial class ProjectionHost(
     {
         try
         {
-            await BuildWaits.ShownAsync(Find(projection, position.Partition), position.Offset, cancellationToken).ConfigureAwait(false);
+            await BuildWaits.ShownAsync(Find(projection, position.Partition), position, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (_stopped && e.Code == ErrorCode.NotOwner)
         {
@@ -114,7 +118,7 @@ public sealed partial class ProjectionHost(
     public void Retry(string projection, PartitionId partition) => Resume(Find(projection, partition), null);
 
     /// <inheritdoc/>
-    public void Skip(string projection, Position position) => Resume(Find(projection, position.Partition), position.Offset);
+    public void Skip(string projection, Position position) => Resume(Find(projection, position.Partition), position);
 
     /// <inheritdoc/>
     public async ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default)
@@ -137,7 +141,8 @@ public sealed partial class ProjectionHost(
     /// <param name="skip">The offset of the event to leave out; null to try it again.</param>
     /// <exception cref="DaybookException">As for <see cref="Retry"/> and <see cref="Skip"/>.</exception>
     public void Resume(string projection, int build, PartitionId partition, JournalOffset? skip) =>
-        Resume(Array.FindAll(Find(projection, partition), b => b.Status.Build == build), skip);
+        Resume(Array.FindAll(Find(projection, partition), b => b.Writer.Build == build),
+            skip is { } offset ? new Position(partition, offset) : null);
 
     /// <summary>Stops everything. A projection whose code does not return within a few seconds is left behind, and logged as an
     /// error.</summary>
@@ -151,13 +156,17 @@ public sealed partial class ProjectionHost(
     }
 
     /// <summary>Attaches a partition of a book, which records the read models that lack events.</summary>
-    internal async ValueTask AttachAsync(IEventFeed feed, IncompleteRecord? incomplete, CancellationToken cancellationToken)
+    internal async ValueTask AttachAsync(
+        IEventFeed feed, IncompleteRecord? incomplete, AtomicSource? source, CancellationToken cancellationToken)
     {
+        if (source is null && Atomic.Count > 0)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Projection '{Atomic.First()}' is atomic, so it cannot run on the feed of one partition. Add it to a book.");
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_stopped)
             throw Stopped($"partition {feed.Partition} cannot be attached");
         await RemoveAsync(feed.Partition).ConfigureAwait(false);
-        var attached = new AttachedPartition(feed, _context) { Incomplete = incomplete };
+        var attached = new AttachedPartition(feed, _context) { Incomplete = incomplete, Source = source };
         lock (_lock)
             _attached.Add(feed.Partition, attached);
         await attached.RunAsync(_builds.All, NewRandom).ConfigureAwait(false);
@@ -165,15 +174,13 @@ public sealed partial class ProjectionHost(
             _context.Watch!.Start(Guarded);
     }
 
-    /// <summary>Waits until every projection on a partition has applied everything before an offset and keeps it through a power
-    /// loss.</summary>
+    /// <summary>Waits until every build of a projection has applied a record and keeps it through a power loss.</summary>
     /// <exception cref="DaybookException">As for <see cref="WaitForAsync"/>.</exception>
-    internal async ValueTask SettleAsync(PartitionId partition, JournalOffset next, CancellationToken cancellationToken)
+    internal async ValueTask SettleAsync(string projection, Position position, CancellationToken cancellationToken)
     {
-        foreach (var build in _builds.All.Where(b => b.Feed is null))
+        foreach (var build in _builds.All.Where(b => b.Feed is null && b.Writer.Projection.Name == projection))
         {
-            await BuildWaits.SettledAsync(Find(build.Writer.Projection.Name, partition), build, next.Plus(-1),
-                cancellationToken).ConfigureAwait(false);
+            await BuildWaits.SettledAsync(Find(projection, position.Partition), build, position, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -198,6 +205,7 @@ public sealed partial class ProjectionHost(
     private AttachedBuild[] Find(string projection, PartitionId partition)
     {
         _builds.Require(projection);
+        partition = Atomic.Contains(projection) ? AtomicSource.Lead : partition;
         AttachedPartition? attached;
         lock (_lock)
             _attached.TryGetValue(partition, out attached);
@@ -211,10 +219,10 @@ public sealed partial class ProjectionHost(
     }
 
     /// <summary>Resumes every build that is parked there; when none is, the first reports what it does instead.</summary>
-    private static void Resume(AttachedBuild[] builds, JournalOffset? skip)
+    private static void Resume(AttachedBuild[] builds, Position? skip)
     {
         var parked = Array.FindAll(builds,
-            b => b.Status is { State: ProjectionState.Parked } s && (skip is null || s.ParkedAt?.Position.Offset == skip));
+            b => b.Runner.Status is { State: ProjectionState.Parked } s && (skip is null || s.ParkedAt?.Position == skip));
         foreach (var build in parked.DefaultIfEmpty(builds[0]))
             build.Runner.Resume(skip);
     }

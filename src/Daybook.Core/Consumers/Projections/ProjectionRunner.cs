@@ -8,7 +8,7 @@ namespace Daybook.Projections;
 /// Drives one projection on one partition: carries out the steps of <see cref="RunnerMachine"/> in order, one at a time. It gets its
 /// batches from a <see cref="RunnerReader"/>, and other threads reach it through a <see cref="RunnerStatus"/>.
 /// </summary>
-internal sealed class ProjectionRunner
+internal sealed class ProjectionRunner : IProjectionRunner
 {
     private readonly IProjectionWriter _writer;
     private readonly ProjectionPace? _pace;
@@ -46,30 +46,26 @@ internal sealed class ProjectionRunner
         _status = new RunnerStatus(_writer, feed, context, _machine, _window) { Guard = guard, Completeness = completeness };
     }
 
-    /// <summary>Null where the sink is not checked for lost commits.</summary>
-    internal CheckpointGuard? Guard { get; }
+    public CheckpointGuard? Guard { get; }
 
-    /// <summary>Null for anything but a read model of the application in a book.</summary>
-    internal Completeness? Completeness { get; }
+    public Completeness? Completeness { get; }
 
     private ProjectionPace? PaceNow => _caughtUp ? null : _pace;
 
-    internal ProjectionStatus Status => _status.Current;
+    public ProjectionStatus Status => _status.Current;
 
-    /// <summary>True from just before the sink is notified that the end of the journal was reached.</summary>
-    internal bool HasCaughtUp => _caughtUp;
+    public IEnumerable<ProjectionStatus> Statuses => [Status];
 
-    internal Task WaitForAsync(JournalOffset offset, CancellationToken cancellationToken) =>
-        _status.WaitForAsync(offset, cancellationToken);
+    public bool HasCaughtUp => _caughtUp;
 
-    /// <inheritdoc cref="RunnerStatus.Resume"/>
-    internal void Resume(JournalOffset? skip) => _status.Resume(skip);
+    public Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
+        _status.WaitForAsync(position.Offset, cancellationToken);
 
-    /// <inheritdoc cref="RunnerStatus.ResumeAfterTruncation"/>
-    internal void ResumeAfterTruncation() => _status.ResumeAfterTruncation();
+    public void Resume(Position? skip) => _status.Resume(skip?.Offset);
 
-    /// <summary>Runs until a later owner takes over, the feed ends or the token is cancelled. Never throws.</summary>
-    internal async Task RunAsync(CancellationToken stop)
+    public void ResumeAfterTruncation() => _status.ResumeAfterTruncation();
+
+    public async Task RunAsync(CancellationToken stop)
     {
         await _context.Scheduler.YieldAsync().ConfigureAwait(false);
         var step = RunnerMachine.First;

@@ -18,6 +18,9 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     private int _skippedBefore;
     private int _unknownFailures;
 
+    /// <summary>The offset up to which a batch can be applied without an event that failed.</summary>
+    internal Func<RecordedEvent, JournalOffset> Before { private get; init; } = static recorded => recorded.Position.Offset;
+
     internal ProjectionState State { get; private set; } = ProjectionState.Starting;
 
     internal JournalOffset Checkpoint { get; private set; }
@@ -43,7 +46,7 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     {
         RunnerInput.Started started => OnStarted(started),
         RunnerInput.BatchRead read => OnBatchRead(read),
-        RunnerInput.Applied => OnApplied(),
+        RunnerInput.Applied applied => OnApplied(applied),
         RunnerInput.CaughtUpTold => OnCaughtUpTold(),
         RunnerInput.Paused => new RunnerStep(RunnerAct.Start),
         RunnerInput.Resumed resumed => OnResumed(resumed),
@@ -60,11 +63,7 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
         Checkpoint = started.Checkpoint;
         DropPassedSkips();
         if (Checkpoint > started.Head)
-            return Park(new DaybookException(ErrorCode.Corrupted,
-                $"The checkpoint {Checkpoint} of projection {projection} lies beyond the head {started.Head} of " +
-                $"partition {partition}: its journal was restored from a backup, or lost its end. What the projection wrote of the lost " +
-                "records is there; it is refused from now on, also once the journal has grown past that. Remove its read model and start " +
-                "again to have it rebuilt."));
+            return Park(ProjectionErrors.BeyondHead(projection, partition, Checkpoint, started.Head));
         return Checkpoint == started.Head ? TellCaughtUp() : Read();
     }
 
@@ -74,11 +73,11 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
         return read.Poison is { } poison ? UpTo(poison) : new RunnerStep(RunnerAct.Apply, _limit);
     }
 
-    private RunnerStep OnApplied()
+    private RunnerStep OnApplied(RunnerInput.Applied applied)
     {
         Checkpoint = _limit;
         Recovered();
-        _skippedBefore += DropPassedSkips();
+        _skippedBefore += DropPassedSkips() + applied.Skipped;
         if (_poison is not null)
             return Park(_poison);
         return Checkpoint >= _headAtRead && !_reachedHead ? TellCaughtUp() : Read();
@@ -120,7 +119,7 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
 
     private RunnerStep UpTo(PoisonEventException poison)
     {
-        var offset = poison.Recorded.Position.Offset;
+        var offset = Before(poison.Recorded);
         if (offset <= Checkpoint || offset >= _limit)
             return Park(poison);
         (_limit, _poison) = (offset, poison);

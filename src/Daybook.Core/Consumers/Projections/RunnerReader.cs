@@ -18,10 +18,10 @@ internal sealed class RunnerReader(
     private readonly ReadAhead _ahead = new();
     private readonly Lock _lock = new();
 
-    /// <inheritdoc cref="ProjectionRunner.Guard"/>
+    /// <inheritdoc cref="IProjectionRunner.Guard"/>
     internal CheckpointGuard? Guard { get; init; }
 
-    /// <inheritdoc cref="ProjectionRunner.Completeness"/>
+    /// <inheritdoc cref="IProjectionRunner.Completeness"/>
     internal Completeness? Completeness { get; init; }
 
     /// <summary>The batch that was read last.</summary>

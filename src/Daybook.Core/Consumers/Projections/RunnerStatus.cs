@@ -33,11 +33,14 @@ internal sealed class RunnerStatus
         _troubledSince = context.Time.GetTimestamp();
     }
 
-    /// <inheritdoc cref="ProjectionRunner.Guard"/>
+    /// <inheritdoc cref="IProjectionRunner.Guard"/>
     internal CheckpointGuard? Guard { get; init; }
 
-    /// <inheritdoc cref="ProjectionRunner.Completeness"/>
+    /// <inheritdoc cref="IProjectionRunner.Completeness"/>
     internal Completeness? Completeness { get; init; }
+
+    /// <summary>What <see cref="PassedAsync"/> waits for instead of the checkpoint; null for the checkpoint.</summary>
+    internal Func<JournalOffset>? Progress { get; init; }
 
     /// <summary>The status as the runner last published it.</summary>
     internal ProjectionStatus Published => _status;
@@ -68,15 +71,24 @@ internal sealed class RunnerStatus
     /// <summary>A batch that ends the wait has just checked the sink. A checkpoint from before the call may have been lost since.</summary>
     internal Task WaitForAsync(JournalOffset offset, CancellationToken cancellationToken)
     {
-        var wait = _waiters.WaitAsync(offset, cancellationToken);
-        return Guard is not null && wait.IsCompletedSuccessfully ? ConfirmAsync(Guard) : wait;
+        var wait = PassedAsync(offset, cancellationToken);
+        return Guard is not null && wait.IsCompletedSuccessfully ? ConfirmedAsync() : wait;
 
-        async Task ConfirmAsync(CheckpointGuard guard)
+        async Task ConfirmedAsync()
         {
-            if (await guard.ConfirmAsync(offset, cancellationToken).ConfigureAwait(false) is { } halted)
-                throw Halted(halted, _machine.Error);
-            await _waiters.WaitAsync(offset, cancellationToken).ConfigureAwait(false);
+            await ConfirmAsync(offset, cancellationToken).ConfigureAwait(false);
+            await PassedAsync(offset, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <inheritdoc cref="CheckpointWaiters.WaitAsync"/>
+    internal Task PassedAsync(JournalOffset offset, CancellationToken cancellationToken) => _waiters.WaitAsync(offset, cancellationToken);
+
+    /// <summary>Returns when the sink has the record at an offset, or the runner has gone back to the sink's checkpoint.</summary>
+    internal async Task ConfirmAsync(JournalOffset offset, CancellationToken cancellationToken)
+    {
+        if (Guard is not null && await Guard.ConfirmAsync(offset, cancellationToken).ConfigureAwait(false) is { } halted)
+            throw Halted(halted, _machine.Error);
     }
 
     /// <summary>Sets a parked runner going, or skips the event that a reaction is retrying.</summary>
@@ -142,11 +154,11 @@ internal sealed class RunnerStatus
     {
         lock (_lock)
         {
-            var checkpoint = _window?.Checkpoint ?? _status.Checkpoint;
-            var isHalted = _status.State == ProjectionState.Stopped || (_parked is not null && checkpoint >= _status.Checkpoint);
+            var checkpoint = Progress?.Invoke() ?? _window?.Checkpoint ?? _status.Checkpoint;
+            var isHalted = _status.State == ProjectionState.Stopped || (_parked is not null && !(_window?.Checkpoint < _status.Checkpoint));
             var cause = _window?.HaltedBy;
             // A checkpoint beyond its bound counts records that the journal has lost.
-            if (!isHalted || checkpoint <= (CheckpointBounds.On(_feed)?.Of(_writer) ?? _feed.Head))
+            if (!isHalted || Progress is not null || checkpoint <= (CheckpointBounds.On(_feed)?.Of(_writer) ?? _feed.Head))
                 _waiters.Pass(checkpoint);
             if (isHalted || cause is not null)
                 _waiters.Halt(Halted(_window?.Show(_status) ?? _status, cause ?? _machine.Error));

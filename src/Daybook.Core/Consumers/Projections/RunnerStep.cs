@@ -41,7 +41,8 @@ internal abstract record RunnerInput
     /// <param name="Poison">The first event that could not be decoded; null when all could.</param>
     internal sealed record BatchRead(JournalOffset Next, JournalOffset Head, PoisonEventException? Poison) : RunnerInput;
 
-    internal sealed record Applied : RunnerInput;
+    /// <param name="Skipped">How many events it has skipped that the machine does not know of.</param>
+    internal sealed record Applied(int Skipped = 0) : RunnerInput;
 
     internal sealed record CaughtUpTold : RunnerInput;
 

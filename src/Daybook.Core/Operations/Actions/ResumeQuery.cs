@@ -27,13 +27,16 @@ internal sealed class ResumeQuery(string projection, PartitionId partition, Jour
         encoder.WriteVarint(skip is { } offset ? offset.Value + 1 : 0);
     }
 
-    public override ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
+    public override async ValueTask<bool> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
-        if (skip is { } offset)
-            owner.Projections.Skip(projection, new Position(Partition, offset));
+        var (order, position) = (skip is null ? AtomicOrder.Retry : AtomicOrder.Skip, new Position(Partition, skip ?? default));
+        if (owner.Projections is IAtomicProjections atomic && atomic.IsAtomic(projection))
+            await atomic.SendAsync(order, projection, position, cancellationToken).ConfigureAwait(false);
+        else if (skip is not null)
+            owner.Projections.Skip(projection, position);
         else
             owner.Projections.Retry(projection, Partition);
-        return new(true);
+        return true;
     }
 
     public override bool ReadResponse(ref RecordDecoder decoder) => true;

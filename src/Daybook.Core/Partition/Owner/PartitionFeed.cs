@@ -33,6 +33,9 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
 
     public bool IsStopped => _stopped is not null;
 
+    /// <summary>Why the owner is gone; null while it is not.</summary>
+    public DaybookException? Stopped => _stopped;
+
     /// <summary>Whether the timers of an earlier release's truncation are still only in the sink.</summary>
     public bool LacksTimers => !journal.Manifest.HasAllTimers;
 
@@ -64,6 +67,9 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
         (Fenced, Recover) = (null, null); // projections keep a stopped feed, which must not keep the owner's states and plugins
         _changed.Raise();
     }
+
+    /// <summary>Waits until the owner is gone.</summary>
+    public ValueTask StoppedAsync(CancellationToken cancellationToken) => _changed.WaitForAsync(() => IsStopped, cancellationToken);
 
     /// <summary>Waits until the record at an offset is durable, or the owner is gone.</summary>
     public ValueTask WaitForRecordAsync(JournalOffset at, CancellationToken cancellationToken)

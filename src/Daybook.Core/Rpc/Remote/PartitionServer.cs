@@ -129,6 +129,7 @@ internal sealed class PartitionServer(
         RpcKind.State => StateRpc.Read(ref decoder, model),
         RpcKind.Moment => MomentRpc.Read(ref decoder, model),
         RpcKind.Events => EventsRpc.Read(ref decoder),
+        RpcKind.Atomic => AtomicRpc.Read(ref decoder),
         RpcKind.Projected => ProjectedRpc.Read(ref decoder),
         RpcKind.Truncation => TruncationQuery.Read(ref decoder),
         RpcKind.Agreement => AgreementQuery.Read(ref decoder),

@@ -5,7 +5,7 @@ using Daybook.Projections;
 namespace Daybook.Testing.Tests.Lives;
 
 [EventType("life.moved")]
-public sealed record Moved(int Ticket, int Amount);
+public sealed record Moved(int Ticket, int Amount, bool IsDeposit = false);
 
 public sealed record Account(int Balance)
 {
@@ -26,7 +26,7 @@ public static class AccountHandlers
     public const int Credit = 1_000_000;
 
     public static Decision<int> Handle(Deposit c, Account? account) =>
-        Decision.Emit(new Moved(c.Ticket, c.Amount)).Return((account?.Balance ?? 0) + c.Amount);
+        Decision.Emit(new Moved(c.Ticket, c.Amount, IsDeposit: true)).Return((account?.Balance ?? 0) + c.Amount);
 
     public static Decision Handle(Transfer c, Account? from, Account? to) => (from?.Balance ?? 0) < c.Amount
         ? Decision.Reject("insufficient-funds")
@@ -72,6 +72,7 @@ internal sealed class Accounts : Feature
     public override void AddConsumers(DaybookBuilder book, int release, Outside outside)
     {
         _ = release < 3 ? book.AddProjection<FirstBalances, Balance>() : book.AddProjection<SecondBalances, Balance>();
+        book.AddProjection<Trial, TrialBalance>();
         book.AddOutlet("movements", outside.Topic, e => e.Body is Moved moved ? new Message(NameOf(e.Recorded, moved), default) : null);
     }
 
@@ -112,6 +113,7 @@ internal sealed class Accounts : Feature
             inspection.Expect("account", name, _balances[name], (await inspection.StateAsync<Account>(name))?.Balance ?? 0);
             inspection.ExpectDocument<Balance>("balances", $"account/{name}", _balances[name], document => document?.Amount ?? 0);
         }
+        Trial.Compare(inspection, _movements.Count);
         var outside = inspection.Outside;
         inspection.Expect("outlet", "duplicates", "", string.Join(' ', outside.Topic.Duplicates));
         if (!outside.HasOutage)

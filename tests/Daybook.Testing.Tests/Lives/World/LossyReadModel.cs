@@ -5,10 +5,14 @@ namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>One projection in a <see cref="LossySink"/>. Its documents are immutable, so they are stored as they are.</summary>
 internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProjection<TDocument> projection)
-    : IProjectionWriter, IReadModel<TDocument>
+    : IAtomicWriter, IReadModel<TDocument>
     where TDocument : class
 {
     public ProjectionId Projection { get; } = ProjectionId.Of(projection.GetType());
+
+    public bool IsAtomic { get; } = ProjectionAttribute.IsAtomic(projection.GetType());
+
+    private string Position => sink.Now.Positions.GetValueOrDefault(Projection, "");
 
     private ImmutableSortedDictionary<string, object> Documents =>
         sink.Now.Documents.GetValueOrDefault(Projection) ?? ImmutableSortedDictionary.Create<string, object>(StringComparer.Ordinal);
@@ -19,19 +23,18 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
     public ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default)
     {
         var (claimed, next) = sink.Now.Checkpoints.GetValueOrDefault((Projection, batch.Partition));
-        if (!new CheckpointRules(Projection).CheckBatch(batch, claimed, next))
-            return ValueTask.CompletedTask;
-        var documents = Documents;
-        foreach (var projected in batch.Events.Where(projected => projected.Recorded.Position.Offset >= next))
-        {
-            foreach (var key in projection.KeysOf(projected).Distinct())
-            {
-                var document = projection.Apply(key, (TDocument?)documents.GetValueOrDefault(key), projected);
-                documents = document is null ? documents.Remove(key) : documents.SetItem(key, document);
-            }
-        }
-        var changed = sink.Now with { Documents = sink.Now.Documents.SetItem(Projection, documents) };
-        sink.Commit(changed.At(Projection, batch.Partition, batch.Epoch, batch.Next));
+        if (new CheckpointRules(Projection).CheckBatch(batch, claimed, next))
+            sink.Commit(Fold(batch.From(next).Events).At(Projection, batch.Partition, batch.Epoch, batch.Next));
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) => new(Position);
+
+    public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
+    {
+        batch.Check(Projection, sink.Now.Checkpoints.GetValueOrDefault((Projection, batch.Whole.Partition)).Epoch, Position);
+        var changed = Fold(batch.Whole.Events) with { Positions = sink.Now.Positions.SetItem(Projection, batch.Position) };
+        sink.Commit(batch.Checkpoints.Aggregate(changed, (contents, to) => contents.At(Projection, to.Partition, to.Epoch, to.Next)));
         return ValueTask.CompletedTask;
     }
 
@@ -48,4 +51,18 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
         (descending ? Documents.Reverse() : Documents)
             .Where(each => from is null || string.CompareOrdinal(each.Key, from) * (descending ? -1 : 1) >= 0)
             .Take(limit).Select(each => KeyValuePair.Create(each.Key, (TDocument)each.Value)).ToAsyncEnumerable();
+
+    private LossySink.Contents Fold(IEnumerable<ProjectedEvent> events)
+    {
+        var documents = Documents;
+        foreach (var projected in events)
+        {
+            foreach (var key in projection.KeysOf(projected).Distinct())
+            {
+                var document = projection.Apply(key, (TDocument?)documents.GetValueOrDefault(key), projected);
+                documents = document is null ? documents.Remove(key) : documents.SetItem(key, document);
+            }
+        }
+        return sink.Now with { Documents = sink.Now.Documents.SetItem(Projection, documents) };
+    }
 }

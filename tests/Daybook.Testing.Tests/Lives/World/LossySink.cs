@@ -20,7 +20,14 @@ internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwa
     public ValueTask<IProjectionSink> OpenAsync() =>
         IsDown ? throw new DaybookException(ErrorCode.Unavailable, "The database is down.") : new(this);
 
-    public void Commit(Contents contents) => _commits.Add(contents);
+    /// <summary>How many commits had part of a transaction, including those that were lost.</summary>
+    public int Unbalanced { get; private set; }
+
+    public void Commit(Contents contents)
+    {
+        _commits.Add(contents);
+        Unbalanced += Trial.IsOff(contents) ? 1 : 0;
+    }
 
     /// <summary>Loses all but the first share of its commits.</summary>
     public void Rewind(double share)
@@ -56,6 +63,9 @@ internal sealed class LossySink : IProjectionSink, ICheckpointSink, IRollbackAwa
         ImmutableDictionary<(ProjectionId Id, PartitionId Partition), (Epoch Epoch, JournalOffset Next)> Checkpoints,
         ImmutableDictionary<ProjectionId, ImmutableSortedDictionary<string, object>> Documents)
     {
+        /// <summary>The positions of atomic projections.</summary>
+        public ImmutableDictionary<ProjectionId, string> Positions { get; init; } = [];
+
         public Contents At(ProjectionId id, PartitionId partition, Epoch epoch, JournalOffset next) =>
             this with { Checkpoints = Checkpoints.SetItem((id, partition), (epoch, next)) };
     }

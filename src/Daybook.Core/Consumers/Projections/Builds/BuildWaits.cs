@@ -4,26 +4,26 @@ namespace Daybook.Projections;
 internal static class BuildWaits
 {
     /// <summary>
-    /// Waits until readers see the record at an offset, whichever build they see by then. Readers can be switched only to a build that has
+    /// Waits until readers see the record at a position, whichever build they see by then. Readers can be switched only to a build that has
     /// reached the end of the journal on every partition, and hear of it before this host does; so those that have are waited for too,
     /// and one that reaches it later has then applied what was there when the waiting began.
     /// </summary>
-    internal static Task ShownAsync(AttachedBuild[] builds, JournalOffset offset, CancellationToken cancellationToken)
+    internal static Task ShownAsync(AttachedBuild[] builds, Position position, CancellationToken cancellationToken)
     {
         var waits = builds.Where(b => b.IsCurrent || (b.IsWhole && b.Runner.HasCaughtUp))
-            .Select(b => b.IsCurrent ? b.Runner.WaitForAsync(offset, cancellationToken)
-                : UnlessHaltedAsync(b.Runner, offset, cancellationToken)).ToArray();
+            .Select(b => b.IsCurrent ? b.Runner.WaitForAsync(position, cancellationToken)
+                : UnlessHaltedAsync(b.Runner, position, cancellationToken)).ToArray();
         return waits.Length switch
         {
-            0 => builds[0].Runner.WaitForAsync(offset, cancellationToken),
+            0 => builds[0].Runner.WaitForAsync(position, cancellationToken),
             1 => waits[0],
             _ => Task.WhenAll(waits),
         };
     }
 
-    /// <summary>Waits until one build has applied the record at an offset and made it durable. The sink may lose the record just before
-    /// the flush, so it is confirmed again afterwards.</summary>
-    internal static async Task SettledAsync(AttachedBuild[] builds, ProjectionBuild build, JournalOffset offset,
+    /// <summary>Waits until one build has applied the record at a position and made it durable. The sink may lose the record just
+    /// before the flush, so it is confirmed again afterwards.</summary>
+    internal static async Task SettledAsync(AttachedBuild[] builds, ProjectionBuild build, Position position,
         CancellationToken cancellationToken)
     {
         var runner = builds.FirstOrDefault(b => b.IsOf(build))?.Runner;
@@ -37,14 +37,14 @@ internal static class BuildWaits
         }
         while (rollbacks != runner?.Guard?.Rollbacks);
 
-        Task AppliedAsync() => runner?.WaitForAsync(offset, cancellationToken) ?? Task.CompletedTask;
+        Task AppliedAsync() => runner?.WaitUntilReleasedAsync(position, cancellationToken) ?? Task.CompletedTask;
     }
 
-    private static async Task UnlessHaltedAsync(ProjectionRunner runner, JournalOffset offset, CancellationToken cancellationToken)
+    private static async Task UnlessHaltedAsync(IProjectionRunner runner, Position position, CancellationToken cancellationToken)
     {
         try
         {
-            await runner.WaitForAsync(offset, cancellationToken).ConfigureAwait(false);
+            await runner.WaitForAsync(position, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException)
         {

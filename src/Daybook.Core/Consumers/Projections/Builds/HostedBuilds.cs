@@ -4,6 +4,7 @@ namespace Daybook.Projections;
 internal sealed class HostedBuilds
 {
     private readonly ProjectionId[] _projections;
+    private readonly HashSet<string> _atomic;
     private volatile ProjectionBuild[] _all;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: two projections have one name.</exception>
@@ -11,6 +12,7 @@ internal sealed class HostedBuilds
     {
         _all = [.. writers.Select(w => new ProjectionBuild(w))];
         _projections = Array.ConvertAll(_all, b => b.Writer.Projection);
+        _atomic = [.. _all.Where(b => b.IsAtomic).Select(b => b.Writer.Projection.Name)];
         var twice = _projections.GroupBy(p => p.Name, StringComparer.OrdinalIgnoreCase).FirstOrDefault(g => g.Count() > 1);
         if (twice is not null)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -20,6 +22,9 @@ internal sealed class HostedBuilds
     internal IReadOnlyList<ProjectionId> Registered => _projections;
 
     internal ProjectionBuild[] All => _all;
+
+    /// <summary>The names of the atomic projections.</summary>
+    internal IReadOnlySet<string> Atomic => _atomic;
 
     /// <summary>Replaces the builds of a projection.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: it is none of the host's.</exception>

@@ -14,4 +14,6 @@ public sealed record ProjectionBuild(IProjectionWriter Writer)
 
     /// <summary>What it reads in the place of a partition's feed; null for the feed itself.</summary>
     public Func<IEventFeed, IEventFeed>? Feed { get; init; }
+
+    internal bool IsAtomic => Writer is IAtomicWriter { IsAtomic: true };
 }

@@ -6,7 +6,7 @@ namespace Daybook.Projections.Memory;
 
 /// <summary>One projection in memory, both sides of it: the reference that other sinks are compared with.</summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
-public sealed partial class MemoryProjectionWriter<TDocument> : IProjectionWriter, IReadModel<TDocument>
+public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, IReadModel<TDocument>
     where TDocument : class
 {
     private readonly Lock _lock = new();
@@ -16,6 +16,7 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IProjectionWrite
     private readonly Dictionary<PartitionId, int> _skipped = [];
     private ImmutableSortedDictionary<string, TDocument> _documents =
         ImmutableSortedDictionary.Create<string, TDocument>(CodePointOrder.Instance);
+    private string _position = "";
 
     /// <summary>Makes an empty read model.</summary>
     /// <exception cref="DaybookException">The class has no valid <see cref="ProjectionAttribute"/>,
@@ -27,11 +28,15 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IProjectionWrite
         ArgumentNullException.ThrowIfNull(projection);
         _form = new(DocumentJson.Own(json ?? DocumentJson.Default));
         Projection = ProjectionId.Of(projection.GetType());
+        IsAtomic = ProjectionAttribute.IsAtomic(projection.GetType());
         _fold = new DocumentFold<TDocument>(Projection, projection, _form);
     }
 
     /// <inheritdoc/>
     public ProjectionId Projection { get; }
+
+    /// <inheritdoc/>
+    public bool IsAtomic { get; }
 
     private CheckpointRules Rules => new(Projection);
 
@@ -68,6 +73,28 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IProjectionWrite
                 _checkpoints[batch.Partition] = (batch.Epoch, batch.Next);
                 _skipped[batch.Partition] = _skipped.GetValueOrDefault(batch.Partition) + batch.Skipped.Count;
             }
+        }
+        return ValueTask.CompletedTask;
+    }
+
+    ValueTask<string> IAtomicWriter.ReadPositionAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+            return ValueTask.FromResult(_position);
+    }
+
+    ValueTask IAtomicWriter.ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var whole = batch.Whole;
+        lock (_lock)
+        {
+            batch.Check(Projection, _checkpoints.GetValueOrDefault(whole.Partition).Epoch, _position);
+            Fold(whole, default);
+            foreach (var moved in batch.Checkpoints)
+                _checkpoints[moved.Partition] = (moved.Epoch, moved.Next);
+            _skipped[whole.Partition] = _skipped.GetValueOrDefault(whole.Partition) + whole.Skipped.Count;
+            _position = batch.Position;
         }
         return ValueTask.CompletedTask;
     }

@@ -24,7 +24,8 @@ internal sealed class CheckpointGuard(
     private JournalOffset? _found;
     private int _rollbacks;
 
-    public CheckpointKey Key { get; } = new(writer.Projection, writer.Build, feed.Partition);
+    /// <summary>The stored checkpoints whose sum is the runner's. Only an atomic projection has several.</summary>
+    public IReadOnlyList<CheckpointKey> Keys { get; init; } = [new(writer.Projection, writer.Build, feed.Partition)];
 
     /// <summary>How often the runner has gone back.</summary>
     public int Rollbacks => Volatile.Read(ref _rollbacks);
@@ -165,7 +166,9 @@ internal sealed class CheckpointGuard(
     {
         try
         {
-            return sink is null ? null : (await sink.ReadCheckpointsAsync([Key], cancellationToken).ConfigureAwait(false))?[0];
+            return sink is not null && await sink.ReadCheckpointsAsync(Keys, cancellationToken).ConfigureAwait(false) is { } stored
+                ? new JournalOffset(stored.Sum(offset => offset.Value))
+                : null;
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {

@@ -82,11 +82,13 @@ internal sealed class SinkWatch(IRollbackAwareSink? sink, Scheduler scheduler, T
         var expected = guards.Select(guard => (Guard: guard, guard.Checkpoint)).Where(each => each.Checkpoint.Value > 0).ToList();
         if (expected.Count == 0)
             return true;
-        if (sink is null
-            || await sink.ReadCheckpointsAsync(expected.ConvertAll(each => each.Guard.Key), stop).ConfigureAwait(false) is not { } stored)
+        CheckpointKey[] keys = [.. expected.SelectMany(each => each.Guard.Keys)];
+        if (sink is null || await sink.ReadCheckpointsAsync(keys, stop).ConfigureAwait(false) is not { } stored)
             return false;
-        foreach (var ((guard, checkpoint), found) in expected.Zip(stored))
+        var next = 0;
+        foreach (var (guard, checkpoint) in expected)
         {
+            var found = new JournalOffset(guard.Keys.Sum(_ => stored[next++].Value));
             if (found < checkpoint)
                 _ = guard.RecheckAsync(found);
         }

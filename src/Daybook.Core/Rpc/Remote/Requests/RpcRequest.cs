@@ -25,6 +25,7 @@ internal enum RpcKind : byte
     Moment = 20,
     Extent = 24,
     Steps = 25,
+    Atomic = 28,
 }
 
 /// <summary>A request to the owner of a partition in another process. Each kind defines its wire format and that of its response.</summary>

@@ -1,0 +1,65 @@
+namespace Daybook.Projections;
+
+/// <summary>How far an atomic projection has come. Immutable.</summary>
+internal sealed class AtomicCheckpoint
+{
+    private readonly JournalOffset[] _offsets;
+    private string? _text;
+
+    /// <summary>Before the first batch.</summary>
+    public AtomicCheckpoint(int partitions) => (_offsets, _text) = (new JournalOffset[partitions], "");
+
+    /// <param name="position">The position of the merge.</param>
+    /// <param name="text">Its text in the sink; null if it is not stored yet.</param>
+    public AtomicCheckpoint(TransactionPosition position, string? text = null)
+    {
+        _offsets = new JournalOffset[position.Partitions];
+        for (var number = 0; number < _offsets.Length; number++)
+        {
+            _offsets[number] = position.NextOf(new PartitionId(number));
+            Sum = Sum.Plus(_offsets[number].Value);
+        }
+        (Position, _text) = (position, text);
+    }
+
+    /// <summary>Null before the first batch.</summary>
+    public TransactionPosition? Position { get; }
+
+    /// <summary>The position as the sink stores it.</summary>
+    public string Text => _text ??= Position!.ToString();
+
+    /// <summary>The sum of all offsets. It stands for the checkpoint wherever one number is needed.</summary>
+    public JournalOffset Sum { get; }
+
+    /// <summary>The first record of a partition that was not passed.</summary>
+    public JournalOffset this[PartitionId partition] => _offsets[partition.Value];
+
+    /// <summary>Whether the read model has the whole transaction that a record commits.</summary>
+    public bool Covers(Position position) => position.Offset.Value < 0 || Position?.Covers(position) == true;
+
+    /// <summary>Whether the projection can continue without a record and all before it.</summary>
+    public bool Releases(Position position) => position.Offset < (Position?.LowestOf(position.Partition) ?? default);
+
+    /// <summary>Whether it has passed these offsets, one for each partition.</summary>
+    public bool Reaches(JournalOffset[] ends)
+    {
+        for (var number = 0; number < ends.Length; number++)
+        {
+            if (_offsets[number] < ends[number])
+                return false;
+        }
+        return true;
+    }
+
+    /// <summary>The batch that moves a sink from here to a later checkpoint.</summary>
+    public AtomicBatch To(AtomicCheckpoint next, Epoch epoch, IReadOnlyList<ProjectedEvent> events, IReadOnlyList<RecordedEvent> skipped)
+    {
+        var moves = new List<ProjectionBatch>();
+        for (var number = 0; number < _offsets.Length; number++)
+        {
+            if (number == AtomicSource.Lead.Value || next._offsets[number] != _offsets[number])
+                moves.Add(new ProjectionBatch(new PartitionId(number), epoch, _offsets[number], next._offsets[number], []));
+        }
+        return new(new ProjectionBatch(AtomicSource.Lead, epoch, Sum, next.Sum, events) { Skipped = skipped }, moves, Text, next.Text);
+    }
+}

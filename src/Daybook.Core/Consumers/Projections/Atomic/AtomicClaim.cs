@@ -1,0 +1,104 @@
+using Daybook.Core.Consumers;
+using Daybook.Core.Partition;
+
+namespace Daybook.Projections;
+
+/// <summary>The start of an atomic runner: it claims the read model, and checks that the journals continue where that ends.</summary>
+/// <param name="writer">What the runner writes.</param>
+/// <param name="lead">The feed of the partition whose owner runs it.</param>
+/// <param name="source">The journals.</param>
+/// <param name="heads">Their ends, which it measures.</param>
+internal sealed class AtomicClaim(IAtomicWriter writer, PartitionFeed lead, AtomicSource source, AtomicHeads heads)
+{
+    /// <summary>The first claim fences the earlier runner, so nothing changes while the rest is read.</summary>
+    /// <returns>The stored checkpoint, and how many events the read model has skipped.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: it is damaged, or ahead of a journal.</exception>
+    public async ValueTask<(AtomicCheckpoint Checkpoint, int Skipped)> ClaimAsync(CancellationToken stop)
+    {
+        var (offsets, skipped) = (new List<JournalOffset>(), 0);
+        foreach (var partition in source.Partitions)
+        {
+            offsets.Add(await writer.StartAsync(partition, lead.Epoch, stop).ConfigureAwait(false));
+            skipped += await writer.SkippedAsync(partition, stop).ConfigureAwait(false);
+        }
+        var checkpoint = Parse(await writer.ReadPositionAsync(stop).ConfigureAwait(false));
+        if ((checkpoint.Position?.Partitions ?? source.Count) != source.Count
+            || !source.Partitions.Select(partition => checkpoint[partition]).SequenceEqual(offsets))
+            throw Damaged("does not match its checkpoints", null);
+        await heads.MeasureAsync(stop).ConfigureAwait(false);
+        foreach (var partition in source.Partitions)
+            await RequireRecordsAsync(partition, checkpoint[partition], stop).ConfigureAwait(false);
+        return (checkpoint, skipped);
+    }
+
+    /// <summary>Opens the merge at a checkpoint, or at what is kept after it if an operator has accepted the loss.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: records that it needs are gone.</exception>
+    public async ValueTask<TransactionReader> OpenAsync(
+        AtomicCheckpoint checkpoint, BuildLimit? limit, Completeness? completeness, CancellationToken stop)
+    {
+        if (completeness is not null)
+            await completeness.LoadAsync(checkpoint.Sum, stop).ConfigureAwait(false);
+        var from = checkpoint.Position is { } stored ? KeptOf(stored) : null;
+        var merge = await source.OpenAsync(from, limit, stop).ConfigureAwait(false);
+        try
+        {
+            if (merge.BeganAfterTruncation || !ReferenceEquals(from, checkpoint.Position))
+                await AllowLossAsync(completeness, stop).ConfigureAwait(false);
+            return merge;
+        }
+        catch
+        {
+            await merge.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private static async ValueTask AllowLossAsync(Completeness? completeness, CancellationToken stop)
+    {
+        var truncated = new DaybookException(ErrorCode.Truncated, "A journal was truncated beyond the position of the projection.");
+        await (completeness ?? throw truncated).RequireAcceptedAsync(truncated, stop).ConfigureAwait(false);
+        await completeness.NoteLossAsync(stop).ConfigureAwait(false);
+    }
+
+    /// <summary>Moves a position past the records that were truncated; the same object if it needs none of them.</summary>
+    private TransactionPosition KeptOf(TransactionPosition position)
+    {
+        foreach (var partition in source.Partitions)
+        {
+            var start = heads.Measured(partition).Start;
+            while (position.LowestOf(partition) is var lowest && lowest < start)
+            {
+                position = position.After([lowest < position.NextOf(partition)
+                    ? new PositionChange(PositionChangeKind.Released, new Position(partition, lowest))
+                    : new PositionChange(PositionChangeKind.Passed, new Position(partition, start.Plus(-1)))]);
+            }
+        }
+        return position;
+    }
+
+    private async ValueTask RequireRecordsAsync(PartitionId partition, JournalOffset checkpoint, CancellationToken stop)
+    {
+        var end = partition == lead.Partition
+            ? await lead.Bounds.CheckAsync(writer, checkpoint, stop).ConfigureAwait(false)
+            : heads.Measured(partition).End;
+        if (end is not { } head || checkpoint <= head)
+            return;
+        await writer.DisownAsync(partition, lead.Epoch, head, stop).ConfigureAwait(false);
+        throw ProjectionErrors.BeyondHead(writer.Projection, partition, checkpoint, head);
+    }
+
+    private AtomicCheckpoint Parse(string text)
+    {
+        try
+        {
+            return text.Length == 0 ? new(source.Count) : new(TransactionPosition.Parse(text), text);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
+        {
+            throw Damaged("cannot be read", e);
+        }
+    }
+
+    private DaybookException Damaged(string what, Exception? cause) => new(ErrorCode.Corrupted,
+        $"The stored position of atomic projection {writer.Projection} {what}. Rebuild its read model.", cause);
+}

@@ -1,0 +1,32 @@
+using Daybook.Core.Log;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// The ends of the journals as one atomic runner knows them. For a partition of another process, that is the last measurement.
+/// </summary>
+/// <param name="source">The journals.</param>
+/// <param name="limit">How far the build may read; null for no limit.</param>
+internal sealed class AtomicHeads(AtomicSource source, BuildLimit? limit)
+{
+    private volatile FeedRange[] _measured = [.. Enumerable.Repeat(new FeedRange(default, default), source.Count)];
+
+    public JournalOffset Of(PartitionId partition) => Limited(partition, source.HeadOf(partition) ?? Measured(partition).End);
+
+    /// <summary>The ends of all journals, by partition.</summary>
+    public JournalOffset[] Now() => [.. source.Partitions.Select(Of)];
+
+    /// <summary>The records of a journal at the last measurement, regardless of the limit.</summary>
+    public FeedRange Measured(PartitionId partition) => _measured[partition.Value];
+
+    /// <summary>How many records are known to follow a checkpoint.</summary>
+    public long Behind(AtomicCheckpoint at) => source.Partitions.Sum(partition => Math.Max(0, Of(partition).Value - at[partition].Value));
+
+    /// <summary>Whether a checkpoint has reached the last measurement on every partition.</summary>
+    public bool AreReachedBy(AtomicCheckpoint at) => source.Partitions.All(each => at[each] >= Limited(each, Measured(each).End));
+
+    public async ValueTask MeasureAsync(CancellationToken cancellationToken) => _measured =
+        await Task.WhenAll(source.Partitions.Select(each => source.MeasureAsync(each, cancellationToken))).ConfigureAwait(false);
+
+    private JournalOffset Limited(PartitionId partition, JournalOffset head) => limit?.Of(partition) is { } end && end < head ? end : head;
+}

@@ -1,0 +1,54 @@
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
+using Daybook.Core.Rpc;
+
+namespace Daybook.Projections;
+
+/// <summary>What the atomic projections of a book read: the journals of all partitions, wherever they are owned.</summary>
+/// <param name="count">How many partitions the book has.</param>
+internal sealed class AtomicSource(int count)
+{
+    private TransactionReaders _readers = null!;
+    private IPartitionClient _owners = null!;
+    private Func<PartitionId, JournalOffset?> _owned = null!;
+
+    /// <summary>The partition whose owner runs atomic projections. Its epoch fences them.</summary>
+    public static PartitionId Lead => default;
+
+    public int Count => count;
+
+    public IEnumerable<PartitionId> Partitions => Enumerable.Range(0, count).Select(number => new PartitionId(number));
+
+    /// <summary>Call it before the book starts.</summary>
+    public void Connect(TransactionReaders readers, IPartitionClient owners, Func<PartitionId, JournalOffset?> owned) =>
+        (_readers, _owners, _owned) = (readers, owners, owned);
+
+    /// <summary>The head of a partition that is owned in this process; null for any other.</summary>
+    public JournalOffset? HeadOf(PartitionId partition) => _owned(partition);
+
+    /// <summary>Asks the owner of a partition which records it has.</summary>
+    /// <exception cref="DaybookException">A transient error if it has had no owner for the length of a request.</exception>
+    public Task<FeedRange> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
+        OwnedAsync(_readers.Retries.RunAsync(_ => _owners.RangeAsync(partition, cancellationToken), isEndless: false, cancellationToken));
+
+    /// <summary>Opens the merge.</summary>
+    /// <param name="from">Null for the first records that are kept.</param>
+    /// <param name="limit">How far it may read; null for no limit.</param>
+    /// <param name="cancellationToken">Stops opening.</param>
+    public Task<TransactionReader> OpenAsync(TransactionPosition? from, BuildLimit? limit, CancellationToken cancellationToken) =>
+        OwnedAsync((limit is null ? _readers : _readers with { Source = () => limit.Bound(_readers.Source()) })
+            .OpenAsync(from, isEndless: true, cancellationToken));
+
+    /// <summary>A runner stops at <see cref="ErrorCode.NotOwner"/>, but this one has not lost its own partition.</summary>
+    private static async Task<T> OwnedAsync<T>(ValueTask<T> asked)
+    {
+        try
+        {
+            return await asked.ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.NotOwner)
+        {
+            throw new DaybookException(ErrorCode.Unavailable, $"An atomic projection needs every partition. {e.Message}", e);
+        }
+    }
+}
