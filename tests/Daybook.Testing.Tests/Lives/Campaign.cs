@@ -14,6 +14,9 @@ internal sealed class Campaign(SeededFault? fault = null)
     /// <summary>How many commands were seen to share a batch in the lives so far.</summary>
     public int Batched { get; private set; }
 
+    /// <summary>How many reads at one moment had their total checked in the lives so far.</summary>
+    public int Audits { get; private set; }
+
     /// <summary>Identifies everything that happened in the last life.</summary>
     public ulong LastTrace { get; private set; }
 
@@ -36,6 +39,7 @@ internal sealed class Campaign(SeededFault? fault = null)
             foreach (var operation in life.Effective)
                 Effective[operation] = Effective.GetValueOrDefault(operation) + 1;
             Batched += life.Rush.Batched;
+            Audits += life.Rush.Auditors.Reads;
             LastTrace = life.Deployment.Scheduler.Trace;
         }
     }

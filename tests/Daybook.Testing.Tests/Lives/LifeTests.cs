@@ -25,6 +25,8 @@ public sealed class LifeTests(ITestOutputHelper output)
         var campaign = Explore(NumberIn("DAYBOOK_SEEDS") ?? Tier.Size(2, soak: 300), seed => Step.Busy(Step.OfShortLife(seed)));
         output.WriteLine($"{campaign.Batched} commands were seen to share a batch.");
         Assert.True(campaign.Batched > 0 || s_seed is not null, "No batch has formed.");
+        output.WriteLine($"{campaign.Audits} reads at one moment had the right total.");
+        Assert.True(campaign.Audits > 0 || s_seed is not null, "No read at one moment was answered.");
     }
 
     [Fact, Soak]

@@ -15,6 +15,8 @@ internal sealed class Rush(Life life)
     /// <summary>How many commands were seen to follow another one in a batch.</summary>
     public int Batched { get; private set; }
 
+    public Auditors Auditors { get; } = new(life);
+
     private Deployment Deployment => life.Deployment;
 
     /// <summary>Runs the operation of a step during a rush, or right after it if clients cannot work meanwhile.</summary>
@@ -22,7 +24,7 @@ internal sealed class Rush(Life life)
     {
         var random = new Random(Life.Spread(~step.Seed));
         var purchases = life.Clients.Choose(Purchases, ticket => life.Expected.Accounts.NextPurchase(random, ticket));
-        var rush = SendAsync(purchases);
+        var rush = Task.WhenAll(SendAsync(purchases), Auditors.RunAsync(new Random(step.Seed)));
         await Deployment.PauseAsync(TimeSpan.FromMicroseconds(random.Next(1, 400)));
         life.Expected.AddMoment(Deployment.Calendar.GetUtcNow());
         await Deployment.PauseAsync(s_gap);
@@ -32,6 +34,7 @@ internal sealed class Rush(Life life)
             await rush;
         var isEffective = await operation();
         await rush;
+        await Auditors.ReadAsync(random); // a restore may have cut through the rush
         if (restores)
             await SendAsync(life.Expected.Sent.Where(sent => sent.Command is Purchase).TakeLast(Purchases));
         else if (step.Operation == Operation.Work)

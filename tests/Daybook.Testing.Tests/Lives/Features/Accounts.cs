@@ -64,6 +64,9 @@ internal sealed class Accounts : Feature
     private ImmutableDictionary<string, int> _balances = s_names.ToImmutableDictionary(name => name, _ => 0);
     private ImmutableList<string> _movements = [];
 
+    /// <summary>The accounts that purchases use, and nothing else does.</summary>
+    public static IEnumerable<string> OfPurchases => s_buyers.Append(Fees);
+
     /// <summary>Identifies a movement for the consumers of the outlet and the subscription.</summary>
     public static string NameOf(RecordedEvent recorded, Moved moved) => $"{recorded.Stream}#{moved.Ticket}";
 
