@@ -18,17 +18,17 @@ internal sealed class BatchDecider(PartitionContext context, Decider decider)
     private readonly List<PartitionId> _participants = [];
     private readonly List<(PartitionId To, Proposal Proposal)> _proposals = [];
 
-    /// <summary>Sets the status of each command, and the proposals of each part.</summary>
+    /// <summary>Sets the status of each member, and the proposals of each part.</summary>
     public void Decide(TransactionBatch batch)
     {
         batch.DecidedAt = context.Now;
         _states.Begin(batch);
         foreach (var member in batch.Members)
         {
-            if (member.Read is null)
+            if (member.Reads is null)
                 member.Status = Decide(batch, member);
             else
-                batch.HasReads = true;
+                (member.Status, batch.HasReads) = (MemberStatus.Read, true);
         }
         foreach (ref var part in batch.Parts)
             part.Proposals = ProposalsTo(part.Partition);

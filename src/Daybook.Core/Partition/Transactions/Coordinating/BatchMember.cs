@@ -10,6 +10,9 @@ internal enum MemberStatus
     Accepted,
     Rejected,
 
+    /// <summary>It only reads, and has all its locks.</summary>
+    Read,
+
     /// <summary>Its handler threw, or decided something that cannot be recorded.</summary>
     Failed,
 
@@ -38,11 +41,11 @@ internal sealed class BatchMember
     /// <summary>The command. The first aggregate that it names is in the coordinator's partition. Not set for a read.</summary>
     public WriteRequest Request { get; set; } = null!;
 
-    /// <summary>The read of several aggregates; null for a command.</summary>
-    public MomentRequest? Read { get; init; }
+    /// <summary>The reads that it answers, which all name the same aggregates; null for a command.</summary>
+    public List<MomentRequest>? Reads { get; init; }
 
     /// <summary>The aggregates that it needs now.</summary>
-    public Target[] Wanted => Read?.Targets ?? Request.All!;
+    public Target[] Wanted => Reads?[0].Targets ?? Request.All!;
 
     /// <summary>Further requests with the same command id, which wait until this one is done; null if there are none.</summary>
     public List<WriteRequest>? Retries { get; set; }
@@ -89,8 +92,8 @@ internal sealed class BatchMember
     /// </summary>
     public Request[] TakeFailing(DaybookException error)
     {
-        if (Read is not null)
-            return [Read];
+        if (Reads is not null)
+            return [.. Reads];
         var fails = (Retries ?? []).ToLookup(retry => !error.IsTransient && retry.Fingerprint == Request.Fingerprint);
         Retries = [.. fails[false]];
         return [Request, .. fails[true]];

@@ -14,12 +14,10 @@ internal sealed class BatchReads(PartitionContext context)
         var (unconfirmed, changedIn) = (UnconfirmedIn(batch), batch.SafeAfter());
         foreach (var member in batch.Members)
         {
-            if (member.Read is not { } read)
+            if (member.Reads is not { } reads)
                 continue;
-            var states = new StreamState[read.Targets.Length];
-            for (var i = 0; i < states.Length; i++)
-                states[i] = StateOf(batch, read.Targets[i].Stream);
-            context.Outbox.ReplyFromMemory(read, new Moment(states, unconfirmed), changedIn);
+            foreach (var read in reads)
+                context.Outbox.ReplyFromMemory(read, new Moment(StatesOf(batch, read.Targets), unconfirmed), changedIn);
             member.Status = MemberStatus.Done;
         }
     }
@@ -34,10 +32,15 @@ internal sealed class BatchReads(PartitionContext context)
                 $"Partition {context.Id} changed its owner during the read; try again."));
     }
 
-    private StreamState StateOf(TransactionBatch batch, StreamId stream)
+    private StreamState[] StatesOf(TransactionBatch batch, Target[] targets)
     {
-        ref readonly var part = ref batch.PartIn(context.Map.Of(stream));
-        return batch.StateOf(part, part.Targets.Span.BinarySearch(new ByName(stream.Value)));
+        var states = new StreamState[targets.Length];
+        for (var i = 0; i < states.Length; i++)
+        {
+            ref readonly var part = ref batch.PartIn(context.Map.Of(targets[i].Stream));
+            states[i] = batch.StateOf(part, part.Targets.Span.BinarySearch(new ByName(targets[i].Stream.Value)));
+        }
+        return states;
     }
 
     /// <summary>On an ordered store, a grant and the vote for a prepared record leave before they are durable. A command's own record

@@ -10,20 +10,17 @@ internal sealed class CommandsInFlight(PartitionContext context)
 {
     private const int MostKept = 1024;
     private readonly Dictionary<CommandId, BatchMember> _members = [];
-    private readonly HashSet<MomentRequest> _reads = [];
+    private readonly ReadsInFlight _reads = new();
     private readonly Stack<BatchMember> _unused = [];
 
     public int Count => _members.Count + _reads.Count;
 
     /// <summary>The commands, their retries, and the reads.</summary>
     public IEnumerable<Request> Requests =>
-        _members.Values.SelectMany(member => (member.Retries ?? []).Prepend(member.Request)).Concat<Request>(_reads);
+        _members.Values.SelectMany(member => (member.Retries ?? []).Prepend(member.Request)).Concat(_reads.Requests);
 
-    public BatchMember Add(MomentRequest read)
-    {
-        _reads.Add(read);
-        return new BatchMember { Read = read };
-    }
+    /// <inheritdoc cref="ReadsInFlight.Add"/>
+    public BatchMember? Add(MomentRequest read) => _reads.Add(read);
 
     /// <returns>Null for a retry of a command in flight.</returns>
     public BatchMember? Add(WriteRequest request)
@@ -42,9 +39,9 @@ internal sealed class CommandsInFlight(PartitionContext context)
     /// <summary>Removes a command that is done. Its retries start from the beginning, and find its record if it has one.</summary>
     public void Remove(BatchMember member)
     {
-        if (member.Read is { } read)
+        if (member.Reads is not null)
         {
-            _reads.Remove(read);
+            _reads.Remove(member);
             return;
         }
         _members.Remove(member.Request.Id);

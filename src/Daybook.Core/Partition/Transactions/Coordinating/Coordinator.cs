@@ -60,8 +60,7 @@ internal sealed class Coordinator
     /// <summary>Takes a read of several aggregates.</summary>
     public void Begin(MomentRequest read)
     {
-        var member = _commands.Add(read);
-        if (!_scheduler.TryQueue(member))
+        if (_commands.Add(read) is { } member && !_scheduler.TryQueue(member))
             Begin([member], read.Targets);
     }
 
