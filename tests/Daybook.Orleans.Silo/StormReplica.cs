@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Orleans.Silo;
 
-/// <summary>A replica on PostgreSQL that takes commands, and reads of lists, over HTTP. It prints "serving" once its book is ready.
-/// </summary>
+/// <summary>A replica on PostgreSQL that takes commands, and reads of lists and pots, over HTTP. It prints "serving" once its book is
+/// ready.</summary>
 public static class StormReplica
 {
     public const string Mode = "storm";
@@ -35,6 +35,8 @@ public static class StormReplica
             AnswerAsync(() => book.SendAsync(name, JsonSerializer.SerializeToUtf8Bytes(body), new CommandId(id))));
         app.MapGet("/lists/{key}", (string key) =>
             AnswerAsync<ListEnd>(async () => (await book.ReadAsync<ListEnd>(key)).State ?? ListEnd.None));
+        app.MapGet("/pots", (string[] key) =>
+            AnswerAsync<Pot?[]>(async () => [.. (await book.ReadTogetherAsync<Pot>(key)).Select(pot => pot.State)]));
         await app.StartAsync();
         await app.Services.GetRequiredService<IBookStatus>().ReadyAsync(app.Lifetime.ApplicationStopping);
         Console.WriteLine("serving");

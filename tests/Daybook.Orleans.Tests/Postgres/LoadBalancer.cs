@@ -31,6 +31,17 @@ internal sealed class LoadBalancer(int[] ports) : IDaybook, IDisposable
         return new(StreamId.For("list", $"{key}"), new StreamVersion(list.Count), (TState)(object)list);
     }
 
+    public async ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsync(
+        IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default)
+    {
+        if (Local is { } local)
+            return await local.ReadTogetherAsync(aggregates, cancellationToken);
+        var query = string.Join('&', aggregates.Select(pot => $"key={pot.Key}"));
+        var pots = await AskAsync<Pot?[]>(replica => _http.GetAsync(new Uri($"{replica}/pots?{query}"), cancellationToken));
+        return [.. aggregates.Zip(pots,
+            (named, pot) => new Aggregate<object>(StreamId.For("pot", $"{named.Key}"), new StreamVersion(pot?.Changes ?? 0), pot))];
+    }
+
     public ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken = default) =>
         Local!.PositionsOfAsync(accepted, cancellationToken);
 

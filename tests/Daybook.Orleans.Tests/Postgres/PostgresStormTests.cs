@@ -55,12 +55,12 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
         var postgres = await StartAsync(replicas: 3, spreads);
         using var book = new LoadBalancer([.. _replicas.Select(replica => replica.Port)]);
         var (payments, lists, orders) = (new Payments(book, purses: 200), new Lists(book), new Orders(book, s_patience));
-        var hot = new HotPayments(book, payments);
+        var (hot, pots) = (new HotPayments(book, payments), new Pots(book));
         await payments.FillAsync().WaitAsync(s_patience);
         await orders.PlaceBatchAsync(remindAfter: TimeSpan.FromSeconds(2)).WaitAsync(s_patience); // pending when the first faults come
         using var over = new CancellationTokenSource();
         var working = Task.WhenAll(payments.MakeAsync(clients: 50, over.Token), hot.MakeAsync(clients: 30, over.Token),
-            lists.UseAsync(clients: 8, over.Token), orders.PlaceAsync(clients: 2, over.Token));
+            lists.UseAsync(clients: 8, over.Token), orders.PlaceAsync(clients: 2, over.Token), pots.UseAsync(clients: 4, over.Token));
 
         var (kinds, seed) = (new PostgresStorm(postgres, [.. _replicas]).Kinds, Setting.Number("DAYBOOK_CHAOS_SEED", 20_261_226));
         await Storm.RageAsync(kinds, seed, Math.Max(1, transactions / TransactionsPerFault), output, async part =>
@@ -78,6 +78,7 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
         await orders.CheckAsync(inspector.Services.GetRequiredService<IReadModel<EventCount>>()).WaitAsync(3 * s_patience);
         await payments.CheckAsync(inspector.Services.GetRequiredService<IReadModel<PurseTotal>>()).WaitAsync(s_patience);
         await lists.CheckAsync();
+        output.WriteLine(await pots.CheckAsync().WaitAsync(s_patience));
         output.WriteLine(await hot.CheckAsync().WaitAsync(s_patience));
 
         int Made() => payments.Made + lists.Made;

@@ -26,6 +26,7 @@ public sealed class ReplicaTests(ITestOutputHelper output) : ClusterTest(output)
         Assert.IsType<Outcome.Rejected>(await book.SendAsync(new Pay("a", "b", 7), CommandId.From("pay", "2")));
 
         Assert.Equal(6, (await book.ReadAsync<Purse>("a")).State!.Coins);
+        Assert.Equal([6, 4, null], (await book.ReadTogetherAsync<Purse>(["a", "b", "c"])).Select(purse => purse.State?.Coins));
         Assert.Equal((Map.Count, 0), (OwnedBy(owner), OwnedBy(other)));
         using var operations = new HostedOperations(other.Services, null, () => []);
         Assert.False(operations.CanMove);

@@ -24,13 +24,14 @@ public sealed class StormTests(ITestOutputHelper output)
         var (payments, lists, storm) = (new Payments(cluster.Book, purses: 1_000), new Lists(cluster.Book),
             new Storm(cluster, seed, output));
         var (orders, hot) = (new Orders(cluster.Book, s_patience), new HotPayments(cluster.Book, payments));
+        var pots = new Pots(cluster.Book);
         await payments.FillAsync();
         await orders.PlaceBatchAsync(remindAfter: TimeSpan.FromSeconds(2)); // pending when the first faults come
         var start = Stopwatch.GetTimestamp();
         using var over = new CancellationTokenSource();
         var working = Task.WhenAll(payments.MakeAsync(clients: Tier.Size(20, soak: 200), over.Token),
             lists.UseAsync(clients: 8, over.Token), orders.PlaceAsync(clients: 4, over.Token),
-            hot.MakeAsync(clients: 50, over.Token));
+            hot.MakeAsync(clients: 50, over.Token), pots.UseAsync(clients: Tier.Size(3, soak: 8), over.Token));
 
         await storm.RageAsync(Math.Max(1, transactions / TransactionsPerFault), async part =>
         {
@@ -50,6 +51,7 @@ public sealed class StormTests(ITestOutputHelper output)
         await orders.CheckAsync(cluster.Counts);
         await payments.CheckAsync(cluster.Totals);
         await lists.CheckAsync();
+        output.WriteLine(await pots.CheckAsync());
         output.WriteLine(await hot.CheckAsync());
 
         int Made() => payments.Made + lists.Made;
