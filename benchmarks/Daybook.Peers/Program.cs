@@ -1,6 +1,7 @@
 using Daybook.Benchmarks;
 using Daybook.Benchmarks.Scenarios;
 using Daybook.Peers;
+using Daybook.Peers.Providers;
 using Daybook.Peers.Replicas;
 
 if (args is [Replica.Verb, .. var settings])
@@ -20,6 +21,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["replica-transfer"] = new Comparison(
         "replica-transfer", PostgresSystem.ForwardedTransfer, PostgresSystem.OwnerTransfer) { WarmUp = 15 },
     ["spread-transfer"] = new Comparison("spread-transfer", PostgresSystem.SpreadTransfer, PostgresSystem.SqlTransfer) { WarmUp = 20 },
+    ["grain-providers"] = new ProvidersScenario(),
     ["replica-kill"] = new OwnerKillScenario(),
     ["replica-idle"] = new IdleScenario(),
 });
