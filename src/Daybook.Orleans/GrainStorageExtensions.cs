@@ -33,7 +33,7 @@ public static class GrainStorageExtensions
     /// <summary>Adds a storage provider for <c>IPersistentState</c>, <c>Grain&lt;T&gt;</c> and transactional state. It uses the
     /// <see cref="IGrainStorageSerializer"/> that is registered under its name, or else the silo's.</summary>
     /// <param name="silo">The silo. Its host needs a book with <see cref="AddGrainStreams(DaybookBuilder)"/>.</param>
-    /// <param name="name">The name by which grains choose the provider.</param>
+    /// <param name="name">The name by which grains choose the provider. A storage provider has it in the names of its streams.</param>
     public static ISiloBuilder AddDaybookGrainStorage(this ISiloBuilder silo, string name)
     {
         Prepare(silo, name);
@@ -43,7 +43,7 @@ public static class GrainStorageExtensions
             var serializer = services.GetKeyedService<IGrainStorageSerializer>(key) is { } own
                 ? new CheckedSerializer(own, book.Options)
                 : services.GetRequiredService<CheckedSerializer>();
-            return new StateStorage(book, serializer, services.GetRequiredService<IActivatorProvider>());
+            return new StateStorage(key, book, serializer, services.GetRequiredService<IActivatorProvider>());
         });
         return silo;
     }

@@ -5,7 +5,7 @@ namespace Daybook.Orleans;
 
 /// <summary>
 /// The stored form of an event of a <c>JournaledGrain</c> that has no <see cref="EventTypeAttribute"/>. Projections and reactions get the
-/// event itself. They get this only in a process that lacks the event's type.
+/// event itself. They get this only in a process that lacks the event's type, or is neither a silo nor a client of Orleans.
 /// </summary>
 /// <param name="Type">Orleans' name of the type: its alias, or its full name and assembly.</param>
 /// <param name="Data">The event as the grain storage serializer wrote it.</param>

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Daybook.Orleans.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Orleans.Serialization;
 using Orleans.Serialization.TypeSystem;
 using Orleans.Storage;
 
@@ -32,14 +33,14 @@ internal sealed class GrainRegistration : IHostedService
         services.AddSingleton(provider => new GrainBook(
             provider.GetRequiredService<IDaybook>(), Options, _book.Setup.Options, _book.Scheduler,
             provider.GetRequiredService<TimeProvider>()) { Host = provider.GetRequiredService<IBookHost>() });
-        services.AddSingleton(provider => new CheckedSerializer(provider.GetRequiredService<IGrainStorageSerializer>(), Options));
+        services.AddSingleton(provider => new CheckedSerializer(SerializerOf(provider)!, Options));
         services.AddSingleton(provider =>
             new GrainEventCodec(provider.GetRequiredService<CheckedSerializer>(), provider.GetRequiredService<TypeConverter>()));
 
         // A host creates all its services before it starts the first, so the codec is there before a projection reads an event.
         services.AddSingleton<IHostedService>(provider =>
         {
-            _codec = provider.GetService<IGrainStorageSerializer>() is null ? null : provider.GetRequiredService<GrainEventCodec>();
+            _codec = SerializerOf(provider) is null ? null : provider.GetRequiredService<GrainEventCodec>();
             return this;
         });
     }
@@ -47,4 +48,8 @@ internal sealed class GrainRegistration : IHostedService
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Orleans registers its default only in silos, so a client makes the same one. A host without Orleans has none.</summary>
+    private static IGrainStorageSerializer? SerializerOf(IServiceProvider services) => services.GetService<IGrainStorageSerializer>()
+        ?? (services.GetService<OrleansJsonSerializer>() is { } json ? new JsonGrainStorageSerializer(json) : null);
 }

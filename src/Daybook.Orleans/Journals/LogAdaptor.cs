@@ -30,11 +30,11 @@ internal sealed class LogAdaptor<TState, TEvent>(LogWorker<TState, TEvent> worke
 {
     private BookCatalog? _catalog;
 
-    public TState TentativeView => Counted(nameof(TentativeView)).Tentative;
+    public TState TentativeView => Counted(nameof(TentativeView)).Readable().Tentative;
 
-    public TState ConfirmedView => Counted(nameof(ConfirmedView)).Log.State;
+    public TState ConfirmedView => Counted(nameof(ConfirmedView)).Readable().Log.State;
 
-    public int ConfirmedVersion => Counted(nameof(ConfirmedVersion)).Log.Version;
+    public int ConfirmedVersion => Counted(nameof(ConfirmedVersion)).Readable().Log.Version;
 
     public IEnumerable<TEvent> UnconfirmedSuffix => worker.Pending.Originals().Where(e => e is not GrainLogCleared).Cast<TEvent>();
 
@@ -56,7 +56,7 @@ internal sealed class LogAdaptor<TState, TEvent>(LogWorker<TState, TEvent> worke
 
     public Task<bool> TryAppendRange(IEnumerable<TEvent> entries) => AddConditional(nameof(TryAppendRange), entries);
 
-    public Task ConfirmSubmittedEntries() => Counted(nameof(ConfirmSubmittedEntries)).FlushAsync(reads: false);
+    public Task ConfirmSubmittedEntries() => Counted(nameof(ConfirmSubmittedEntries)).Readable().FlushAsync(reads: false);
 
     public Task Synchronize() => Counted("SynchronizeNow").FlushAsync(reads: true);
 
@@ -65,7 +65,7 @@ internal sealed class LogAdaptor<TState, TEvent>(LogWorker<TState, TEvent> worke
     public Task ClearLogAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        worker.Add(new Submission(Encode([new GrainLogCleared()]), book.Time.GetTimestamp()));
+        worker.Readable().Add(new Submission(Encode([new GrainLogCleared()]), book.Time.GetTimestamp()));
         return worker.FlushAsync(reads: false).WaitAsync(cancellationToken);
     }
 
@@ -94,7 +94,7 @@ internal sealed class LogAdaptor<TState, TEvent>(LogWorker<TState, TEvent> worke
                 $"The events that were raised together for '{worker.Log.Stream}' have {submission.Bytes} bytes; the limit is " +
                 $"{book.Limits.MaxRecordBytes} (option {nameof(DaybookOptions)}.{nameof(DaybookOptions.MaxRecordBytes)}).");
         if (submission.Events.Length > 0)
-            Counted(call).Add(submission);
+            Counted(call).Readable().Add(submission);
         else
             result?.TrySetResult(true);
     }

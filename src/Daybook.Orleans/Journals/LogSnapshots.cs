@@ -14,7 +14,7 @@ internal readonly record struct LogPlace(long Version, long ClearedAt, Guid Comm
 
 /// <summary>The stored form of a snapshot.</summary>
 /// <param name="At">The last event in it.</param>
-/// <param name="Layout">Identifies the members of the state and the <see cref="GrainStreamOptions.SnapshotGeneration"/>.</param>
+/// <param name="Layout">Identifies the types in the state and the <see cref="GrainStreamOptions.SnapshotGeneration"/>.</param>
 /// <param name="State">Null for a snapshot that only tells where the log was cleared.</param>
 internal sealed record LogSnapshot(LogPlace At, string Layout, [property: JsonConverter(typeof(EmbeddedJsonConverter))] byte[]? State)
 {
@@ -26,7 +26,6 @@ internal sealed class LogSnapshots<TState>(GrainBook book, CheckedSerializer ser
     where TState : class, new()
 {
     private readonly StreamId _stream = GrainStreams.SnapshotsOf(grain.GrainId);
-    private readonly string _layout = $"{TypeLayout.HashOf(typeof(TState))}.{book.Options.SnapshotGeneration}";
     private (long Events, long Bytes) _since;
     private (long Bytes, long ClearedAt) _last;
     private bool _storesStates = book.Limits.SnapshotEvery > 0;
@@ -44,7 +43,7 @@ internal sealed class LogSnapshots<TState>(GrainBook book, CheckedSerializer ser
         if (!await HasEventAsync(log, snapshot.At))
             return (default, new TState());
         _last.ClearedAt = snapshot.At.ClearedAt;
-        if (snapshot.State is not { } data || snapshot.Layout != _layout || Try(() => serializer.Read<TState>(data)) is not { } state)
+        if (snapshot.State is not { } data || Try(() => Read(data, snapshot.Layout)) is not { } state)
             return (new LogPlace(snapshot.At.ClearedAt, snapshot.At.ClearedAt, default), new TState());
         _last.Bytes = data.Length;
         return (snapshot.At, state);
@@ -64,13 +63,25 @@ internal sealed class LogSnapshots<TState>(GrainBook book, CheckedSerializer ser
         var isDue = _storesStates && _since.Events >= book.Limits.SnapshotEvery && _since.Bytes >= _last.Bytes;
         if (!Writing.IsCompleted || (!isDue && at.ClearedAt == _last.ClearedAt))
             return;
-        var data = isDue ? Try(() => serializer.WriteExactly(state)) : null;
-        _storesStates &= !isDue || data is not null;
-        if (data is null && at.ClearedAt == _last.ClearedAt)
+        var snapshot = isDue ? Try(() => Take(at, state)) : null;
+        _storesStates &= !isDue || snapshot is not null;
+        if (snapshot is null && at.ClearedAt == _last.ClearedAt)
             return;
-        (_since, _last) = (default, (data?.Length ?? 0, at.ClearedAt));
-        Writing = WriteAsync(new LogSnapshot(at, _layout, data));
+        (_since, _last) = (default, (snapshot?.State?.Length ?? 0, at.ClearedAt));
+        Writing = WriteAsync(snapshot ?? new LogSnapshot(at, "", null));
     }
+
+    private LogSnapshot Take(LogPlace at, TState state)
+    {
+        var (data, copy) = serializer.WriteExactly(state);
+        return new LogSnapshot(at, LayoutOf(copy!), data);
+    }
+
+    /// <summary>Only the state that was read tells which derived types a snapshot holds.</summary>
+    private TState? Read(byte[] data, string layout) =>
+        serializer.Read<TState>(data) is { } state && LayoutOf(state) == layout ? state : null;
+
+    private string LayoutOf(TState state) => $"{TypeLayout.HashOf(state)}.{book.Options.SnapshotGeneration}";
 
     private static LogSnapshot? Parse(RecordedEvent recorded) =>
         recorded.Type != LogSnapshot.EventType ? null
@@ -81,7 +92,7 @@ internal sealed class LogSnapshots<TState>(GrainBook book, CheckedSerializer ser
         var stored = new EventData(LogSnapshot.EventType, JsonSerializer.SerializeToUtf8Bytes(snapshot, JsonSerializerOptions.Web));
         try
         {
-            await book.AppendAsync(grain.GrainId, _stream, ExpectedVersion.Any, [stored], static _ => Task.FromResult(false));
+            await book.AppendAsync(grain.GrainId, _stream, after: null, [stored], static _ => Task.FromResult(false));
         }
         catch (DaybookException e)
         {

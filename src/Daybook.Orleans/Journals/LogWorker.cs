@@ -30,9 +30,11 @@ internal sealed class LogWorker<TState, TEvent>
     private readonly BatchWorker _cycles;
     private RecordedConnectionIssue _issue;
     private ExceptionDispatchInfo? _failure;
+    private ExceptionDispatchInfo? _firstReadFailure;
     private RetryPause? _lastAttempts;
     private TState? _tentative;
     private bool _needsRead = true;
+    private bool _hasRead;
     private bool _isEnding;
 
     public LogWorker(
@@ -66,6 +68,15 @@ internal sealed class LogWorker<TState, TEvent>
         while (Pending.Count > 0) // raised by a callback of the last cycle
             await _cycles.NotifyAndWaitForWorkToBeServiced();
         await _snapshots.Writing;
+    }
+
+    /// <summary>A grain need not wait for its first read. If that has failed, the call that comes to the state learns it.</summary>
+    public LogWorker<TState, TEvent> Readable()
+    {
+        if (_firstReadFailure is not null)
+            Deactivate();
+        _firstReadFailure?.Throw();
+        return this;
     }
 
     public void Add(Submission submission)
@@ -109,20 +120,27 @@ internal sealed class LogWorker<TState, TEvent>
         {
             _grain.CaughtException(nameof(Daybook), e);
             (_needsRead, _tentative) = (true, null);
+            _firstReadFailure = _hasRead ? null : ExceptionDispatchInfo.Capture(e);
             if (Pending.Count == 0)
                 throw; // only a read has failed, which its callers learn
             _failure = ExceptionDispatchInfo.Capture(e);
             Pending.Fail(e);
-            if (!_isEnding)
-                (_host as IGrainBase)?.DeactivateOnIdle();
+            Deactivate();
         }
+    }
+
+    private void Deactivate()
+    {
+        if (!_isEnding)
+            (_host as IGrainBase)?.DeactivateOnIdle();
     }
 
     private async Task ReadAsync()
     {
-        _needsRead = false;
+        (_needsRead, _firstReadFailure) = (false, null);
         var before = Log.Head;
         var after = await GrainBook.RetryAsync(Log.CatchUpAsync, PauseAsync);
+        _hasRead = true;
         _issue.Resolve(_host, _grain);
         if (after != before)
             Refold(confirmed: true);
@@ -130,20 +148,19 @@ internal sealed class LogWorker<TState, TEvent>
 
     private async Task WriteAsync(List<Submission> batch)
     {
-        var (events, head) = (batch.SelectMany(submission => submission.Events).ToArray(), new StreamVersion(Log.Head));
-        var outcome = await _book.AppendAsync(
-            _grain.GrainId, Log.Stream, ExpectedVersion.Exactly(head), Array.ConvertAll(events, e => e.Stored), PauseAsync);
+        var (events, head) = (batch.SelectMany(submission => submission.Events).ToArray(), Log.Head);
+        var outcome = await _book.AppendAsync(_grain.GrainId, Log.Stream, head, Array.ConvertAll(events, e => e.Stored), PauseAsync);
         _issue.Resolve(_host, _grain);
-        if (outcome is Outcome.Conflict conflict)
+        if (!outcome.IsWritten)
         {
             await ReadAsync();
-            if (Log.Head == head.Value)
+            if (Log.Head == head)
                 throw new DaybookException(ErrorCode.Corrupted,
-                    $"'{Log.Stream}' is at version {conflict.Actual}, but has no events after version {head}. Call the grain again.");
+                    $"'{Log.Stream}' is at version {outcome.Version}, but has no events after version {head}. Call the grain again.");
             return;
         }
         foreach (var e in events)
-            Log.Advance(e.Copy, e.Stored.Data.Length, outcome.CommandId);
+            Log.Advance(e.Copy, e.Stored.Data.Length, outcome.Id);
         Pending.Confirm(batch);
         Statistics?.Written(batch, _book.Time);
         Notify(tentative: false, confirmed: true);

@@ -10,11 +10,11 @@ internal sealed class CheckedSerializer(IGrainStorageSerializer serializer, Grai
     /// <summary>Serializes a state or an event.</summary>
     /// <returns>The bytes, and the value that a later read returns.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it does not survive serialization.</exception>
-    public (byte[] Data, T? Copy) Write<T>(T value) => Write(value, options.ComparesValues ? new CopyCheck(allowsLeftOut: true) : null);
+    public (byte[] Data, T? Copy) Write<T>(T value) => Write(value, options.ComparesValues ? new CopyCheck(isExact: false) : null);
 
-    /// <summary>Serializes a snapshot. It stands in for events, so no member may differ.</summary>
+    /// <summary>Serializes a snapshot. It stands in for events, so its copy must behave in the same way.</summary>
     /// <inheritdoc cref="Write{T}(T)"/>
-    public byte[] WriteExactly<T>(T value) => Write(value, new CopyCheck(allowsLeftOut: false)).Data;
+    public (byte[] Data, T? Copy) WriteExactly<T>(T value) => Write(value, new CopyCheck(isExact: true));
 
     private (byte[] Data, T? Copy) Write<T>(T value, CopyCheck? check)
     {

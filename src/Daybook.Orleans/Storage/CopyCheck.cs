@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 
 namespace Daybook.Orleans.Storage;
@@ -8,22 +7,12 @@ namespace Daybook.Orleans.Storage;
 /// Compares a value with the copy that a grain storage serializer made of it, field by field. Unlike the values of a book, these may hold
 /// grain references, cycles and Orleans' own types.
 /// </summary>
-/// <param name="allowsLeftOut">Whether a member that is marked as not stored may differ.</param>
-internal sealed class CopyCheck(bool allowsLeftOut)
+/// <param name="isExact">Whether the copy must also behave like the value from now on. Then members that are marked as not stored count,
+/// and so do the classes and comparers of collections, and which mutable objects are shared.</param>
+internal sealed class CopyCheck(bool isExact)
 {
-    private static readonly ConcurrentDictionary<Type, Kind> s_kinds = new();
-
     private readonly Dictionary<object, object> _matched = new(ReferenceEqualityComparer.Instance);
-
-    private enum Kind
-    {
-        Fields,
-        Items,
-        UnorderedItems,
-        Equality,
-        Text,
-        Trusted,
-    }
+    private readonly HashSet<object> _mutableCopies = new(ReferenceEqualityComparer.Instance);
 
     /// <returns>The path of the first member that differs, such as <c>.Lines[2].Price</c>; null if none does.</returns>
     /// <exception cref="InsufficientExecutionStackException">The value is nested too deeply.</exception>
@@ -33,36 +22,64 @@ internal sealed class CopyCheck(bool allowsLeftOut)
             return null;
         if (value is null || copy is null)
             return "";
-        return s_kinds.GetOrAdd(value.GetType(), KindOf) switch
+        var shape = ValueShape.Of(value);
+        return shape.Kind switch
         {
-            Kind.Trusted => null,
-            Kind.Equality => value.Equals(copy) ? null : "",
-            Kind.Text => value.Equals(copy) || value.ToString() == copy.ToString() ? null : "",
-            var kind => InParts(value, copy, kind),
+            ValueKind.Trusted => null,
+            ValueKind.Equality => value.Equals(copy) ? null : "",
+            _ => InObject(value, copy, shape),
         };
     }
 
-    private string? InParts(object value, object copy, Kind kind)
+    private string? InObject(object value, object copy, ValueShape shape)
     {
         if (_matched.TryGetValue(value, out var earlier) && ReferenceEquals(earlier, copy))
             return null;
+        if (isExact && shape.IsMutable && value is not Array { Length: 0 } && (earlier is not null || !_mutableCopies.Add(copy)))
+            return " (shared with another member)";
         RuntimeHelpers.EnsureSufficientExecutionStack();
         _matched[value] = copy;
-        var isSameType = value.GetType() == copy.GetType();
-        var found = kind == Kind.Fields ? (isSameType ? InFields(value, copy, kind) : "")
-            : copy is not IEnumerable copies ? ""
-            : value is ValueType && value.Equals(copy) ? null // a default ImmutableArray cannot be enumerated
-            : InItems((IEnumerable)value, copies, kind) ?? (isSameType ? InFields(value, copy, kind) : null);
+        var found = InParts(value, copy, shape);
         if (found is not null)
+        {
             _matched.Remove(value);
+            _mutableCopies.Remove(copy);
+        }
         return found;
     }
 
-    private string? InFields(object value, object copy, Kind kind)
+    private string? InParts(object value, object copy, ValueShape shape)
+    {
+        var (kind, isSameType) = (shape.Kind, value.GetType() == copy.GetType());
+        if (!isSameType && (isExact || kind == ValueKind.Fields))
+            return "";
+        if (kind == ValueKind.Text)
+            return value.Equals(copy) || value.ToString() == copy.ToString() ? null : "";
+        if (kind == ValueKind.Fields)
+            return InFields(value, copy, kind);
+        return copy is not IEnumerable copies ? ""
+            : value is ValueType && value.Equals(copy) ? null // a default ImmutableArray cannot be enumerated
+            : InItems((IEnumerable)value, copies, kind) ?? (isSameType ? InFields(value, copy, kind) : null)
+                ?? (isExact ? InSettings(value, copy, shape) : null);
+    }
+
+    private string? InSettings(object value, object copy, ValueShape shape)
+    {
+        foreach (var setting in shape.Settings)
+        {
+            var (own, copied) = (setting.GetValue(value), setting.GetValue(copy));
+            var isOrdinal = ReferenceEquals(own, StringComparer.Ordinal) && ReferenceEquals(copied, EqualityComparer<string>.Default);
+            if (!isOrdinal && !Equals(own, copied) && Difference(own, copied) is { } path)
+                return $".{setting.Name}{path}";
+        }
+        return null;
+    }
+
+    private string? InFields(object value, object copy, ValueKind kind)
     {
         foreach (var field in TypeLayout.FieldsOf(value.GetType()))
         {
-            if ((field.IsLeftOut && allowsLeftOut) || (field.IsOfFramework && kind != Kind.Fields))
+            if ((field.IsLeftOut && !isExact) || (field.IsOfFramework && kind != ValueKind.Fields))
                 continue;
             if (Difference(field.Info.GetValue(value), field.Info.GetValue(copy)) is { } path)
                 return $".{field.Name}{path}";
@@ -70,7 +87,7 @@ internal sealed class CopyCheck(bool allowsLeftOut)
         return null;
     }
 
-    private string? InItems(IEnumerable value, IEnumerable copy, Kind kind)
+    private string? InItems(IEnumerable value, IEnumerable copy, ValueKind kind)
     {
         if ((value, copy) is (byte[] bytes, byte[] copiedBytes))
             return bytes.AsSpan().SequenceEqual(copiedBytes) ? null : "";
@@ -85,28 +102,11 @@ internal sealed class CopyCheck(bool allowsLeftOut)
         {
             if (Difference(items[i], copies[i]) is not { } path)
                 continue;
-            var other = kind == Kind.UnorderedItems ? copies.FindIndex(i + 1, each => Difference(items[i], each) is null) : -1;
+            var other = kind == ValueKind.UnorderedItems ? copies.FindIndex(i + 1, each => Difference(items[i], each) is null) : -1;
             if (other < 0)
                 return $"[{i}]{path}";
             copies[other] = copies[i];
         }
         return null;
     }
-
-    private static Kind KindOf(Type type)
-    {
-        if (type.IsPrimitive || type.IsEnum || type == typeof(string) || type == typeof(DateTime) || type == typeof(DateTimeOffset))
-            return Kind.Equality;
-        if (type.IsAssignableTo(typeof(IAddressable)) || type == typeof(Lock) || IsKeptByOrleans(type))
-            return Kind.Trusted;
-        if (type.IsAssignableTo(typeof(IEnumerable)))
-            return Array.Exists(type.GetInterfaces(), face => face.Name is "ISet`1" or "IDictionary`2" or "IProducerConsumerCollection`1")
-                ? Kind.UnorderedItems : Kind.Items;
-        return TypeLayout.IsOfFramework(type) && !type.IsGenericType
-            && type.GetMethod(nameof(ToString), Type.EmptyTypes)!.DeclaringType != typeof(object) ? Kind.Text : Kind.Fields;
-    }
-
-    /// <summary>Orleans' own types have caches and converters. The records of transactions hold states of the application.</summary>
-    private static bool IsKeptByOrleans(Type type) => type.Assembly.GetName().Name is { } assembly
-        && assembly.StartsWith("Orleans.", StringComparison.Ordinal) && !(type.IsGenericType && assembly == "Orleans.Transactions");
 }

@@ -2,12 +2,14 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Unicode;
 using System.Web;
+using Orleans.Providers;
 
 namespace Daybook.Orleans;
 
 /// <summary>
 /// Names the streams of grains: <c>grain.TYPE/KEY</c> for the events of a <c>JournaledGrain</c>, and <c>grain-state/TYPE/KEY/NAME</c> for a
-/// persistent state. A name that would be too long is shortened, and ends with <c>#</c> and a hash.
+/// persistent state, followed by <c>/PROVIDER</c> unless its provider is the default one. A name that would be too long is shortened, and
+/// ends with <c>#</c> and a hash.
 /// </summary>
 public static class GrainStreams
 {
@@ -20,13 +22,23 @@ public static class GrainStreams
     /// <summary>The stream with the events of a <c>JournaledGrain</c>.</summary>
     public static StreamId LogOf(GrainId grain) => Fit(LogPrefix + PathOf(grain));
 
-    /// <summary>The stream with the versions of a persistent state.</summary>
+    /// <summary>The stream with the versions of a persistent state in the default storage provider.</summary>
     /// <param name="grain">The grain.</param>
     /// <param name="stateName">The name in its <c>[PersistentState]</c> attribute.</param>
-    public static StreamId StateOf(GrainId grain, string stateName)
+    public static StreamId StateOf(GrainId grain, string stateName) =>
+        StateOf(grain, stateName, ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME);
+
+    /// <summary>The stream with the versions of a persistent state in a named storage provider.</summary>
+    /// <param name="grain">The grain.</param>
+    /// <param name="stateName">The name in its <c>[PersistentState]</c> attribute.</param>
+    /// <param name="providerName">The name under which the provider was added.</param>
+    public static StreamId StateOf(GrainId grain, string stateName, string providerName)
     {
         ArgumentNullException.ThrowIfNull(stateName);
-        return Fit($"{StatePrefix}{PathOf(grain)}/{Escape(Encoding.UTF8.GetBytes(stateName), asciiOnly: false)}");
+        ArgumentNullException.ThrowIfNull(providerName);
+        var name = $"{StatePrefix}{PathOf(grain)}/{Escape(Encoding.UTF8.GetBytes(stateName), asciiOnly: false)}";
+        return Fit(providerName == ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME ? name
+            : $"{name}/{Escape(Encoding.UTF8.GetBytes(providerName), asciiOnly: false)}");
     }
 
     /// <summary>The grain that has raised an event or written a state; null for an event of any other stream.</summary>

@@ -6,7 +6,8 @@ namespace Daybook.Orleans.Storage;
 
 /// <summary>Keeps each persistent state in a stream. A write is an event with the whole state, and the ETag is the stream's
 /// version.</summary>
-internal sealed class StateStorage(GrainBook book, CheckedSerializer serializer, IActivatorProvider activators) : IGrainStorage
+internal sealed class StateStorage(string provider, GrainBook book, CheckedSerializer serializer, IActivatorProvider activators)
+    : IGrainStorage
 {
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         ReadStateAsync(stateName, grainId, grainState, CancellationToken.None);
@@ -19,7 +20,7 @@ internal sealed class StateStorage(GrainBook book, CheckedSerializer serializer,
 
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        var stored = await ReadAsync(GrainStreams.StateOf(grainId, stateName), cancellationToken);
+        var stored = await ReadAsync(GrainStreams.StateOf(grainId, stateName, provider), cancellationToken);
         var data = stored.State?.Data;
         var state = data is null ? default : Deserialize<T>(stored.Stream, data);
         (grainState.State, grainState.ETag, grainState.RecordExists) = (state ?? New<T>(), ETagOf(stored.Version), data is not null);
@@ -35,12 +36,17 @@ internal sealed class StateStorage(GrainBook book, CheckedSerializer serializer,
 
     public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
-        var stream = GrainStreams.StateOf(grainId, stateName);
-        if (!string.IsNullOrEmpty(grainState.ETag))
-            grainState.ETag = await AppendAsync(grainId, stateName, grainState.ETag, new GrainStateCleared(stateName), cancellationToken);
-        else if (await ReadAsync(stream, cancellationToken) is { State.Data: not null } stored)
-            throw Stale(stream, stored.Version, grainState.ETag);
+        grainState.ETag = string.IsNullOrEmpty(grainState.ETag)
+            ? await ETagOfMissingAsync(GrainStreams.StateOf(grainId, stateName, provider), cancellationToken)
+            : await AppendAsync(grainId, stateName, grainState.ETag, new GrainStateCleared(stateName), cancellationToken);
         (grainState.State, grainState.RecordExists) = (New<T>(), false);
+    }
+
+    /// <summary>The ETag of a state that was never written, or was cleared.</summary>
+    private async Task<string?> ETagOfMissingAsync(StreamId stream, CancellationToken cancellationToken)
+    {
+        var stored = await ReadAsync(stream, cancellationToken);
+        return stored.State?.Data is null ? ETagOf(stored.Version) : throw Stale(stream, stored.Version, null);
     }
 
     private Task<Aggregate<StoredGrainState>> ReadAsync(StreamId stream, CancellationToken cancellationToken) => GrainBook.RetryAsync(
@@ -49,14 +55,13 @@ internal sealed class StateStorage(GrainBook book, CheckedSerializer serializer,
     /// <returns>The new ETag.</returns>
     private async Task<string?> AppendAsync(GrainId grain, string stateName, string? etag, object @event, CancellationToken token)
     {
-        var (stream, version) = (GrainStreams.StateOf(grain, stateName), 0L);
+        var (stream, version) = (GrainStreams.StateOf(grain, stateName, provider), 0L);
         if (!string.IsNullOrEmpty(etag) && !long.TryParse(etag, NumberStyles.None, CultureInfo.InvariantCulture, out version))
             throw Stale(stream, (await ReadAsync(stream, token)).Version, etag);
         var stored = (await book.CatalogAsync(token)).Encode(@event);
         token.ThrowIfCancellationRequested();
-        var outcome = await book.AppendAsync(grain, stream, ExpectedVersion.Exactly(new StreamVersion(version)), [stored], book.Briefly());
-        return outcome is Outcome.Accepted accepted ? ETagOf(accepted.Version)
-            : throw Stale(stream, ((Outcome.Conflict)outcome).Actual, etag);
+        var outcome = await book.AppendAsync(grain, stream, version, [stored], book.Briefly());
+        return outcome.IsWritten ? ETagOf(outcome.Version) : throw Stale(stream, outcome.Version, etag);
     }
 
     private T? Deserialize<T>(StreamId stream, byte[] data)

@@ -12,7 +12,7 @@ internal static class TypeLayout
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     private static readonly ConcurrentDictionary<Type, Field[]> s_fields = new();
-    private static readonly ConcurrentDictionary<Type, string> s_hashes = new();
+    private static readonly ConcurrentDictionary<Type, string[]> s_members = new();
     private static readonly ConcurrentDictionary<Type, bool> s_personal = new();
 
     /// <summary>The fields of a type and of its bases.</summary>
@@ -22,18 +22,23 @@ internal static class TypeLayout
     public static bool IsOfFramework(Type type) =>
         type.Namespace is { } name && (name == "System" || name.StartsWith("System.", StringComparison.Ordinal));
 
-    /// <summary>Changes when a member of a type, or of a type that it declares, is added, removed, renamed or given another type.</summary>
-    public static string HashOf(Type type) => s_hashes.GetOrAdd(type, static type =>
+    /// <summary>Changes when a member is added, removed, renamed or given another type or number: in a type that a value holds, or in one
+    /// that such a type declares.</summary>
+    public static string HashOf(object value)
     {
-        var members = Reachable(type).SelectMany(part => FieldsOf(part).Select(field => $"{part} {field.Name} {field.Info.FieldType}"));
-        var text = string.Join('\n', members.Order(StringComparer.Ordinal).Prepend($"{type}"));
+        var members = ValueShape.TypesIn(value).SelectMany(MembersOf).Distinct();
+        var text = string.Join('\n', members.Order(StringComparer.Ordinal).Prepend($"{value.GetType()}"));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 8);
-    });
+    }
 
     /// <summary>Whether a type, or a type that it declares, has a member that is marked as personal data.</summary>
     public static bool HasPersonalData(Type type) => s_personal.GetOrAdd(type, static type => Reachable(type).Any(part =>
         part.GetProperties().Concat<ICustomAttributeProvider>(part.GetConstructors().SelectMany(made => made.GetParameters()))
             .Any(member => member.IsDefined(typeof(PersonalDataAttribute), inherit: true))));
+
+    private static string[] MembersOf(Type type) => s_members.GetOrAdd(type, static type => [.. Reachable(type).SelectMany(part =>
+        part.IsEnum ? Enum.GetNames(part).Select(name => $"{part} {name} {Enum.Format(part, Enum.Parse(part, name), "D")}")
+            : FieldsOf(part).Select(field => $"{part} {field.Name} {field.Info.FieldType}"))]);
 
     /// <summary>The application's types among the members of a type. A generic type can declare new ones without end.</summary>
     private static IEnumerable<Type> Reachable(Type root)

@@ -6,12 +6,16 @@ namespace Daybook.Orleans.Tests.Grains;
 internal sealed class LossyBook(IDaybook book) : IDaybook, IEventStore
 {
     private int _appends;
+    private CommandId _last;
 
     /// <summary>How many answers are lost.</summary>
     public int Lost { get; set; }
 
     /// <summary>Refuses what is sent after the first loss.</summary>
     public bool RefusesAfterLoss { get; init; }
+
+    /// <summary>Takes a resend for a new command, as a partition does that has forgotten the first.</summary>
+    public bool Forgets { get; set; }
 
     public Signal? Gate { get; init; }
 
@@ -29,7 +33,8 @@ internal sealed class LossyBook(IDaybook book) : IDaybook, IEventStore
             await Gate.WaitForAsync(IsOpen, cancellationToken);
         if (Interlocked.Increment(ref _appends) > 1 && RefusesAfterLoss)
             throw new DaybookException(ErrorCode.NotOwner, "Refused.");
-        var outcome = await book.Streams.AppendAsync(stream, expected, events, id, options, cancellationToken);
+        (var known, _last) = (Forgets && id == _last ? new CommandId(Guid.NewGuid()) : id, id);
+        var outcome = await book.Streams.AppendAsync(stream, expected, events, known, options, cancellationToken);
         return _appends > Lost ? outcome : new Outcome.InDoubt(id, "The answer was lost.");
     }
 

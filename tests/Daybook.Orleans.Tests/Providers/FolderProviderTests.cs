@@ -1,8 +1,11 @@
 using System.Text;
+using System.Text.Json;
 using Daybook.Embedded;
+using Daybook.Orleans.Journals;
 using Daybook.Orleans.Storage;
 using Daybook.Projections;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Orleans.Storage;
 
 namespace Daybook.Orleans.Tests.Providers;
@@ -56,7 +59,7 @@ public sealed class FolderProviderTests(FolderProviderTests.Shared shared)
                 $$$"""orleans.event.v1 {"type":"test.added","data":{{{{Of}}}Added, Daybook.Orleans.Tests","Amount":2,"Note":""}}""",
                 "orleans.log-cleared.v1 {}",
                 $$"""orleans.snapshot.v1 {"at":{"version":20,"clearedAt":0,"command":"{{log[0].Metadata.CommandId}}"},"layout":""" +
-                $$$""" "{{{TypeLayout.HashOf(typeof(Tally))}}}.0","state":{{{{Of}}}Tally, Daybook.Orleans.Tests","Sum":21}}""".TrimStart(),
+                $$$""" "{{{TypeLayout.HashOf(new Tally())}}}.0","state":{{{{Of}}}Tally, Daybook.Orleans.Tests","Sum":21}}""".TrimStart(),
                 $$$"""orleans.state-written.v1 {"name":"note","data":{{{{Of}}}Note, Daybook.Orleans.Tests","Text":"a"}}""",
             ],
             stored.Select(e => $"{e.Type} {Encoding.UTF8.GetString(e.Data.Span)}"));
@@ -122,6 +125,51 @@ public sealed class FolderProviderTests(FolderProviderTests.Shared shared)
         await FailsAsync(ErrorCode.UnknownType, "'Gone.Event,Gone'", () => tally.ViewAsync());
     }
 
+    [Fact]
+    public async Task First_read_that_a_grain_does_not_wait_for_fails_its_call_and_ends_the_activation()
+    {
+        var hasty = (await StartAsync()).Grains.GetGrain<IHastyGrain>(NewKey());
+        EventData[] gone = [new("orleans.event.v1", """{"type":"Gone.Event,Gone","data":{}}"""u8.ToArray())];
+        await Silos.Book.Streams.AppendAsync(GrainStreams.LogOf(hasty.GetGrainId()), ExpectedVersion.Any, gone, new(Guid.NewGuid()));
+        var first = await hasty.ActivationAsync();
+
+        await FailsAsync(ErrorCode.UnknownType, "'Gone.Event,Gone'", hasty.WatchAsync);
+
+        Assert.NotEqual(first, await hasty.ActivationAsync());
+    }
+
+    [Fact]
+    public async Task States_of_one_name_in_two_providers_stay_apart()
+    {
+        var (note, read) = (await NoteAsync(), new GrainState<Note>());
+        var (grain, cold) = (note.GetGrainId(), Silos.First.Services.GetRequiredKeyedService<IGrainStorage>("cold/1"));
+        await note.WriteAsync(new Note { Text = "hot" });
+
+        await cold.WriteStateAsync("note", grain, new GrainState<Note>(new Note { Text = "cold" }));
+
+        await note.DeactivateAsync();
+        await cold.ReadStateAsync("note", grain, read);
+        Assert.Equal(("hot", "cold"), ((await note.ReadAsync()).Text, read.State!.Text));
+        Assert.Equal(grain, GrainStreams.GrainOf(Assert.Single(await ReadAsync(new($"grain-state/note/{grain.Key}/note/cold%2F1")))));
+    }
+
+    [Fact]
+    public async Task Client_of_Orleans_opens_the_events_of_grains()
+    {
+        var tally = await TallyAsync();
+        await tally.RaiseAsync([new Added(2, "hello")]);
+        var stored = Assert.Single(await ReadAsync(GrainStreams.LogOf(tally.GetGrainId())));
+        var builder = new HostApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
+        builder.UseOrleansClient(client => client.UseStaticClustering(Silos.Get<ILocalSiloDetails>().GatewayAddress.Endpoint));
+        builder.AddDaybookClient(book => book.AddGrainStreams());
+        using var host = builder.Build();
+
+        var body = host.Services.GetRequiredService<GrainEventCodec>()
+            .Open(JsonSerializer.Deserialize<GrainEvent>(stored.Data.Span, JsonSerializerOptions.Web)!);
+
+        Assert.Equal(new Added(2, "hello"), body);
+    }
+
     public sealed class Shared() : SharedServer<GrainSilos>(StartAsync), IAsyncLifetime
     {
         private static async Task<GrainSilos> StartAsync()
@@ -130,7 +178,7 @@ public sealed class FolderProviderTests(FolderProviderTests.Shared shared)
             var silos = new GrainSilos { Store = folder };
             await silos.AddAsync(
                 book => book.UseEmbedded(folder.Path).AddEvent<Signed>().AddProjection<TallySums, TallySum>().AddReaction<Announce>(),
-                silo => silo.AddStartupTask(WriteAsync, ServiceLifecycleStage.RuntimeStorageServices));
+                silo => silo.AddDaybookGrainStorage("cold/1").AddStartupTask(WriteAsync, ServiceLifecycleStage.RuntimeStorageServices));
             return silos;
         }
 

@@ -25,10 +25,13 @@ public abstract partial class ProviderTests
         Assert.Equal(("first", "1", true), await StoredAsync(note.GetGrainId(), "note"));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
-    public async Task Lost_acknowledgements_double_no_event_and_no_write()
+    [SkippableTheory(typeof(MissingToolException))]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Lost_acknowledgements_double_no_event_and_no_write(bool isCommandForgotten)
     {
         var (tally, note) = (await TallyAsync(), await NoteAsync());
+        Lossy.Forgets = isCommandForgotten;
 
         Lossy.LoseNext(3);
         await tally.RaiseAsync([new Added(5)]);

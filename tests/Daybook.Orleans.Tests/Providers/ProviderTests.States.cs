@@ -43,6 +43,19 @@ public abstract partial class ProviderTests
         }
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Cleared_state_that_is_cleared_without_an_etag_can_be_written()
+    {
+        var (grain, first, second) = ((await NoteAsync()).GetGrainId(), StateOf("first", null), StateOf("second", null));
+        await Storage.WriteStateAsync("a", grain, first);
+        await Storage.ClearStateAsync("a", grain, first);
+
+        await Storage.ClearStateAsync("a", grain, second);
+        await Storage.WriteStateAsync("a", grain, second);
+
+        Assert.Equal((null, "3", true), await StoredAsync(grain, "a"));
+    }
+
     [SkippableTheory(typeof(MissingToolException))]
     [InlineData(null)]
     [InlineData("1")]
