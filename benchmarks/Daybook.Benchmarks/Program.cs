@@ -17,6 +17,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["command-ids"] = new CommandIdsScenario(),
     ["command-hot"] = new CommandScenario("command-hot", hot: true),
     ["transfer"] = new TransferScenario(),
+    ["read-together"] = new ReadTogetherScenario(),
     ["replay"] = new ReplayScenario("replay", withRecoveryPoints: false),
     ["takeover"] = new ReplayScenario("takeover", withRecoveryPoints: true),
     ["memory"] = new MemoryScenario(),
