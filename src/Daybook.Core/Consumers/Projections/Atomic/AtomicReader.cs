@@ -40,66 +40,79 @@ internal sealed class AtomicReader(
 
     private bool IsFarBehind => heads.Behind(_read) >= context.Options.BatchRecords;
 
+    /// <summary>A run has only what the merge holds in memory, so a batch joins runs until it has what the journals had.</summary>
     private async Task<MergedBatch> FetchAsync(CancellationToken end)
     {
         // a catch-up may find every batch ready; it must not keep a pool thread to itself
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
-        var runs = await MergeAsync(context.Options.RecordsOf(heads.Behind(_read)), end).ConfigureAwait(false);
-        var (events, lacksEvents) = (new List<RecordedEvent>(), false);
-        foreach (var unit in runs.SelectMany(run => run.Units))
+        var batch = new Gathering { Room = context.Options.RecordsOf(heads.Behind(_read)) };
+        await AddAsync(batch, (await merge.ReadAsync(batch.Room, end).ConfigureAwait(false))!, end).ConfigureAwait(false);
+        var ends = heads.Now();
+        if (IsComplete())
+            return batch.Until(_read);
+        using var late = new CancellationTokenSource(s_patience, context.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, end);
+        while (!IsComplete() && await TryMergeAsync(batch.Room, either.Token).ConfigureAwait(false) is { } run)
+            await AddAsync(batch, run, end).ConfigureAwait(false);
+        return batch.Until(_read);
+
+        bool IsComplete() => batch.Room <= 0 || batch.Decoded.Poison is not null || _read.Reaches(ends);
+    }
+
+    /// <returns>Null if nothing came in time. The transactions so far need not wait for a partition that cannot be read.</returns>
+    private async ValueTask<MergedRun?> TryMergeAsync(int most, CancellationToken late)
+    {
+        try
         {
-            lacksEvents |= unit.LacksEvents;
+            return await merge.ReadAsync(most, late).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!_end.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Decodes a run while the merge reads on. A large event takes the room of one for each kilobyte.</summary>
+    private async ValueTask AddAsync(Gathering batch, MergedRun run, CancellationToken end)
+    {
+        var (events, bytes) = (new List<RecordedEvent>(2 * run.Units.Count), 0L);
+        foreach (var unit in run.Units)
+        {
+            batch.LacksEvents |= unit.LacksEvents;
             for (var i = 0; i < unit.Events.Count; i++)
             {
+                bytes += unit.Events[i].Data.Length;
                 if (_audience.Gets(unit.Events[i]))
                     events.Add(unit.Events[i]);
             }
         }
         await context.Decoder.PrepareAsync(events, end).ConfigureAwait(false);
-        var decoded = BatchDecoder.Decode(new FeedBatch(default, _read.Sum, events), default, projection, context.Decoder,
-            recorded => skips.Count > 0 && skips.Contains((recorded.Stream, recorded.Version)), static _ => false);
-        return new MergedBatch(runs, decoded, _read) { LacksEvents = lacksEvents };
+        batch.Add(run, BatchDecoder.Decode(new FeedBatch(default, default, events), default, projection, context.Decoder,
+            recorded => skips.Count > 0 && skips.Contains((recorded.Stream, recorded.Version)), static _ => false));
+        batch.Room -= (int)Math.Clamp(Math.Max(Math.Max(run.Units.Count, events.Count), bytes >> 10), 1, int.MaxValue);
+        _read = new AtomicCheckpoint(run.After);
     }
 
-    /// <summary>A run has only what the merge holds in memory, so a batch joins runs until it has what the journals had.</summary>
-    private async ValueTask<List<MergedRun>> MergeAsync(int most, CancellationToken end)
+    /// <summary>A batch that is being read.</summary>
+    private sealed class Gathering
     {
-        var runs = new List<MergedRun>();
-        Add(await merge.ReadAsync(most, end).ConfigureAwait(false));
-        var ends = heads.Now();
-        if (IsComplete())
-            return runs;
-        using var late = new CancellationTokenSource(s_patience, context.Time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, end);
-        try
-        {
-            while (!IsComplete())
-                Add(await merge.ReadAsync(most, either.Token).ConfigureAwait(false));
-        }
-        catch (OperationCanceledException) when (!end.IsCancellationRequested)
-        {
-            // A partition cannot be read; the transactions so far need not wait for it.
-        }
-        return runs;
+        private readonly List<MergedRun> _runs = [];
 
-        bool IsComplete() => most <= 0 || _read.Reaches(ends);
+        public DecodedBatch Decoded { get; private set; } = new(default, default, []);
 
-        void Add(MergedRun? run)
-        {
-            runs.Add(run!); // the merge is endless
-            (_read, most) = (new AtomicCheckpoint(run!.After), most - SizeOf(run));
-        }
-    }
+        /// <summary>How many more events it takes.</summary>
+        public int Room { get; set; }
 
-    /// <summary>Counts a large event as several, so that a batch holds at most about a kilobyte for each.</summary>
-    private static int SizeOf(MergedRun run)
-    {
-        var bytes = 0L;
-        foreach (var unit in run.Units)
+        public bool LacksEvents { get; set; }
+
+        public void Add(MergedRun run, DecodedBatch decoded)
         {
-            for (var i = 0; i < unit.Events.Count; i++)
-                bytes += unit.Events[i].Data.Length;
+            _runs.Add(run);
+            Decoded.Events.AddRange(decoded.Events);
+            Decoded.Skipped.AddRange(decoded.Skipped);
+            Decoded = Decoded with { Poison = decoded.Poison };
         }
-        return (int)Math.Clamp(Math.Max(run.Units.Count, bytes >> 10), 1, int.MaxValue);
+
+        public MergedBatch Until(AtomicCheckpoint next) => new(_runs, Decoded, next) { LacksEvents = LacksEvents };
     }
 }
