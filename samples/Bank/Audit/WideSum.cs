@@ -18,6 +18,14 @@ internal readonly record struct WideSum(BigInteger Units)
         return new WideSum(sum.Units + (decimal.IsNegative(amount) ? -units : units));
     }
 
+    /// <summary>Reads what <see cref="ToString"/> has written.</summary>
+    public static WideSum Parse(string text)
+    {
+        var parts = text.Split('.');
+        return new WideSum(BigInteger.Parse(parts[0] + (parts is [_, var fraction] ? fraction : "").PadRight(Scale, '0'),
+            CultureInfo.InvariantCulture));
+    }
+
     /// <summary>The exact number, without zeros at its end.</summary>
     public override string ToString()
     {

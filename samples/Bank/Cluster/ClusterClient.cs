@@ -27,9 +27,12 @@ internal static class ClusterClient
         else
             builder.AddDaybook(book => SiloCommand.OnPostgres(book, store.Postgres!).Configure(WaitForTakeovers));
         builder.Services.AddSingleton<Delivery>().AddSingleton<Importer>().AddSingleton<Throughput>().AddSingleton<ClusterWork>()
-            .AddSingleton(services => new ReadModelLine(services.GetService<IReadModel<Total>>()));
+            .AddSingleton(services => new ReadModelLine(
+                services.GetService<IReadModel<Total>>(), services.GetService<IReadModel<Balance>>()));
         var client = builder.Build();
         client.MapDaybookDashboard(configure: options => options.AllowLocalRequests = true);
+        if (store.Postgres is not null)
+            client.MapGet("/trial-balance", TrialBalance.ReadAsync);
         return client;
     }
 

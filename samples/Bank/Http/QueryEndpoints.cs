@@ -14,7 +14,9 @@ internal static class QueryEndpoints
         app.MapRead("/entries/{id:guid}", EntryAsync);
         app.MapRead("/commands/{id:guid}", OutcomeAsync);
         app.MapRead("/balances", (IReadModel<Balance> balances, CancellationToken cancellationToken) =>
-            balances.QueryAsync(cancellationToken: cancellationToken).Select(row => row.Value));
+            balances.QueryAsync(cancellationToken: cancellationToken)
+                .Select(row => new BalanceView(row.Value.Account, row.Value.Currency, row.Value.Amount)));
+        app.MapRead("/trial-balance", TrialBalance.ReadAsync);
         app.MapRead("/entries", EntriesAsync);
         app.MapRead("/stats", StatsAsync);
     }

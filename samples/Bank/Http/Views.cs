@@ -10,6 +10,9 @@ public sealed record AccountView(AccountId Account, long Version, IReadOnlyList<
 /// <summary>An account as read from the read model.</summary>
 public sealed record AccountBalances(AccountId Account, IList<Money> Balances);
 
+/// <summary>One balance as read from the read model.</summary>
+public sealed record BalanceView(AccountId Account, Currency Currency, decimal Amount);
+
 /// <summary>A page of accounts by name.</summary>
 /// <param name="Accounts">The accounts.</param>
 /// <param name="After">The value of <c>after</c> for the next page; null on the last.</param>

@@ -1,14 +1,19 @@
 using Bank.Accounts;
 using Bank.Amounts;
+using Bank.Audit;
 using Daybook.Projections;
 
 namespace Bank.ReadModels;
 
 /// <summary>How much an account holds in one currency.</summary>
-public sealed record Balance(AccountId Account, Currency Currency, decimal Amount);
+public sealed record Balance(AccountId Account, Currency Currency, decimal Amount)
+{
+    /// <summary>Its deposits minus its withdrawals. It is text, because such a sum can outgrow a decimal.</summary>
+    public string Deposited { get; init; } = "0";
+}
 
-/// <summary>The balances by account and currency, in that order.</summary>
-[Projection("balances", Version = 1)]
+/// <summary>The balances by account and currency, in that order. It is atomic, so a query never sees half a transfer.</summary>
+[Projection("balances", Version = 2, Atomic = true)]
 public sealed class Balances : IDocumentProjection<Balance>
 {
     // Sorts below every character that a name may hold, so that the rows of one account stay together.
@@ -33,6 +38,9 @@ public sealed class Balances : IDocumentProjection<Balance>
         var amount = Movements.Of(projected.Body)
             .Where(money => money.Currency == currency)
             .Aggregate(document?.Amount ?? 0m, (sum, money) => ExactDecimal.Add(sum, money.Amount));
-        return new Balance(account, currency, amount);
+        var deposited = document?.Deposited ?? "0";
+        if (projected.Body is Deposited or Withdrawn)
+            deposited = (WideSum.Parse(deposited) + Movements.Of(projected.Body).Single().Amount).ToString();
+        return new Balance(account, currency, amount) { Deposited = deposited };
     }
 }

@@ -74,6 +74,12 @@ function showBalances(rows) {
   options("currencies", rows.map(row => row.currency));
 }
 
+function showTrialBalance(lines) {
+  const off = lines.filter(line => line.difference !== "0");
+  $("trial").value = off.length === 0 ? "0" : off.map(line => `${grouped(line.difference)} ${line.currency}`).join(", ");
+  $("trial").className = off.length === 0 ? "" : "negative";
+}
+
 function options(id, values) {
   const list = [...new Set(values)];
   if ($(id).childElementCount === list.length) return;
@@ -99,11 +105,12 @@ async function refresh() {
   try {
     const stats = await get("/stats");
     showStats(stats);
-    // The counts alone are not enough: the second account of a transfer can change after the movement was counted.
+    // The counts alone are not enough: the balances can change after a movement was counted.
     const version = `${stats.accounts}/${stats.movements}/${stats.applied}`;
     if (version !== shown.version) {
-      const [balances, entries] = await Promise.all([get("/balances"), get("/entries?limit=40")]);
+      const [balances, trial, entries] = await Promise.all([get("/balances"), get("/trial-balance"), get("/entries?limit=40")]);
       showBalances(balances);
+      showTrialBalance(trial);
       showEntries(entries);
       shown.version = version;
     }

@@ -108,8 +108,11 @@ internal sealed class ClusterProcess : IAsyncDisposable
             (IsImported, Entries, Commands) = (state == "Imported", Number(words[3]), Number(words[^3]));
         if (words is ["Dashboard:", var address])
             Dashboard = new Uri($"{address}/");
-        if (words is ["PostgreSQL", "shows", .., var movements, "movements", "of", "money"])
+        if (words is ["PostgreSQL", "shows", _, "accounts", "and", var movements, "movements", ..])
+        {
             ShownMovements = Number(movements);
+            Assert.EndsWith("the trial balance is 0", line.TrimEnd(), StringComparison.Ordinal);
+        }
     }
 
     private static long Number(string text) => long.Parse(text, NumberStyles.AllowThousands, CultureInfo.InvariantCulture);

@@ -11,10 +11,11 @@ public sealed class LocalClusterTests
     [SkippableTheory(typeof(MissingToolException)), Soak]
     [InlineData(true, 3)]
     [InlineData(false, 4)]
-    public async Task Commands_go_on_after_a_silo_was_killed_and_the_import_is_complete(bool hasJava, int silos)
+    public async Task Killed_silo_stops_neither_commands_nor_the_import_and_the_trial_balance_stays_zero(bool hasJava, int silos)
     {
         await using var cluster = await (hasJava ? ClusterProcess.StartAsync() : ClusterProcess.StartWithoutJavaAsync());
         await cluster.DashboardShowsAsync(silos);
+        await using var trial = new TrialBalanceWatch(cluster.Dashboard!);
         await cluster.Process.WriteLineAsync("kill 2");
         await cluster.ShowsAsync(() => cluster.Silo(2).Contains("ended 137", StringComparison.Ordinal) && cluster.IsOwned);
         await cluster.DashboardShowsAsync(silos - 1);
@@ -24,6 +25,7 @@ public sealed class LocalClusterTests
         await cluster.ShowsAsync(() => cluster.Silo(4).Contains(':', StringComparison.Ordinal) && cluster.IsOwned);
         var before = cluster.Commands;
         await cluster.ShowsAsync(() => cluster.Commands > before + 100);
+        await trial.ExpectZeroThroughoutAsync();
     }
 
     [SkippableTheory(typeof(MissingToolException)), Soak]

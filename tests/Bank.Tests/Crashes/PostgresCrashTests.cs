@@ -56,7 +56,7 @@ public sealed class PostgresCrashTests : IDisposable
         using var status = new StringWriter();
         await new ProjectionOperations(new PostgresProjectionOptions { ConnectionString = postgres, Schema = BankHost.Schema },
             status).StatusAsync("balances");
-        Assert.Contains("balances v1 build 1: shown", status.ToString(), StringComparison.Ordinal);
+        Assert.Contains("balances v2 build 1: shown", status.ToString(), StringComparison.Ordinal);
         Assert.Empty(Directory.EnumerateFiles(_folder.Path, "*.db", SearchOption.AllDirectories));
     }
 
@@ -81,7 +81,7 @@ public sealed class PostgresCrashTests : IDisposable
     {
         await using var connection = new NpgsqlConnection(connectionString + ";Pooling=false");
         await connection.OpenAsync();
-        const string rows = """select split_part(key, e'\t', 1) as account, split_part(key, e'\t', 2) as currency, document->>'Amount' from bank.projection_balances_v1""";
+        const string rows = """select split_part(key, e'\t', 1) as account, split_part(key, e'\t', 2) as currency, document->>'Amount' from bank.projection_balances_v2""";
         using var csv = await connection.BeginTextExportAsync($"copy ({rows}) to stdout with (format csv, header)");
         return await csv.ReadToEndAsync();
     }

@@ -23,7 +23,7 @@ public sealed class ProjectionTests
             On(Alice, new Withdrawn(Eur, 5)),
             On(Alice, new Posted(Id, default, "", [new Money(1, Eur), new Money(2, Eur), new Money(7, Usd)])));
 
-        Assert.Equal([new Balance(Alice, Eur, 68), new Balance(Alice, Usd, 7), new Balance(Bob, Eur, 30)], rows);
+        Assert.Equal([new Balance(Alice, Eur, 68) { Deposited = "95" }, new Balance(Alice, Usd, 7), new Balance(Bob, Eur, 30)], rows);
     }
 
     [Fact]

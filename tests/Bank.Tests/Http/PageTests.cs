@@ -28,6 +28,7 @@ public sealed class PageTests(Browser shared)
         await Expect(Amount(page, "bob")).ToHaveTextAsync("400.25");
         await Expect(page.Locator("#entries li").First).ToContainTextAsync("Transfer");
         await Expect(page.Locator("#entries li").First).ToContainTextAsync("\u2212400.25 EUR");
+        await Expect(page.Locator("#trial")).ToHaveTextAsync("0");
         await Expect(page.Locator("#movements")).ToHaveTextAsync("2");
         await Expect(page.Locator("#total")).ToHaveTextAsync("4 since the start");
     }

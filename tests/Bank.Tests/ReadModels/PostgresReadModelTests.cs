@@ -50,7 +50,7 @@ public sealed class PostgresReadModelTests : IDisposable
         await Wait.UntilAsync(async () => (await ProjectionsAsync("status")).Output.Contains("balances", StringComparison.Ordinal),
             "the status shows the balances");
 
-        var rebuild = await ProjectionsAsync("rebuild", "balances", "--version", "1", "--no-wait");
+        var rebuild = await ProjectionsAsync("rebuild", "balances", "--version", "2", "--no-wait");
 
         Assert.Equal((0, ""), (rebuild.ExitCode, rebuild.Error));
         Assert.Equal(2, (await ProjectionsAsync("rebuild", "nothing")).ExitCode);

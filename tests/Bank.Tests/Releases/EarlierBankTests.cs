@@ -34,6 +34,9 @@ public sealed class EarlierBankTests : IDisposable
         }
         foreach (var list in (string[])["/accounts", "/entries", "/stats"])
             Assert.Equal(200, (await bank.GetAsync(list)).Status);
+        await Wait.UntilAsync(async () => (await bank.GetAsync("/stats")).Body.GetProperty("lag").GetInt64() == 0, "the lag was 0");
+        var trial = (await bank.GetAsync("/trial-balance")).Body.EnumerateArray();
+        Assert.Equal(["0"], trial.Select(line => line.GetProperty("difference").GetString()).Distinct());
     }
 
     [Theory]
@@ -42,6 +45,7 @@ public sealed class EarlierBankTests : IDisposable
     {
         Unpack(release);
         var stored = await RunAsync("balances", "--csv");
+        Assert.Contains("everything agrees", await RunAsync("audit"), StringComparison.Ordinal);
         foreach (var file in Directory.GetFiles(_folder["book"], "read-models.db*"))
             File.Delete(file);
 
