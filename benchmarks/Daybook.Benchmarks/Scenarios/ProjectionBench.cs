@@ -10,7 +10,7 @@ public sealed record AccountTotal(long Amount, long Count);
 
 /// <summary>Totals of all accounts.</summary>
 [Projection("totals")]
-public sealed class AccountTotals : IDocumentProjection<AccountTotal>
+public class AccountTotals : IDocumentProjection<AccountTotal>
 {
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Changed ? [projected.Recorded.Stream.Value] : [];
 
