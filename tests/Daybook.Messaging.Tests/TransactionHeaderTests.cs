@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Memory;
 using Daybook.Reactions;
-using Daybook.Servers;
 
 namespace Daybook.Messaging.Tests;
 
