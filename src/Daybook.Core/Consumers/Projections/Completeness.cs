@@ -52,10 +52,15 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: no operator has accepted the loss.</exception>
     public async ValueTask RequireAcceptedAsync(DaybookException truncated, CancellationToken cancellationToken)
     {
+        if (!await IsAcceptedAsync(cancellationToken).ConfigureAwait(false))
+            throw new DaybookException(ErrorCode.Truncated, $"{truncated.Message} The events are gone. {Remedy}", truncated);
+    }
+
+    public async ValueTask<bool> IsAcceptedAsync(CancellationToken cancellationToken)
+    {
         if (!_isAccepted)
             Learn(await record.ReadAsync(writer.Projection, cancellationToken).ConfigureAwait(false));
-        if (!_isAccepted)
-            throw new DaybookException(ErrorCode.Truncated, $"{truncated.Message} The events are gone. {Remedy}", truncated);
+        return _isAccepted;
     }
 
     public async ValueTask AcceptAsync(CancellationToken cancellationToken) =>

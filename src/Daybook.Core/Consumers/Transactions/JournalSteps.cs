@@ -6,6 +6,12 @@ namespace Daybook.Core.Consumers;
 /// <summary>Where a reader by transaction finds the journals.</summary>
 internal interface IStepSource
 {
+    /// <summary>The same journals without a <see cref="LimitOf"/>.</summary>
+    IStepSource Unlimited => this;
+
+    /// <summary>The first offset for which a read waits, even if the journal has it.</summary>
+    JournalOffset LimitOf(PartitionId partition) => new(long.MaxValue);
+
     /// <summary>What a journal holds now, with every record that another partition has acted on.</summary>
     ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken);
 

@@ -26,6 +26,9 @@ internal sealed class MergedRun(TransactionPosition before, PositionChange[] cha
 internal sealed record MergedUnit(
     Position Position, IReadOnlyList<RecordedEvent> Events, IReadOnlyList<RecordedEvent>? WithCopies, bool LacksEvents)
 {
+    /// <summary>Whether other events of the command exist, but come in another unit.</summary>
+    public bool IsSplit { get; init; }
+
     /// <summary>Joins the records of a command; the first gives the position.</summary>
     public static MergedUnit Of(ReadOnlySpan<JournalStep> parts, bool lacksParts)
     {

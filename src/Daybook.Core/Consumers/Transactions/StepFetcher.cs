@@ -47,7 +47,7 @@ internal sealed class StepFetcher(
         for (var i = 0; i < partitions; i++)
         {
             if (_reading[i] is null && merge.Wants(merge.Lanes[i]))
-                _ = RaiseAsync(_reading[i] = FetchAsync(new PartitionId(i), merge.Lanes[i].Read, _stop.Token));
+                _ = RaiseAsync(_reading[i] = FetchAsync(source, new PartitionId(i), merge.Lanes[i].Read, _stop.Token));
         }
     }
 
@@ -55,7 +55,7 @@ internal sealed class StepFetcher(
     public ValueTask WaitAsync(CancellationToken cancellationToken) =>
         _read.WaitForAsync(() => Array.Exists(_reading, static read => read is { IsCompleted: true }), cancellationToken);
 
-    /// <summary>Counts the branches that a merge has not delivered, by reading ahead of it.</summary>
+    /// <summary>Counts the branches that a merge has not delivered, by reading ahead of it, and past its limit.</summary>
     public async ValueTask<BranchCensus> CountAsync(TransactionMerge merge, CancellationToken cancellationToken)
     {
         var (census, from) = (new BranchCensus(), merge.Output.Now);
@@ -66,7 +66,7 @@ internal sealed class StepFetcher(
                     .ConfigureAwait(false)).End;
             for (var next = from.LowestOf(partition); next < end;)
             {
-                var batch = await FetchAsync(partition, next, cancellationToken).ConfigureAwait(false);
+                var batch = await FetchAsync(source.Unlimited, partition, next, cancellationToken).ConfigureAwait(false);
                 foreach (var step in batch.Steps.Where(step => step.IsBranch && step.Position.Offset < end && !from.Covers(step.Position)))
                     census.Add(step);
                 next = batch.Next;
@@ -87,10 +87,11 @@ internal sealed class StepFetcher(
         _read.Raise();
     }
 
-    private async Task<StepBatch> FetchAsync(PartitionId partition, JournalOffset from, CancellationToken cancellationToken)
+    private async Task<StepBatch> FetchAsync(
+        IStepSource steps, PartitionId partition, JournalOffset from, CancellationToken cancellationToken)
     {
         await scheduler.YieldAsync().ConfigureAwait(false); // the reader has the last run meanwhile
-        return await RetryAsync(partition, () => source.ReadAsync(partition, from, _maxRecords, cancellationToken), cancellationToken)
+        return await RetryAsync(partition, () => steps.ReadAsync(partition, from, _maxRecords, cancellationToken), cancellationToken)
             .ConfigureAwait(false);
     }
 

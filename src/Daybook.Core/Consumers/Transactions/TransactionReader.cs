@@ -41,15 +41,15 @@ internal sealed class TransactionReader(TransactionMerge merge, StepFetcher fetc
     {
         while (!merge.HasEnded)
         {
+            if (merge.NeedsCensus) // first, because other lanes may always have something to deliver
+                merge.Add(await fetcher.CountAsync(merge, cancellationToken).ConfigureAwait(false));
             await fetcher.DeliverAsync(merge).ConfigureAwait(false);
             merge.Advance(maxUnits);
             fetcher.Request(merge);
             _watch.Note(merge);
             if (merge.Output.Take() is { } run)
                 return run;
-            if (merge.NeedsCensus)
-                merge.Add(await fetcher.CountAsync(merge, cancellationToken).ConfigureAwait(false));
-            else if (!merge.HasEnded)
+            if (!merge.NeedsCensus && !merge.HasEnded)
                 await fetcher.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         return null;

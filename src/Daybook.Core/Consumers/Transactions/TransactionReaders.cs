@@ -21,7 +21,8 @@ internal sealed record TransactionReaders(
     /// <see cref="ErrorCode.InvalidArgument"/> for the position; a transient error if a partition has no owner.</exception>
     public async ValueTask<TransactionReader> OpenAsync(TransactionPosition? from, bool isEndless, CancellationToken cancellationToken)
     {
-        var (book, source) = (await Feeds.BookAsync(cancellationToken).ConfigureAwait(false), Source());
+        var book = await Feeds.BookAsync(cancellationToken).ConfigureAwait(false);
+        var source = new OutlastingSteps(Source(), Feeds.Closing);
         var extents = await MeasureAsync(source, cancellationToken).ConfigureAwait(false);
         if (from is not null)
             Check(from, book, extents);
@@ -33,7 +34,8 @@ internal sealed record TransactionReaders(
             extents = [.. extents.Select((extent, i) => extent with { End = later[i].End })];
         }
         var fetcher = new StepFetcher(source, extents.Length, Retries, Feeds.Closing, Scheduler, Time);
-        return new TransactionReader(new TransactionMerge(start, extents, isEndless), fetcher, Feeds.Closing, Time)
+        var merge = new TransactionMerge(start, extents, isEndless) { LimitOf = source.LimitOf };
+        return new TransactionReader(merge, fetcher, Feeds.Closing, Time)
         {
             BeganAfterTruncation = from is null && isTruncated,
         };
@@ -66,8 +68,8 @@ internal sealed record TransactionReaders(
         }
     }
 
-    private ValueTask<JournalExtent[]> MeasureAsync(IStepSource source, CancellationToken cancellationToken) => Feeds.Closing.EndsAsync(
-        async (count, token) => await Task.WhenAll(Enumerable.Range(0, count).Select(i =>
-            Retries.RunAsync(_ => source.MeasureAsync(new PartitionId(i), token), isEndless: false, token).AsTask())).ConfigureAwait(false),
-        Feeds.Partitions, cancellationToken);
+    private ValueTask<JournalExtent[]> MeasureAsync(OutlastingSteps source, CancellationToken token) => Feeds.Closing.EndsAsync(
+        async (count, end) => await Task.WhenAll(Enumerable.Range(0, count).Select(i =>
+            Retries.RunAsync(_ => source.MeasureAsync(new PartitionId(i), end), isEndless: false, end).AsTask())).ConfigureAwait(false),
+        Feeds.Partitions, token);
 }

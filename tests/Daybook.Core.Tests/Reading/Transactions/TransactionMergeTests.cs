@@ -70,8 +70,37 @@ public sealed class TransactionMergeTests
         Assert.Equal(book.Committed.Values.Sum(), units.Sum(each => each.Unit.Events.Count));
         Assert.Contains(units, each => each.Unit.LacksEvents);
         Assert.All(units, each => Assert.Equal(each.Unit.Events.Count < book.Committed[CommandOf(each.Unit)], each.Unit.LacksEvents));
+        Assert.All(units, each => Assert.Equal(each.Unit.LacksEvents, each.Unit.IsSplit));
         Assert.All(units, each => Assert.InRange(each.After.ToString().Count(c => c == '.'), 0, 3));
         AssertInOrder(units);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Record_that_a_census_missed_in_an_untruncated_journal_is_awaited(int late)
+    {
+        var id = new TransactionId(default, new(1), 1);
+        var book = new RandomJournals(seed: 0, turns: 0);
+        book.Journals[0].Add(new(default, TransactionStep.Decided, id) { Participants = [new(1)] });
+        book.Journals[1].Add(new(new(new(1), new(0)), TransactionStep.Prepared, id));
+        book.Journals[1].Add(new(new(new(1), new(1)), TransactionStep.Committed, id));
+        var extents = book.Extents;
+        (extents[late], extents[2]) = (extents[late] with { End = default }, extents[2] with { Start = new(5), End = new(5) });
+        var merge = new TransactionMerge(TransactionPosition.At(Guid.Empty, extents.Select(each => each.Start)), extents, isEndless: true);
+        var census = new BranchCensus();
+        census.Add(book.Journals[1 - late][0]);
+        merge.Add(census);
+
+        foreach (var lane in new[] { 1 - late, late })
+        {
+            Feed(book, merge.Lanes[lane], 2);
+            merge.Advance(10);
+        }
+
+        var run = merge.Output.Take()!;
+        Assert.DoesNotContain(run.Units, unit => unit.LacksEvents);
+        Assert.True(run.After.Covers(book.Journals[1][1].Position));
     }
 
     [Fact]

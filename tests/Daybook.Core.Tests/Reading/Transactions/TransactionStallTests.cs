@@ -7,20 +7,23 @@ namespace Daybook.Core.Tests.Reading;
 
 public sealed class TransactionStallTests
 {
-    [Fact]
-    public async Task Reader_reports_the_partition_without_an_owner_and_delivers_the_transaction_when_it_is_back()
+    [Theory]
+    [InlineData(ErrorCode.NotOwner, "no owner")]
+    [InlineData(ErrorCode.Closed, "The owner of partition")]
+    public async Task Reader_reports_the_partition_without_an_owner_and_delivers_the_transaction_when_it_is_back(
+        ErrorCode code, string why)
     {
         await using var book = await new ReadingBed().OpenAsync();
         await book.Send(new Open("a", 100));
         await book.Send(new Change("a", 50));
         var spread = Assert.IsType<Outcome.Accepted>(await book.Send(new Spread("a", ["b", "c", "d", "e", "f"], 1)));
         var away = (await book.PositionsOfAsync(spread)).First(position => position.Partition != spread.Position.Partition).Partition;
-        var source = new Outage(book.Client.Transactions.Source()) { Away = away };
+        var source = new Outage(book.Client.Transactions.Source(), code) { Away = away };
         await using var reader = await (book.Client.Transactions with { Source = () => source }).OpenAsync(null, isEndless: false, default);
         var reading = ReadAsync(reader);
 
         await Wait.UntilAsync(
-            () => reader.Stall?.Reason.Contains($"partition {away}, which cannot be read: no owner", StringComparison.Ordinal) is true,
+            () => reader.Stall?.Reason.Contains($"partition {away}, which cannot be read: {why}", StringComparison.Ordinal) is true,
             "the stall is reported");
         Assert.Equal(away, reader.Stall!.Partition);
         Assert.False(reader.Position.Covers(spread.Position));
@@ -38,7 +41,7 @@ public sealed class TransactionStallTests
         return sizes;
     }
 
-    private sealed class Outage(IStepSource journals) : IStepSource
+    private sealed class Outage(IStepSource journals, ErrorCode code) : IStepSource
     {
         private volatile bool _hasFailed;
 
@@ -54,7 +57,7 @@ public sealed class TransactionStallTests
         private DaybookException Failure()
         {
             _hasFailed = true;
-            return new DaybookException(ErrorCode.NotOwner, "no owner");
+            return new DaybookException(code, "no owner");
         }
     }
 }

@@ -178,13 +178,25 @@ internal sealed class AtomicRunner : IProjectionRunner
     private async Task<RunnerInput> ApplyAsync(CancellationToken stop)
     {
         var (_, decoded, next) = _batch!;
-        if (_batch.LacksEvents && Completeness is not null)
-            await Completeness.NoteLossAsync(stop).ConfigureAwait(false);
+        if (_batch.LacksEvents)
+            await AllowPartsAsync(_batch, stop).ConfigureAwait(false);
         var batch = _status.Checkpoint.To(next, _lead.Epoch, decoded.Events, decoded.Skipped);
         using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);
         await _writer.ApplyAsync(batch, stop).ConfigureAwait(false);
         (_status.Checkpoint, _batch) = (next, null);
         return new RunnerInput.Applied(decoded.Skipped.Count);
+    }
+
+    /// <summary>Expired events are passed over, as by any projection. A transaction that is split needs an operator's consent.</summary>
+    private async ValueTask AllowPartsAsync(MergedBatch batch, CancellationToken stop)
+    {
+        if (batch.HasSplit && (Completeness is null || !await Completeness.IsAcceptedAsync(stop).ConfigureAwait(false)))
+            throw new DaybookException(ErrorCode.Truncated,
+                "A transaction can be applied only in parts, because re-partitioning placed its records too far apart. No event is lost, " +
+                $"but totals would be off until its last part. To allow that, run 'daybook projections accept {_writer.Projection.Name}' " +
+                "or call IProjections.AcceptIncompleteAsync.");
+        if (Completeness is not null)
+            await Completeness.NoteLossAsync(stop).ConfigureAwait(false);
     }
 
     /// <summary>Shortens the batch to the transactions before the one with an event that failed.</summary>

@@ -26,10 +26,15 @@ internal sealed class AtomicSource(int count)
     /// <summary>The head of a partition that is owned in this process; null for any other.</summary>
     public JournalOffset? HeadOf(PartitionId partition) => _owned(partition);
 
-    /// <summary>Asks the owner of a partition which records it has.</summary>
+    /// <summary>Asks the owner of a partition which records it has. An owner that was replaced does not answer.</summary>
     /// <exception cref="DaybookException">A transient error if it has had no owner for the length of a request.</exception>
-    public Task<FeedRange> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        OwnedAsync(_readers.Retries.RunAsync(_ => _owners.RangeAsync(partition, cancellationToken), isEndless: false, cancellationToken));
+    public async Task<FeedRange> MeasureAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        var owners = new OutlastingSteps(new JournalSteps(_owners, stored: null), _readers.Feeds.Closing);
+        var extent = await OwnedAsync(_readers.Retries.RunAsync(
+            _ => owners.MeasureAsync(partition, cancellationToken), isEndless: false, cancellationToken)).ConfigureAwait(false);
+        return new FeedRange(extent.Start, extent.End);
+    }
 
     /// <summary>Opens the merge.</summary>
     /// <param name="from">Null for the first records that are kept.</param>

@@ -17,6 +17,10 @@ internal sealed class BuildLimit(Func<IEventFeed, IEventFeed> bound, IEnumerable
 
     private sealed class BoundedSteps(IStepSource journals, IEventFeed[] feeds) : IStepSource
     {
+        public IStepSource Unlimited => journals;
+
+        public JournalOffset LimitOf(PartitionId partition) => feeds[partition.Value].Head;
+
         public ValueTask<JournalExtent> MeasureAsync(PartitionId partition, CancellationToken cancellationToken) =>
             journals.MeasureAsync(partition, cancellationToken);
 

@@ -11,6 +11,9 @@ internal sealed record MergedBatch(IReadOnlyList<MergedRun> Runs, DecodedBatch D
     /// <summary>Whether one of its transactions has lost events to retention or truncation.</summary>
     public bool LacksEvents { get; init; }
 
+    /// <summary>Whether the merge returned a transaction in parts.</summary>
+    public bool HasSplit => Runs.Any(static run => run.Units.Any(static unit => unit.IsSplit));
+
     /// <summary>The transactions before the one that contains an event; null if there are none, or the event is not here.</summary>
     public MergedBatch? Before(RecordedEvent failed)
     {

@@ -46,7 +46,7 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output)
     {
         { Kind: TransactionStep.Decided } decision => AwaitedBy(lane, decision),
         { Kind: TransactionStep.Committed, Transaction: var id } when _held[lane.Partition.Value].ContainsKey(id)
-            && CensusFor(lane)?.IsDecided(id) != false => lanes[id.Coordinator.Value],
+            && (IsUntruncated(id.Coordinator) || CensusFor(lane)?.IsDecided(id) != false) => lanes[id.Coordinator.Value],
         _ => null,
     };
 
@@ -94,19 +94,23 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output)
 
     private MergeLane? AwaitedBy(MergeLane lane, JournalStep decision)
     {
-        var (found, missing) = (1, default(MergeLane));
+        var (found, missing, certain) = (1, default(MergeLane), default(MergeLane));
         foreach (var participant in decision.Participants)
         {
             var other = lanes[participant.Value];
             if (!_held[participant.Value].TryGetValue(decision.Transaction, out var branch))
-                missing = missing is null || other.Head is null ? other : missing;
+                (missing, certain) =
+                    (missing is null || other.Head is null ? other : missing, IsUntruncated(participant) ? other : certain);
             else if (lane.Extent.Start.Value > 0 && Follows(branch))
                 return other;
             else
                 found++;
         }
-        return CensusFor(lane)?.BranchesOf(decision.Transaction) <= found ? null : missing;
+        return CensusFor(lane)?.BranchesOf(decision.Transaction) <= found ? certain : missing;
     }
+
+    /// <summary>A record that such a journal lacks is still to come, even if a census of its ledgers did not see it.</summary>
+    private bool IsUntruncated(PartitionId partition) => lanes[partition.Value].Extent.Start.Value == 0;
 
     /// <summary>Whether a stream of a branch has earlier events that are still held. Members of a batch are decided in order, so this
     /// happens only if the decision of an earlier member was truncated.</summary>

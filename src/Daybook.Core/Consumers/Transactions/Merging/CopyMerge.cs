@@ -12,7 +12,9 @@ namespace Daybook.Core.Consumers;
 /// <param name="output">Gets the units.</param>
 /// <param name="census">Counts the branches that are left.</param>
 /// <param name="mostHeld">With more branches held, the oldest is delivered without the rest of its transaction, and marked so.</param>
-internal sealed class CopyMerge(MergeLane[] lanes, MergeOutput output, BranchCensus census, int mostHeld)
+/// <param name="limitOf">How far a journal may be read. The others do not wait for one that has reached it.</param>
+internal sealed class CopyMerge(
+    MergeLane[] lanes, MergeOutput output, BranchCensus census, int mostHeld, Func<PartitionId, JournalOffset> limitOf)
 {
     private readonly bool _mayLackRecords = Array.Exists(lanes, lane => lane.Extent.MayLackRecords);
     private readonly Dictionary<TransactionId, Pending> _incomplete = [];
@@ -47,7 +49,7 @@ internal sealed class CopyMerge(MergeLane[] lanes, MergeOutput output, BranchCen
         MergeLane? earliest = null;
         foreach (var lane in lanes)
         {
-            if (IsPast(lane))
+            if (IsPast(lane) || (lane.Head is null && lane.Read >= limitOf(lane.Partition)))
                 continue;
             if (lane.Head is null)
                 return null;
@@ -103,7 +105,7 @@ internal sealed class CopyMerge(MergeLane[] lanes, MergeOutput output, BranchCen
     /// <summary>The oldest branch of all follows no other.</summary>
     private void EmitFirstBranch(Pending unit)
     {
-        unit.LacksParts = true;
+        unit.IsSplit = true;
         Emit(unit, 1);
     }
 
@@ -116,7 +118,7 @@ internal sealed class CopyMerge(MergeLane[] lanes, MergeOutput output, BranchCen
             Release(node.Value);
         }
         unit.Branches.RemoveRange(0, branches);
-        output.Emit(CollectionsMarshal.AsSpan(_parts), unit.LacksParts);
+        output.Emit(CollectionsMarshal.AsSpan(_parts), unit.LacksParts || unit.IsSplit, unit.IsSplit);
         _parts.Clear();
     }
 
@@ -146,7 +148,9 @@ internal sealed class CopyMerge(MergeLane[] lanes, MergeOutput output, BranchCen
         /// <summary>How many of its streams have earlier events that are held.</summary>
         public int Waits { get; set; }
 
-        public bool LacksParts { get; set; }
+        public bool LacksParts { get; init; }
+
+        public bool IsSplit { get; set; }
     }
 
     private sealed class Branch(JournalStep step, Pending unit)

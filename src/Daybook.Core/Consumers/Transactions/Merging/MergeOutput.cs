@@ -24,11 +24,11 @@ internal sealed class MergeOutput(TransactionPosition from)
     public void Release(JournalStep step) => _changes.Add(new(PositionChangeKind.Released, step.Position));
 
     /// <summary>Delivers the records of a command as one unit. Call it after they were passed or released.</summary>
-    public void Emit(ReadOnlySpan<JournalStep> parts, bool lacksParts)
+    public void Emit(ReadOnlySpan<JournalStep> parts, bool lacksParts, bool isSplit = false)
     {
         if (MergedUnit.Of(parts, lacksParts) is var unit && unit is { Events.Count: 0, WithCopies: null, LacksEvents: false })
             return;
-        _units.Add(unit);
+        _units.Add(isSplit ? unit with { IsSplit = true } : unit);
         _ends.Add(_changes.Count);
     }
 

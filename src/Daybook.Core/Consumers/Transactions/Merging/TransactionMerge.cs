@@ -31,6 +31,9 @@ internal sealed class TransactionMerge
     /// <summary>The limit of the <see cref="CopyMerge"/>.</summary>
     public int MostHeldCopies { get; init; } = 100_000;
 
+    /// <inheritdoc cref="IStepSource.LimitOf"/>
+    public Func<PartitionId, JournalOffset> LimitOf { get; init; } = static _ => new(long.MaxValue);
+
     public IReadOnlyList<MergeLane> Lanes => _lanes;
 
     public MergeOutput Output => _output;
@@ -53,7 +56,7 @@ internal sealed class TransactionMerge
     {
         NeedsCensus = false;
         if (IsInCopies)
-            _copies = new CopyMerge(_lanes, _output, census, MostHeldCopies);
+            _copies = new CopyMerge(_lanes, _output, census, MostHeldCopies, LimitOf);
         else
             _commits.Add(census);
     }

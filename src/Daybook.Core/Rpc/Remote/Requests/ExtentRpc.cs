@@ -7,16 +7,16 @@ namespace Daybook.Core.Rpc;
 /// <summary>Which records a partition has, and which of them re-partitioning placed.</summary>
 internal sealed class ExtentRpc(PartitionId partition) : RpcRequest<JournalExtent>(RpcKind.Extent, partition)
 {
-    private static readonly StreamId s_noStream = new("daybook.none/0");
-
     public static ExtentRpc Read(ref RecordDecoder decoder) => new(new PartitionId(decoder.ReadCount()));
 
-    /// <summary>An owner that was replaced knows an earlier end. A read fails there, because it needs the lease (invariant F4).</summary>
+    /// <summary>An owner that was replaced knows an earlier end. A confirmation fails there, because it needs the lease (invariant F4).
+    /// It also waits for records that the owner has voted for, and does not yet know to be durable.</summary>
     public override async ValueTask<JournalExtent> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
-        var (owned, read) = (owner.Router.OwnerOf(Partition), new ReadRequest(s_noStream, null) { SkipsLock = true });
-        owned.Post(read);
-        await read.AnswerAsync(cancellationToken).ConfigureAwait(false);
+        var owned = owner.Router.OwnerOf(Partition);
+        var confirm = new ConfirmRequest(owned.Journal.Epoch);
+        owned.Post(confirm);
+        await confirm.AnswerAsync(cancellationToken).ConfigureAwait(false);
         return JournalExtent.Of(Partition, owned.Journal.Manifest, owned.Feed.Head, owner.Agreement.Former);
     }
 

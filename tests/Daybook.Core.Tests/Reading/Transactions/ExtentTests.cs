@@ -1,0 +1,30 @@
+using Daybook.Core.Tests.Engine;
+using Daybook.Memory;
+using Daybook.Projections;
+using Daybook.Testing.Faults;
+
+namespace Daybook.Core.Tests.Reading;
+
+public sealed class ExtentTests
+{
+    [Fact]
+    public async Task Measurements_wait_for_a_stored_record_whose_acknowledgement_is_late()
+    {
+        var ledgers = new FaultyLedgerStore(new MemoryLedgerStore());
+        await using var book = await Books.OpenAsync(ledgers, new MemoryCoordinator(), o => o.Partitions = 1);
+        var source = new AtomicSource(1);
+        source.Connect(book.Client.Transactions, book.Client.Partitions, _ => null);
+        await book.Send(new Open("a", 100));
+        ledgers.HoldAcknowledgements();
+        var change = book.Send(new Change("a", 5)).AsTask();
+        await ledgers.WhenHeldAsync(1);
+
+        var extent = book.Client.Transactions.Source().MeasureAsync(default, default).AsTask();
+        var range = source.MeasureAsync(default, default);
+        await Task.WhenAny(Task.WhenAll(extent, range), Task.Delay(100));
+        ledgers.Release();
+
+        var end = Assert.IsType<Outcome.Accepted>(await change).Position.Offset.Plus(1);
+        Assert.Equal((end, end), ((await extent).End, (await range).End));
+    }
+}
