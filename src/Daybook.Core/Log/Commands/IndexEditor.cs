@@ -20,7 +20,8 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
     /// <param name="last">The entry.</param>
     /// <param name="appended">May have their commands.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    public async ValueTask ExtendAsync(CommandIndex index, JournalEntry last, AppendedCommands appended, CancellationToken cancellationToken)
+    public async ValueTask ExtendAsync(
+        CommandIndex index, JournalEntry last, AppendedCommands appended, CancellationToken cancellationToken)
     {
         var (from, uptime) = (Later(index.End, journal.Manifest.Start), clock.Uptime);
         // Only a repair leaves more to index than an owner keeps in memory, and that may be a journal of years.
