@@ -5,6 +5,7 @@ using Daybook.Hosting;
 using Daybook.Orleans;
 using Daybook.Orleans.Silo;
 using Daybook.Plugins;
+using Daybook.Postgres;
 using Daybook.ZooKeeper;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -50,7 +51,7 @@ if (args.Length > 6)
     {
         book.UsePurses(zooKeeper, cluster).OnSilos();
         if (args[6] is not "")
-            book.UsePurseTotals(args[6]).AddOrders();
+            book.UsePurseTotals(args[6]).AddOrders().AddTableProjection<PurseSums, PurseSum>();
         if (args.Length > 7)
             book.AddPlugins(args[7]);
         if (Environment.GetEnvironmentVariable(HaltingCoordinator.Setting) is not null)

@@ -20,7 +20,7 @@ public static class StormReplica
     public static DaybookBuilder UseStormReplicas(this DaybookBuilder book, string postgres, bool spreads, TimeSpan leaseTime) => book
         .UsePostgres(postgres, options => options with { LeaseTime = leaseTime })
         .OnReplicas(replicas => replicas.SpreadPartitions = spreads)
-        .AddHandlersFrom<Purse>().AddProjection<PurseTotals, PurseTotal>().AddOrders()
+        .AddHandlersFrom<Purse>().AddProjection<PurseTotals, PurseTotal>().AddOrders().AddTableProjection<PurseSums, PurseSum>()
         .Configure(options => options.Partitions = PurseBook.Partitions);
 
     public static async Task RunAsync(string postgres, bool spreads, string port)

@@ -77,6 +77,7 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
         book.Local = inspector.Services.GetRequiredService<IDaybook>();
         await orders.CheckAsync(inspector.Services.GetRequiredService<IReadModel<EventCount>>()).WaitAsync(3 * s_patience);
         await payments.CheckAsync(inspector.Services.GetRequiredService<IReadModel<PurseTotal>>()).WaitAsync(s_patience);
+        await PurseSumCheck.RunAsync(postgres.ConnectionString, inspector.Services.GetRequiredService<IReadModel<PurseTotal>>());
         await lists.CheckAsync();
         output.WriteLine(await pots.CheckAsync().WaitAsync(s_patience));
         output.WriteLine(await hot.CheckAsync().WaitAsync(s_patience));

@@ -38,7 +38,8 @@ internal sealed class SiloCluster : IAsyncDisposable
 
     public static async Task<SiloCluster> StartAsync()
     {
-        var cluster = new SiloCluster(await ZooKeeperEnsemble.StartAsync(size: Size), await PostgresServer.StartAsync());
+        var cluster = new SiloCluster(await ZooKeeperEnsemble.StartAsync(size: Size),
+            await PostgresServer.StartAsync(new() { Settings = new Dictionary<string, string> { ["max_connections"] = "400" } }));
         var zooKeeper = cluster.ZooKeeper.ConnectString;
         cluster.Bookies = [await BookieProcess.StartAsync(zooKeeper),
             .. await Task.WhenAll(Enumerable.Range(1, Size - 1).Select(_ => BookieProcess.StartAsync(zooKeeper)))];

@@ -50,6 +50,7 @@ public sealed class StormTests(ITestOutputHelper output)
             $"{Stopwatch.GetElapsedTime(start).TotalSeconds:N0} s");
         await orders.CheckAsync(cluster.Counts);
         await payments.CheckAsync(cluster.Totals);
+        await PurseSumCheck.RunAsync(cluster.Postgres.ConnectionString, cluster.Totals);
         await lists.CheckAsync();
         output.WriteLine(await pots.CheckAsync());
         output.WriteLine(await hot.CheckAsync());
