@@ -106,8 +106,20 @@ internal sealed class LocalPartitionClient(
 
     public ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords,
         CancellationToken cancellationToken) =>
-        router.Closing.EndsAsync((start, token) => router.OwnerOf(partition).Feed.ReadPastCutCommitsAsync(start, maxRecords, token), from,
-            cancellationToken);
+        ReadOnAsync(partition, from, (feed, token) => feed.ReadPastCutCommitsAsync(from, maxRecords, token), cancellationToken);
+
+    /// <summary>Waits for a record, and reads from there. A cursor drops what it has read ahead when it gets another token, so the read has
+    /// that of the book, which is the same in every call.</summary>
+    public ValueTask<T> ReadOnAsync<T>(
+        PartitionId partition, JournalOffset from, Func<PartitionFeed, CancellationToken, ValueTask<T>> read, CancellationToken caller) =>
+        router.Closing.EndsAsync(
+            async (start, token) =>
+            {
+                var feed = router.OwnerOf(partition).Feed;
+                await feed.WaitForRecordAsync(start, token).ConfigureAwait(false);
+                return await read(feed, router.Closing.Token).ConfigureAwait(false);
+            },
+            from, caller);
 
     /// <summary>Reads a feed like <see cref="ReadFeedAsync"/>, but waits for its next record only until a token is cancelled. That token
     /// does not cancel the read, which may take longer.</summary>

@@ -26,9 +26,8 @@ internal sealed class StepsRpc(PartitionId partition, JournalOffset from, int mo
     }
 
     public override ValueTask<StepBatch> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        owner.Router.Closing.EndsAsync(
-            (start, token) => owner.Router.OwnerOf(Partition).Feed.ReadStepsAsync(start, Math.Min(most, MostRecords), token), from,
-            cancellationToken);
+        owner.ReadOnAsync(
+            Partition, from, (feed, token) => feed.ReadStepsAsync(from, Math.Min(most, MostRecords), token), cancellationToken);
 
     public override StepBatch ReadResponse(ref RecordDecoder decoder)
     {
