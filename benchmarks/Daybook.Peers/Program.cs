@@ -22,6 +22,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
         "replica-transfer", PostgresSystem.ForwardedTransfer, PostgresSystem.OwnerTransfer) { WarmUp = 15 },
     ["spread-transfer"] = new Comparison("spread-transfer", PostgresSystem.SpreadTransfer, PostgresSystem.SqlTransfer) { WarmUp = 20 },
     ["grain-providers"] = new ProvidersScenario(),
+    ["grain-state"] = ProvidersScenario.States,
     ["replica-kill"] = new OwnerKillScenario(),
     ["replica-idle"] = new IdleScenario(),
 });

@@ -17,7 +17,7 @@ public sealed class AtomicTotals : AccountTotals;
 /// </summary>
 internal sealed class ProjectAtomicScenario : IScenario
 {
-    private const int Rounds = 3;
+    private const int Rounds = 5;
     private const int PerSecond = 1000;
     private const long DefaultEvents = 500_000;
 
@@ -30,13 +30,13 @@ internal sealed class ProjectAtomicScenario : IScenario
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
         foreach (var (sink, postgres) in new[] { ("sqlite", null), ("postgres", server.ConnectionString) })
         {
-            var (rates, delays) = (new double[2], new Latencies[] { new(), new() });
+            var (rates, delays) = (new List<double>[] { [], [] }, new Latencies[] { new(), new() });
             for (var run = 0; run < 2 * Rounds; run++)
             {
                 var clock = Stopwatch.StartNew();
                 await using var book = await OpenAsync(folder, "filled", arguments, postgres, isAtomic: run % 2 == 1);
                 await ProjectionBench.CaughtUpAsync(book);
-                rates[run % 2] = Math.Max(rates[run % 2], events / clock.Elapsed.TotalSeconds);
+                rates[run % 2].Add(events / clock.Elapsed.TotalSeconds);
                 await ProjectionBench.ExpectAsync(book, events);
             }
             for (var run = 0; run < 4; run++)
@@ -44,9 +44,10 @@ internal sealed class ProjectAtomicScenario : IScenario
                 await using var book = await OpenAsync(folder, $"{sink}{run}", arguments, postgres, isAtomic: run % 2 == 1);
                 delays[run % 2].Merge(await DelaysAsync(book, arguments, isAtomic: run % 2 == 1));
             }
+            var (ordinary, atomic) = (rates[0].Order().ElementAt(Rounds / 2), rates[1].Order().ElementAt(Rounds / 2));
             new Report("project-atomic", arguments.Json).Add("sink", sink).Add("events", events).Add("accounts", arguments.Accounts)
                 .Add("partitions", arguments.Partitions)
-                .Add("ordinary_per_s", rates[0]).Add("atomic_per_s", rates[1]).Add("catchup_ratio", rates[1] / rates[0])
+                .Add("ordinary_per_s", ordinary).Add("atomic_per_s", atomic).Add("catchup_ratio", atomic / ordinary)
                 .Add("ordinary_p50_us", delays[0].Percentile(0.5)).Add("atomic_p50_us", delays[1].Percentile(0.5))
                 .Add("ordinary_p99_us", delays[0].Percentile(0.99)).Add("atomic_p99_us", delays[1].Percentile(0.99))
                 .Add("p99_ratio", delays[1].Percentile(0.99) / delays[0].Percentile(0.99)).Print();

@@ -15,10 +15,13 @@ internal sealed class ProvidersScenario : IScenario
     /// <summary>As many events as there are between two snapshots, so that each block pays for one.</summary>
     private const int Block = 200;
 
+    /// <summary>The part that compares <c>WriteStateAsync</c>.</summary>
+    public static Comparison States => Compare("grain-state", StatesAsync);
+
     public async Task RunAsync(BenchmarkArguments arguments, string folder)
     {
         ProviderSilo.ReadAdoNetSchema(); // fails early without the scripts
-        await Compare("grain-state", StatesAsync).RunAsync(arguments, folder);
+        await States.RunAsync(arguments, folder);
         await Compare("grain-journal", JournalsAsync).RunAsync(arguments with { Accounts = Journals }, folder);
         await MeasureGrowthAsync(arguments);
     }
