@@ -22,6 +22,7 @@ internal sealed class GrainRegistration : IHostedService
         s_books.Add(_book = book, this);
         book.AddAggregate<StoredGrainState>().AddEvent<GrainLogCleared>().Ignore(LogSnapshot.EventType)
             .AddUpcast<GrainEvent, object>(stored => _codec?.Open(stored) ?? stored);
+        book.Setup.Adjust(seams => seams with { CheckTruncation = RejectLog });
     }
 
     public GrainStreamOptions Options { get; } = new();
@@ -48,6 +49,15 @@ internal sealed class GrainRegistration : IHostedService
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Only a grain can fold its log, so the book cannot replace the events by a snapshot.</summary>
+    private static void RejectLog(StreamId stream)
+    {
+        if (GrainStreams.IsLog(stream))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Nothing was truncated, because the JournaledGrain in '{stream}' needs all its events. To save disk space, move old " +
+                "ledgers to tiers.");
+    }
 
     /// <summary>Orleans registers its default only in silos, so a client makes the same one. A host without Orleans has none.</summary>
     private static IGrainStorageSerializer? SerializerOf(IServiceProvider services) => services.GetService<IGrainStorageSerializer>()

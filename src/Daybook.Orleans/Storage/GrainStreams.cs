@@ -53,6 +53,8 @@ public static class GrainStreams
         return path.Split('/') is [var type, var key, ..] ? new GrainId(new GrainType(Unescape(type)), new IdSpan(Unescape(key))) : null;
     }
 
+    internal static bool IsLog(StreamId stream) => stream.Value.StartsWith(LogPrefix, StringComparison.Ordinal);
+
     internal static StreamId SnapshotsOf(GrainId grain) => Fit($"grain-snapshot/{PathOf(grain)}");
 
     /// <summary>The key of the <see cref="StoredGrainState"/> in a stream.</summary>

@@ -27,6 +27,9 @@ internal sealed record BookSeams
     /// <summary>Whether the book checks its key store and its unique values when it opens.</summary>
     public bool IsChecked { get; init; } = true;
 
+    /// <summary>Throws for a stream that needs all its events, though it belongs to no aggregate.</summary>
+    public Action<StreamId>? CheckTruncation { get; init; }
+
     /// <summary>Changes the sizes that partitions keep to; smaller ones than options allow make rolls and recovery points
     /// frequent.</summary>
     public Func<PartitionLimits, PartitionLimits> Limits { get; init; } = static limits => limits;

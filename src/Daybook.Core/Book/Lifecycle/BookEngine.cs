@@ -125,6 +125,7 @@ internal sealed class BookEngine
     private JournalTruncation NewTruncation() => new(Router, Services, Projections.SettleAsync)
     {
         RequireStates = token => CategoryCheck.RequireAllAsync(Storage.Value!, Plan.Models.Now, Client.Partitions, token),
+        CheckRawStream = Plan.Seams.CheckTruncation,
     };
 
     private BookNode NewNode(RemotePartitions? remote)

@@ -26,6 +26,9 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
     /// <summary>Throws unless this program can write a snapshot of every kind of aggregate in the book.</summary>
     public required Func<CancellationToken, ValueTask> RequireStates { get; init; }
 
+    /// <summary>Throws for a stream of no aggregate that must not lose events.</summary>
+    public Action<StreamId>? CheckRawStream { get; init; }
+
     public async ValueTask<JournalOffset> RunAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -88,7 +91,10 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
     private async Task KeepAsync(PartitionOwner owner, KeptStream kept, JournalOffset start)
     {
         if (services.Models.Now.AggregateOf(kept.Stream) is not { } model)
+        {
+            CheckRawStream?.Invoke(kept.Stream);
             return;
+        }
         var stays = !kept.Snapshot.IsNone
             && await owner.Journal.Reader.FindLinkAsync(kept.Snapshot.Ledger, CancellationToken.None).ConfigureAwait(false) is { } ledger
             && ledger.First >= start;
