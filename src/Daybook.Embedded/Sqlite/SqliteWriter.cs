@@ -24,8 +24,11 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
         await WriteAsync(batch, null, cancellationToken).ConfigureAwait(false);
     }
 
-    public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default) =>
-        WriteAsync(batch.Whole, batch, cancellationToken);
+    public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(batch);
+        return WriteAsync(batch.Whole, batch, cancellationToken);
+    }
 
     public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) => database.Writes.RunAsync(
         scope => (SqlitePositions.HasTable(scope.Session) ? Positions.Read(scope.Session) : null) ?? "", cancellationToken);

@@ -68,8 +68,11 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter
         await ApplyAsync(batch, null, cancellationToken).ConfigureAwait(false);
     }
 
-    public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default) =>
-        ApplyAsync(batch.Whole, batch, cancellationToken);
+    public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(batch);
+        return ApplyAsync(batch.Whole, batch, cancellationToken);
+    }
 
     public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) =>
         InTransactionAsync(connection => _positions.ReadAsync(connection, cancellationToken), cancellationToken);

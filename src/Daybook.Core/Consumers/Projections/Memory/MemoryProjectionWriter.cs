@@ -85,6 +85,7 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
 
     ValueTask IAtomicWriter.ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken)
     {
+        ArgumentNullException.ThrowIfNull(batch);
         cancellationToken.ThrowIfCancellationRequested();
         var whole = batch.Whole;
         lock (_lock)
