@@ -6,11 +6,12 @@ namespace Daybook;
 
 /// <summary>
 /// Where a reader by transaction continues. Its text can be stored and parsed. It names the book, and has for each partition an offset and
-/// the records before it whose transactions were not delivered yet.
+/// the records before it whose transactions were not delivered yet. A checksum at its end reveals text that was cut short or changed.
 /// </summary>
 public sealed class TransactionPosition : IEquatable<TransactionPosition>
 {
     private const string Format = "t1";
+    private const int ChecksumLength = 9;
 
     private readonly long[] _next;
     private readonly long[][] _held; // ascending, and below _next
@@ -25,7 +26,8 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text is not such a position.</exception>
     public static TransactionPosition Parse(string text)
     {
-        if ((text ?? "").Split('-') is not [Format, var id, _, ..] parts || !Guid.TryParseExact(id, "N", out var book))
+        if (text is not { Length: > ChecksumLength } || WithChecksum(text[..^ChecksumLength]) != text
+            || text[..^ChecksumLength].Split('-') is not [Format, var id, _, ..] parts || !Guid.TryParseExact(id, "N", out var book))
             throw Malformed(text);
         var (next, held) = (new long[parts.Length - 2], new long[parts.Length - 2][]);
         for (var i = 0; i < next.Length; i++)
@@ -55,7 +57,7 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
     /// <inheritdoc/>
     public override int GetHashCode() => ToString().GetHashCode(StringComparison.Ordinal);
 
-    /// <summary>35 characters, and a few for each partition and each open transaction. All are safe in a URL.</summary>
+    /// <summary>44 characters, and a few for each partition and each open transaction. All are safe in a URL.</summary>
     public override string ToString()
     {
         var text = new StringBuilder().Append(CultureInfo.InvariantCulture, $"{Format}-{Book:N}");
@@ -65,8 +67,11 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
             for (var k = 1; k <= _held[i].Length; k++) // each as its distance from the offset before it
                 text.Append(CultureInfo.InvariantCulture, $".{(k == 1 ? _next[i] : _held[i][^(k - 1)]) - _held[i][^k]}");
         }
-        return text.ToString();
+        return WithChecksum(text.ToString());
     }
+
+    internal static string WithChecksum(string text) =>
+        string.Create(CultureInfo.InvariantCulture, $"{text}-{Crc32C.Compute(Encoding.UTF8.GetBytes(text)):x8}");
 
     /// <summary>A position that holds nothing.</summary>
     internal static TransactionPosition At(Guid book, IEnumerable<JournalOffset> offsets)
@@ -99,6 +104,6 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
 
     private static DaybookException Malformed(string? text) => new(ErrorCode.InvalidArgument,
         $"'{(text?.Length > 80 ? text[..80] + "…" : text)}' is not a position of a reader by transaction; pass what " +
-        $"{nameof(TransactionPosition)}.{nameof(ToString)} returned. A {nameof(BookPosition)} can lie inside a transaction, and cannot " +
-        "be used.");
+        $"{nameof(TransactionPosition)}.{nameof(ToString)} returned, in full. A {nameof(BookPosition)} can lie inside a transaction, " +
+        "and cannot be used.");
 }

@@ -101,7 +101,9 @@ public sealed class TransactionFeedTests
 
         await AssertRefusedAsync(foreign.Checkpoint, ErrorCode.OtherBook, "belongs to book");
         await AssertRefusedAsync(early.Checkpoint, ErrorCode.Truncated, "was truncated before");
-        await AssertRefusedAsync(TransactionPosition.Parse($"{last.Checkpoint}000"), ErrorCode.InvalidArgument, "beyond the head");
+        var beyond = TransactionPosition.At(
+            last.Checkpoint.Book, Enumerable.Repeat(new JournalOffset(1 << 30), last.Checkpoint.Partitions));
+        await AssertRefusedAsync(beyond, ErrorCode.InvalidArgument, "beyond the head");
 
         async Task AssertRefusedAsync(TransactionPosition from, ErrorCode code, string cause)
         {
@@ -114,13 +116,15 @@ public sealed class TransactionFeedTests
     [Fact]
     public void Text_of_a_position_stays_as_it_is()
     {
-        const string Text = "t1-6f2d2a5e000000000000000000000001-10.1.4-0-7.7";
+        const string Text = "t1-6f2d2a5e000000000000000000000001-10.1.4-0-7.7-11a38737";
 
         var position = TransactionPosition.Parse(Text);
 
         Assert.Equal(Text, position.ToString());
         Assert.Equal([5, 9, 10], Enumerable.Range(0, 11).Where(offset => !position.Covers(new(default, new(offset)))));
         Assert.Equal([5L, 0, 0], Enumerable.Range(0, 3).Select(partition => position.LowestOf(new(partition)).Value));
+        Assert.All(Enumerable.Range(0, Text.Length), length => AssertMalformed(Text[..length]));
+        AssertMalformed(Text.Replace("-10.", "-11.", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -131,7 +135,9 @@ public sealed class TransactionFeedTests
     [InlineData("t1-6f2d2a5e000000000000000000000001-3.4")]
     [InlineData("t1-6f2d2a5e000000000000000000000001-3.0")]
     [InlineData("t1-6f2d2a5e000000000000000000000001-3-")]
-    public void Other_texts_are_refused(string? text) =>
+    public void Other_texts_are_refused(string? text) => AssertMalformed(text is null ? null : TransactionPosition.WithChecksum(text));
+
+    private static void AssertMalformed(string? text) =>
         Assert.Equal(ErrorCode.InvalidArgument, Assert.Throws<DaybookException>(() => TransactionPosition.Parse(text!)).Code);
 
     private static async Task<Book> OpenAsync(DaybookBuilder builder)
