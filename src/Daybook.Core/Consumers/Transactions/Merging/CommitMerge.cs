@@ -64,6 +64,8 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output)
             output.Hold(step);
             return true;
         }
+        if (step.Kind == TransactionStep.Decided && lane.Extent.Start.Value > 0)
+            EmitPredecessorsOf(step);
         output.Pass(step.Position);
         if (step.Kind is TransactionStep.None or TransactionStep.Decided)
         {
@@ -98,13 +100,11 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output)
         foreach (var participant in decision.Participants)
         {
             var other = lanes[participant.Value];
-            if (!_held[participant.Value].TryGetValue(decision.Transaction, out var branch))
+            if (_held[participant.Value].ContainsKey(decision.Transaction))
+                found++;
+            else
                 (missing, certain) =
                     (missing is null || other.Head is null ? other : missing, IsUntruncated(participant) ? other : certain);
-            else if (lane.Extent.Start.Value > 0 && Follows(branch))
-                return other;
-            else
-                found++;
         }
         return CensusFor(lane)?.BranchesOf(decision.Transaction) <= found ? certain : missing;
     }
@@ -112,19 +112,30 @@ internal sealed class CommitMerge(MergeLane[] lanes, MergeOutput output)
     /// <summary>A record that such a journal lacks is still to come, even if a census of its ledgers did not see it.</summary>
     private bool IsUntruncated(PartitionId partition) => lanes[partition.Value].Extent.Start.Value == 0;
 
-    /// <summary>Whether a stream of a branch has earlier events that are still held. Members of a batch are decided in order, so this
-    /// happens only if the decision of an earlier member was truncated.</summary>
-    private bool Follows(JournalStep branch)
+    /// <summary>Members of a batch are decided in order, and one commits only if those before it on its streams have. So if such a member
+    /// is still held, it has committed and its decision was truncated. Waiting for its commit record could be circular.</summary>
+    private void EmitPredecessorsOf(JournalStep decision)
     {
-        if (branch.Position.Offset >= lanes[branch.Position.Partition.Value].Extent.End)
-            return false;
-        foreach (var earlier in _held[branch.Position.Partition.Value].Values)
+        foreach (var participant in decision.Participants)
         {
-            if (earlier.Position.Offset < branch.Position.Offset && earlier.Transaction.Coordinator == branch.Transaction.Coordinator
-                && earlier.Events.Any(first => branch.Events.Any(second => first.Stream == second.Stream)))
-                return true;
+            var held = _held[participant.Value];
+            if (held.TryGetValue(decision.Transaction, out var branch) && branch.Position.Offset < lanes[participant.Value].Extent.End)
+                EmitPredecessors(branch, held);
         }
-        return false;
+    }
+
+    private void EmitPredecessors(JournalStep branch, Dictionary<TransactionId, JournalStep> held)
+    {
+        var earlier = held.Values.Where(each => each.Position.Offset < branch.Position.Offset
+            && each.Transaction.Coordinator == branch.Transaction.Coordinator
+            && each.Events.Any(first => branch.Events.Any(second => first.Stream == second.Stream)));
+        foreach (var predecessor in earlier.OrderBy(each => each.Position.Offset.Value).ToArray())
+        {
+            EmitPredecessors(predecessor, held);
+            held.Remove(predecessor.Transaction);
+            output.Release(predecessor);
+            output.Emit([predecessor], lacksParts: true);
+        }
     }
 
     private BranchCensus? CensusFor(MergeLane lane) => lane.Cursor < _countedFor[lane.Partition.Value] ? _census : null;
