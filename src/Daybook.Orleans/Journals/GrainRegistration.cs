@@ -22,7 +22,7 @@ internal sealed class GrainRegistration : IHostedService
         s_books.Add(_book = book, this);
         book.AddAggregate<StoredGrainState>().AddEvent<GrainLogCleared>().Ignore(LogSnapshot.EventType)
             .AddUpcast<GrainEvent, object>(stored => _codec?.Open(stored) ?? stored);
-        book.Setup.Adjust(seams => seams with { CheckTruncation = RejectLog });
+        book.Setup.CheckTruncation(RejectLog);
     }
 
     public GrainStreamOptions Options { get; } = new();

@@ -91,6 +91,9 @@ internal sealed class BookSetup(DaybookBuilder builder)
     public void JoinCluster(Func<IServiceProvider?, IPartitionNetwork> network) =>
         UseSeams(services => new BookSeams { Network = network(services) });
 
+    /// <summary>Lets a check reject a truncation, by throwing for a stream that belongs to no aggregate.</summary>
+    public void CheckTruncation(Action<StreamId> check) => Adjust(seams => seams with { CheckTruncation = check });
+
     /// <summary>Adds services to the container of the host that the book is added to.</summary>
     /// <param name="add">Gets the services and the key of the book, if it has one.</param>
     public void AddServices(Action<IServiceCollection, string?> add) => _services.Add(add);
