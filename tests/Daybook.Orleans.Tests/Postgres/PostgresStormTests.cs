@@ -37,6 +37,8 @@ public sealed class PostgresStormTests(ITestOutputHelper output) : IAsyncLifetim
 
     public async Task DisposeAsync()
     {
+        if (_postgres is not null)
+            output.WriteLine(await SinkReport.OfAsync(_postgres.ConnectionString));
         if (_inspector is not null)
             await _inspector.StopAsync();
         _inspector?.Dispose();
