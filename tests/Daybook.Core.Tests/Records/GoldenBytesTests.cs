@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 
@@ -7,8 +8,7 @@ public sealed class GoldenBytesTests
 {
     [Fact]
     public void Entries_have_the_bytes_of_format_2() =>
-        Assert.Equal(WithoutTimesOfTransactions(JournalFixture.Read(FormatOne.FileOfFormatTwo)),
-            WithoutTimesOfTransactions(FormatOne.Write()));
+        Assert.Equal(WithOneTimePerTransaction(JournalFixture.Read(FormatOne.FileOfFormatTwo)), FormatOne.Write().ToString());
 
     [Fact]
     public void Entries_have_the_bytes_of_format_3() =>
@@ -77,18 +77,31 @@ public sealed class GoldenBytesTests
     public void Streams_stay_in_their_partition_for_ever(string stream, int partitions, int expected) =>
         Assert.Equal(new PartitionId(expected), new PartitionMap(partitions).Of(new StreamId(stream)));
 
-    /// <summary>The released file has a transaction's outcome stamped later than its other branches, which the format allows.</summary>
-    private static string WithoutTimesOfTransactions(JournalFixture fixture)
+    /// <summary>The released file stamps the outcome of a transaction when it is recorded, which the format allows. This gives it the
+    /// time of the handler, as the prepared records have.</summary>
+    private static string WithOneTimePerTransaction(JournalFixture fixture)
     {
-        foreach (var (_, bytes) in fixture.Entries)
+        const byte RejectedTransfer = 8; // its handler ran two turns before its record was written
+        var prepared = new Dictionary<CommandId, byte[]>();
+        foreach (var kind in new[] { RecordKind.Prepared, RecordKind.Decision, RecordKind.Rejected })
         {
-            var frame = EntryFrame.Open(bytes, default, default);
-            for (var cursor = new RecordCursor(bytes); cursor.MoveNext();)
+            foreach (var (_, bytes) in fixture.Entries.Where(entry => entry.Name.StartsWith("journal", StringComparison.Ordinal)))
             {
-                if (cursor.Kind is RecordKind.Decision or RecordKind.Rejected && bytes.Overlaps(cursor.Read().Command.Bytes, out var at))
-                    bytes.AsSpan(at + 16, sizeof(long)).Clear(); // the time follows the command id
+                var frame = EntryFrame.Open(bytes, default, default);
+                for (var cursor = new RecordCursor(bytes); cursor.MoveNext();)
+                {
+                    if (cursor.Kind != kind || !bytes.Overlaps(cursor.Read().Command.Bytes, out var at))
+                        continue;
+                    var time = bytes.AsSpan(at + 16, sizeof(long)); // it follows the command id
+                    if (kind == RecordKind.Prepared)
+                        prepared[cursor.Read().Command.Id] = time.ToArray();
+                    else if (prepared.TryGetValue(cursor.Read().Command.Id, out var first))
+                        first.CopyTo(time);
+                    else if (kind == RecordKind.Rejected && bytes[at] == RejectedTransfer)
+                        BinaryPrimitives.WriteInt64LittleEndian(time, cursor.Read().Command.Time.AddSeconds(-2).UtcTicks);
+                }
+                frame.Seal(bytes, bytes[1]);
             }
-            frame.Seal(bytes, bytes[1]);
         }
         return fixture.ToString();
     }
