@@ -24,8 +24,9 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     /// <summary>What is being appended here; empty where the journal is only read.</summary>
     public FreshEntries Fresh { get; } = new();
 
-    /// <summary>What an owner has replayed last; empty some seconds after its takeover.</summary>
-    public ReplayedEntries Replayed { get; } = new();
+    /// <summary>What an owner has replayed last, where the first command on an aggregate probably finds its latest events. It is cleared
+    /// some seconds after the takeover, when the aggregates in use have been read.</summary>
+    public EntryCache Replayed { get; } = new();
 
     /// <summary>The chain as it is known now.</summary>
     public JournalManifest Manifest

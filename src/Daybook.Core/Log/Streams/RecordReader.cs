@@ -4,7 +4,8 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// Follows locations into the journal. Keeps the entries it read last, since the records of one stream often share them, and reads several
-/// together when it goes back in small steps. One reader serves one operation.
+/// together when it goes back in small steps. Going forwards, it keeps the entries of prepared transactions, whose commits soon point back
+/// to them. One reader serves one operation.
 /// </summary>
 internal sealed class RecordReader(JournalReader journal)
 {
@@ -12,6 +13,7 @@ internal sealed class RecordReader(JournalReader journal)
     private const int RunBytes = 64 * 1024;
     private const int MostInRun = 64;
     private readonly Queue<JournalEntry> _recent = new(Kept);
+    private EntryCache? _prepared;
     private List<JournalEntry> _run = [];
     private (LedgerId Ledger, uint Entry, List<int> Places) _places = (default, 0, []);
 
@@ -30,6 +32,8 @@ internal sealed class RecordReader(JournalReader journal)
     {
         var cursor = entry.RecordAt(at.Byte);
         var record = cursor.Read();
+        if (record.Step == TransactionStep.Prepared)
+            (_prepared ??= new()).Add(entry);
         return record.Step == TransactionStep.Committed
             ? PreparedSlicesAsync(record.PreparedAt, record.Previous(), offset, cancellationToken)
             : new(record.IsAccepted ? Slices(entry.Data[cursor.BodyStart..], record, [], offset) : []);
@@ -62,6 +66,8 @@ internal sealed class RecordReader(JournalReader journal)
             if (recent.Ledger == at.Ledger && recent.Entry == at.Entry)
                 return recent;
         }
+        if (_prepared?.Find(at.Ledger, at.Entry, at.Entry) is [var prepared])
+            return prepared;
         var read = await journal.ReadAsync(at.Ledger, FirstOfRun(at), at.Entry, cancellationToken).ConfigureAwait(false);
         if (_run is [.., var last])
         {

@@ -1,10 +1,10 @@
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// The entries that were replayed last. The first command on each aggregate reads its latest events, which most likely stand in them; from
-/// the ledger they would come in many requests, one after the other. Safe for many threads.
+/// The entries that were added last, up to a fixed size. It is for entries that will probably be needed again soon, and would then come
+/// from the ledger in many requests, one after the other. Safe for many threads.
 /// </summary>
-internal sealed class ReplayedEntries
+internal sealed class EntryCache
 {
     private const int MostBytes = 256 * 1024;
 
@@ -46,7 +46,6 @@ internal sealed class ReplayedEntries
         return found;
     }
 
-    /// <summary>Lets go of all: by now the aggregates in use have been read.</summary>
     public void Clear()
     {
         if (_isEmpty)
