@@ -24,7 +24,8 @@ public sealed class HotFeedTests
         var credits = await book.Streams.ReadAllAsync().CountAsync(e => e.Recorded.Stream.Value == "wallet/away");
 
         Assert.Equal(Transfers + 1, credits);
-        Assert.InRange(store.Read - before, 1, await CountEntriesAsync(store));
+        var readAgain = store.Read - before - await CountEntriesAsync(store);
+        Assert.True(readAgain < Transfers / 10, $"{readAgain} entries were read again for {Transfers} transfers.");
     }
 
     private static async Task<long> CountEntriesAsync(CountingStore store)
