@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Globalization;
 using Xunit.Abstractions;
 
@@ -33,12 +34,14 @@ public sealed class LifeTests(ITestOutputHelper output)
     public void Life_of_ten_years_matches_the_model() => Explore(seeds: 1, Step.OfTenYears);
 
     [Fact, Soak]
-    public void Seed_repeats_its_life()
+    public void Seed_repeats_its_life_also_with_a_trace_and_a_listener_of_metrics()
     {
         var (first, second) = (new Campaign(), new Campaign());
         for (var seed = 0; seed < 20; seed++)
         {
             first.Run(seed, Step.OfShortLife(seed));
+            using var listener = new MeterListener { InstrumentPublished = (instrument, all) => all.EnableMeasurementEvents(instrument) };
+            listener.Start();
             second.Run(seed, Step.OfShortLife(seed), trace: _ => { });
             Assert.Equal(first.LastTrace, second.LastTrace);
         }

@@ -57,7 +57,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         var transactions = new TransactionReaders(
             feeds, () => new JournalSteps(partitions, partitions is LocalPartitionClient ? feeds as BookFeeds : null), retries, scheduler,
             time);
-        var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time);
+        var subscriptions = new NamedSubscriptions(reader, feeds, partitions, scheduler, time) { IsObserved = observedAs is not null };
         var telemetry = new CommandTelemetry(observedAs, options.MaxTracesPerSecond);
         var streams = new BookStreams(models, partitions, reader, transactions, subscriptions, options.MaxRecordBytes, telemetry);
         return new BookClient(models, partitions, streams, options.MaxStreamsPerTransaction, telemetry) { Transactions = transactions };

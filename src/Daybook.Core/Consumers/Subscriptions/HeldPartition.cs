@@ -130,7 +130,7 @@ internal sealed class HeldPartition : IAsyncDisposable
     {
         for (; ; await _context.Scheduler.DelayAsync(s_measuring, _context.Time, Lost).ConfigureAwait(false))
         {
-            if (SubscriptionTelemetry.IsLagWanted)
+            if (_context.IsObserved && SubscriptionTelemetry.IsLagWanted)
             {
                 var end = await _context.Reader.EndOfAsync(Partition, Lost).ConfigureAwait(false);
                 SubscriptionTelemetry.Lag(Subscription, Partition, Math.Max(0, end.Value - Place.Next.Value));

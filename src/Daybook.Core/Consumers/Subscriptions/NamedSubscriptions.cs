@@ -9,6 +9,9 @@ namespace Daybook.Core.Consumers;
 internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, ISubscriptionRecords records, Scheduler scheduler,
     TimeProvider time)
 {
+    /// <inheritdoc cref="SubscriptionContext.IsObserved"/>
+    public bool IsObserved { get; init; }
+
     /// <summary>Shares a subscription with all others of its name for as long as it is enumerated.</summary>
     public async IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
         string name, EventFilter? filter, BookPosition? from, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -21,7 +24,7 @@ internal sealed class NamedSubscriptions(BookReader reader, IFeedSource feeds, I
             : (await reader.BeginAsync(from, cancellationToken).ConfigureAwait(false)).ToString();
         var handover = new Handover(scheduler, time);
         var context = new SubscriptionContext(scheduler.NewId().ToString("N"), record, reader, filter ?? new EventFilter(), handover,
-            scheduler, time);
+            scheduler, time) { IsObserved = IsObserved };
         var first = new SubscriptionState { Filter = selection.ToString(), Position = position };
         var subscriber = await Subscriber.JoinAsync(context, selection, first, cancellationToken).ConfigureAwait(false);
         await using var disposing = subscriber.ConfigureAwait(false);

@@ -17,6 +17,9 @@ internal sealed record SubscriptionContext(
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
+    /// <summary>Whether the book reports metrics. A simulated one does not: measuring the lag is work, and would change its run.</summary>
+    public bool IsObserved { get; init; }
+
     /// <summary>Changes the subscription, but does not wait for ever.</summary>
     /// <returns>Null when it failed in a way that passes: then it is as it was, or as it should be.</returns>
     public async ValueTask<SubscriptionState?> TryChangeAsync(Func<SubscriptionState, SubscriptionState> change)
