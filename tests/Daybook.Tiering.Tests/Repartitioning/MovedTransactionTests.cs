@@ -32,6 +32,25 @@ public sealed class MovedTransactionTests
         Assert.Contains(before, transaction => transaction.Events.DistinctBy(e => e.Recorded.Position.Partition).Count() > 1);
     }
 
+    [Fact]
+    public async Task Branches_that_came_to_share_a_journal_stay_one_transaction_when_it_is_divided()
+    {
+        using var fair = new FairBook();
+        List<BookTransaction> before;
+        await using (var book = await fair.Open("4", 4).OpenAsync())
+        {
+            await fair.TradeAsync(book, 40);
+            await fair.SettleAsync(book);
+            before = await book.Streams.ReadTransactionsAsync().ToListAsync();
+            await book.RepartitionAsync(fair.Open("1", 1), 1);
+        }
+        await using (var book = await fair.Open("1", 1).OpenAsync())
+            await book.RepartitionAsync(fair.Open("2", 2), 2);
+
+        await using var divided = await fair.Open("2", 2).OpenAsync();
+        await AssertSameAsync(before, divided);
+    }
+
     [Fact, Soak]
     public async Task Book_that_is_restored_to_a_time_before_its_repartitioning_is_read_by_transaction()
     {

@@ -58,7 +58,21 @@ internal sealed class StepFetcher(
     /// <summary>Counts the branches that a merge has not delivered, by reading ahead of it, and past its limit.</summary>
     public async ValueTask<BranchCensus> CountAsync(TransactionMerge merge, CancellationToken cancellationToken)
     {
-        var (census, from) = (new BranchCensus(), merge.Output.Now);
+        var census = new BranchCensus();
+        foreach (var pass in census.Passes(merge.IsInCopies))
+            await ReadAheadAsync(merge, pass, cancellationToken).ConfigureAwait(false);
+        return census;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await scheduler.CancelAsync(_stop).ConfigureAwait(false);
+        _stop.Dispose();
+    }
+
+    private async ValueTask ReadAheadAsync(TransactionMerge merge, Action<JournalStep> take, CancellationToken cancellationToken)
+    {
+        var from = merge.Output.Now;
         foreach (var (partition, extent) in merge.Lanes.Select(lane => (lane.Partition, lane.Extent)))
         {
             var end = merge.IsInCopies ? extent.CopiedEnd
@@ -67,18 +81,11 @@ internal sealed class StepFetcher(
             for (var next = from.LowestOf(partition); next < end;)
             {
                 var batch = await FetchAsync(source.Unlimited, partition, next, cancellationToken).ConfigureAwait(false);
-                foreach (var step in batch.Steps.Where(step => step.IsBranch && step.Position.Offset < end && !from.Covers(step.Position)))
-                    census.Add(step);
+                foreach (var step in batch.Steps.Where(step => step.Position.Offset < end && !from.Covers(step.Position)))
+                    take(step);
                 next = batch.Next;
             }
         }
-        return census;
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await scheduler.CancelAsync(_stop).ConfigureAwait(false);
-        _stop.Dispose();
     }
 
     private async Task RaiseAsync(Task read)

@@ -147,7 +147,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         foreach (var partition in holders)
         {
             var journal = journals[partition.Value];
-            var isWhole = holders.Count == 1 && participants.Length == 0;
+            var isWhole = holders.Count == 1 && events.Step == TransactionStep.None; // a decision may have branches in its own journal
             var (at, encoder) = journal.Begin(isWhole ? RecordKind.Events : RecordKind.Decision, format);
             if (!isWhole)
                 RecordBodies.BeginDecision(encoder, transaction, Without(partition, others));

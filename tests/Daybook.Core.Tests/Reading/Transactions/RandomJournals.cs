@@ -57,6 +57,26 @@ internal sealed class RandomJournals
         }
     }
 
+    /// <summary>Takes the decisions out of their transactions, as a second re-partitioning by 0.1.0 did. A third gave them new ids.
+    /// Another journal may still have the decision, without events.</summary>
+    public void DetachDecisions()
+    {
+        var prepared = Journals.SelectMany(steps => steps).Where(step => step.Kind == TransactionStep.Prepared)
+            .Select(step => step.Transaction).ToHashSet();
+        foreach (var journal in Journals)
+        {
+            foreach (var (index, step) in journal.Index()
+                .Where(each => each.Item.Kind == TransactionStep.Decided && prepared.Contains(each.Item.Transaction)).ToList())
+            {
+                journal[index] = _random.Next(2) == 0
+                    ? step with { Kind = TransactionStep.None, Transaction = default }
+                    : step with { Transaction = step.Transaction with { CoordinatorEpoch = new(2) } };
+                if (_random.Next(2) == 0)
+                    Write(_random.Next(Partitions), TransactionStep.Decided, step.Transaction, []);
+            }
+        }
+    }
+
     private static List<JournalStep>[] Empty() => [.. Enumerable.Range(0, Partitions).Select(_ => new List<JournalStep>())];
 
     private static int IndexOf(StreamId stream) => stream.Value[^1] - '0';

@@ -9,15 +9,18 @@ public sealed class TransactionMergeTests
     private static readonly int s_seeds = Tier.Size(8, soak: 300);
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Units_are_whole_and_in_order_and_a_reader_resumes_after_each(bool isRepartitioned)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void Units_are_whole_and_in_order_and_a_reader_resumes_after_each(bool isRepartitioned, bool hasOrphans)
     {
         for (var seed = 0; seed < s_seeds; seed++)
         {
             var book = new RandomJournals(seed, turns: 400);
             if (isRepartitioned)
                 book.Repartition();
+            if (hasOrphans)
+                book.DetachDecisions();
             var all = Read(book, book.Extents, null, new Random(seed));
             Assert.InRange(all.Count, 10, int.MaxValue);
             for (var taken = 0; taken <= all.Count; taken++)
@@ -136,7 +139,7 @@ public sealed class TransactionMergeTests
             if (merge.Output.Take() is { } run)
                 units.AddRange(run.Units.Select((unit, i) => (unit, run.PositionAfter(i))));
             else if (merge.NeedsCensus)
-                merge.Add(Count(book, merge.Output.Now));
+                merge.Add(Count(book, merge.Output.Now, merge.IsInCopies));
             else if (wanted.Count > 0)
                 Feed(book, wanted[random.Next(wanted.Count)], random.Next(1, 12));
             else
@@ -151,11 +154,11 @@ public sealed class TransactionMergeTests
         lane.Add(new StepBatch(lane.Read.Plus(steps.Length), steps));
     }
 
-    private static BranchCensus Count(RandomJournals book, TransactionPosition from)
+    private static BranchCensus Count(RandomJournals book, TransactionPosition from, bool areCopies)
     {
         var census = new BranchCensus();
-        foreach (var step in book.Journals.SelectMany(steps => steps).Where(step => step.IsBranch && !from.Covers(step.Position)))
-            census.Add(step);
+        foreach (var pass in census.Passes(areCopies))
+            book.Journals.SelectMany(steps => steps).Where(step => !from.Covers(step.Position)).ToList().ForEach(pass);
         return census;
     }
 }

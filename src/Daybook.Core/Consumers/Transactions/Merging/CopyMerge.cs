@@ -69,7 +69,8 @@ internal sealed class CopyMerge(
 
     private void Hold(JournalStep step)
     {
-        var unit = UnitOf(step);
+        var transaction = census.TransactionOf(step);
+        var unit = transaction is null ? new Pending { Missing = 1 } : UnitOf(transaction.Value);
         var branch = new Branch(step, unit);
         foreach (var recorded in step.Events)
         {
@@ -82,19 +83,13 @@ internal sealed class CopyMerge(
         }
         unit.Branches.Add(_held.AddLast(branch));
         output.Hold(step);
-        if (--unit.Missing == 0)
-            _incomplete.Remove(step.Transaction);
+        if (--unit.Missing == 0 && transaction is not null)
+            _incomplete.Remove(transaction.Value);
         Offer(unit);
     }
 
-    /// <summary>Records of epoch 0 stand for truncated events, and their ids repeat if a book is re-partitioned again.</summary>
-    private Pending UnitOf(JournalStep step)
-    {
-        if (!step.IsBranch || step.Transaction.CoordinatorEpoch.Value == 0)
-            return new Pending { Missing = 1 };
-        return CollectionsMarshal.GetValueRefOrAddDefault(_incomplete, step.Transaction, out _) ??=
-            new Pending { Missing = census.BranchesOf(step.Transaction), LacksParts = _mayLackRecords };
-    }
+    private Pending UnitOf(TransactionId transaction) => CollectionsMarshal.GetValueRefOrAddDefault(_incomplete, transaction, out _) ??=
+        new Pending { Missing = census.BranchesOf(transaction), LacksParts = _mayLackRecords };
 
     private void Offer(Pending unit)
     {
@@ -114,7 +109,7 @@ internal sealed class CopyMerge(
         foreach (var node in CollectionsMarshal.AsSpan(unit.Branches)[..branches])
         {
             _held.Remove(node);
-            _parts.Insert(node.Value.Step.Kind == TransactionStep.Decided ? 0 : _parts.Count, node.Value.Step);
+            _parts.Insert(node.Value.Step.Kind == TransactionStep.Prepared ? _parts.Count : 0, node.Value.Step);
             Release(node.Value);
         }
         unit.Branches.RemoveRange(0, branches);
