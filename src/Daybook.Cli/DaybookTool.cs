@@ -107,7 +107,7 @@ internal static class DaybookTool
             ProjectionCommands.Create(variable, time),
             ReactionCommands.Create(variable),
             DeadLetterCommands.Create(variable),
-            BackupCommands.Backup(),
+            BackupCommands.Backup(time ?? TimeProvider.System),
             BackupCommands.Restore(),
             BackupCommands.Verify(),
             BackupCommands.Backups(),

@@ -94,6 +94,12 @@ public sealed class BackupCommandsTests : IDisposable
             StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("backups", "list")]
+    [InlineData("verify")]
+    public async Task Location_without_backups_is_reported(params string[] words) =>
+        Assert.Equal("No backups found.", (await ExpectAsync(0, [.. words, "--from", _folder.Path])).Trim());
+
     private static void Damage(string file, int at)
     {
         using var stream = File.Open(file, FileMode.Open, FileAccess.ReadWrite);

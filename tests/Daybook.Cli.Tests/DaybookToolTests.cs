@@ -70,7 +70,7 @@ public sealed class DaybookToolTests
         var rebuilt = await ToolAsync("projections", "rebuild", "totals", "--postgres", server.ConnectionString, "--schema", "counting");
         Assert.True(rebuilt.ExitCode == 0, rebuilt.Output);
         var status = await ToolAsync("projections", "status", "--postgres", server.ConnectionString, "--schema", "counting");
-        Assert.Contains("totals v1 build 2: shown", status.Output, StringComparison.Ordinal);
+        Assert.Matches("totals +1 +2 +yes +8 ", status.Output);
         var runs = await RunsAsync("projections", "status", "totals", "--postgres", server.ConnectionString, "--schema", "counting");
         Assert.Equal([false, true], runs.OrderBy(run => run.GetProperty("build").GetInt32())
             .Select(run => run.GetProperty("isCurrent").GetBoolean()).Distinct());

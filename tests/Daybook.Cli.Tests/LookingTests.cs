@@ -31,7 +31,6 @@ public sealed class LookingTests(LookingTests.ClosedBook closed) : IClassFixture
         Assert.Equal(["3"], Versions(await ToolAsync("streams", "read", "purse/ada", "--last", "1", "--book", closed.Folder, "--json")));
         var (_, text) = await ToolAsync("streams", "read", "purse/ada", "--book", closed.Folder);
         Assert.Contains("purse/ada@1  cli.put  {\"purse\":\"ada\",\"amount\":5}", text, StringComparison.Ordinal);
-        Assert.Equal((1, ""), await ToolAsync("streams", "read", "purse/eve", "--book", closed.Folder));
     }
 
     [Theory]
@@ -44,7 +43,7 @@ public sealed class LookingTests(LookingTests.ClosedBook closed) : IClassFixture
     [InlineData(0, "--correlation", "none")]
     public async Task Events_are_found_by_conditions(int expected, string option, string value)
     {
-        var (code, output) = await ToolAsync("events", "find", option, value, "--book", closed.Folder);
+        var (code, output, _) = await SeparatelyAsync("events", "find", option, value, "--book", closed.Folder);
         Assert.Equal((expected == 0 ? 1 : 0, expected), (code, Lines(output).Length));
     }
 
@@ -65,9 +64,34 @@ public sealed class LookingTests(LookingTests.ClosedBook closed) : IClassFixture
         Assert.Equal(1, (await ToolAsync("outcome", $"{Guid.NewGuid()}", "--book", closed.Folder)).Code);
     }
 
+    [Theory]
+    [InlineData(0, "Rejected: empty", "put-0 --source till")]
+    [InlineData(0, "has version 1", "0b9f3a52-7c1e-4f0a-9d55-3f6d1b1f7a10 --source till --sent-at 2026-01-02T03:04:05Z")]
+    [InlineData(1, "check --user and --tenant", "put-0")]
+    [InlineData(2, "cannot be combined with --source", "put-0 --source till --tenant north")]
+    [InlineData(2, "--sent-at requires --source", "put-0 --sent-at 2026-01-02")]
+    public async Task Outcome_of_a_command_is_found_by_its_text_key(int expected, string text, string key)
+    {
+        var (code, output) = await ToolAsync(["outcome", .. key.Split(' '), "--book", closed.Folder]);
+        Assert.Equal(expected, code);
+        Assert.Contains(text, output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0, "streams list cart/", "No streams found with the prefix 'cart/'.")]
+    [InlineData(1, "streams read purse/eve", "No events found in stream 'purse/eve'.")]
+    [InlineData(1, "events find --type none", "No events found.")]
+    [InlineData(1, "events find --type none --json", "No events found.")]
+    [InlineData(0, "events tail --type none", "No events found.")]
+    [InlineData(0, "export --type none", "No events found.")]
+    [InlineData(0, "transactions list", "No in-doubt transactions found.")]
+    [InlineData(0, "dead-letters list", "No dead letters found.")]
+    public async Task Empty_result_is_reported_on_standard_error(int code, string line, string message) =>
+        Assert.Equal((code, "", message), await SeparatelyAsync([.. line.Split(' '), "--book", closed.Folder]));
+
     [Fact]
-    public async Task Closed_book_has_no_transaction_in_doubt() =>
-    Assert.Equal(0, (await ToolAsync("transactions", "list", "--book", closed.Folder)).Code);
+    public async Task Empty_list_is_an_empty_array_in_JSON() =>
+        Assert.Equal((0, "[]", ""), await SeparatelyAsync("streams", "list", "cart/", "--json", "--book", closed.Folder));
 
     [Fact]
     public async Task State_is_shown_at_any_version()
@@ -79,7 +103,8 @@ public sealed class LookingTests(LookingTests.ClosedBook closed) : IClassFixture
             StringComparison.Ordinal);
         var changed = await ToolAsync(["aggregates", "diff", "purse/ada", "1", .. place]);
         Assert.Equal(["balance: 5 -> 18", "puts[1]: - -> 6", "puts[2]: - -> 7"], Lines(changed.Output));
-        Assert.Equal((1, (0, "")), (changed.Code, await ToolAsync(["aggregates", "diff", "purse/ada", "2", "2", .. place])));
+        Assert.Equal(1, changed.Code);
+        Assert.Equal((0, "", "No differences found."), await SeparatelyAsync(["aggregates", "diff", "purse/ada", "2", "2", .. place]));
     }
 
     [Theory]
@@ -95,6 +120,13 @@ public sealed class LookingTests(LookingTests.ClosedBook closed) : IClassFixture
         Assert.Contains(expected, output, StringComparison.Ordinal);
     }
 
+    private static async Task<(int Code, string Output, string Error)> SeparatelyAsync(params string[] words)
+    {
+        using var output = new StringWriter();
+        using var error = new StringWriter();
+        return (await DaybookTool.RunAsync(words, _ => null, output, error), output.ToString().TrimEnd(), error.ToString().TrimEnd());
+    }
+
     private static string[] Lines(string output) => output.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries);
 
     private static IEnumerable<string> Versions((int Code, string Output) run) =>
@@ -108,7 +140,7 @@ public sealed class LookingTests(LookingTests.ClosedBook closed) : IClassFixture
 
         internal CommandId Last { get; } = new(Guid.NewGuid());
 
-        internal CommandId Refused { get; } = new(Guid.NewGuid());
+        internal CommandId Refused { get; } = CommandId.From("till", "put-0");
 
         public async Task InitializeAsync()
         {
@@ -117,7 +149,8 @@ public sealed class LookingTests(LookingTests.ClosedBook closed) : IClassFixture
             await book.SendAsync(new Put("ada", 5), new CommandId(Guid.NewGuid()));
             await book.SendAsync(new Put("ada", 6), new CommandId(Guid.NewGuid()));
             await book.SendAsync(new Put("ada", 7), Last);
-            await book.SendAsync(new Put("bob", 1), new CommandId(Guid.NewGuid()));
+            await book.SendAsync(new Put("bob", 1),
+                CommandId.From("till", "0b9f3a52-7c1e-4f0a-9d55-3f6d1b1f7a10", new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero)));
             await book.SendAsync(new Put("bob", 0), Refused);
         }
 

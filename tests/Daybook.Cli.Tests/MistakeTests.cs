@@ -10,7 +10,7 @@ public sealed class MistakeTests
     [InlineData("streams --book data", "Usage: daybook streams list|read.")]
     [InlineData("streams read --book data", "Usage: daybook streams read <stream>.")]
     [InlineData("streams list", "Usage: daybook streams list [<prefix>].")]
-    [InlineData("events find --since yesterday --book data", "'yesterday' is no time. Give one such as 2026-12-22T06:30:00Z.")]
+    [InlineData("events find --since yesterday --book data", "'yesterday' is not a valid time. Use the form 2026-12-22T06:30:00Z.")]
     public async Task Error_shows_what_the_command_takes(string line, string expected)
     {
         var (code, output) = await ToolAsync(line.Split(' '));

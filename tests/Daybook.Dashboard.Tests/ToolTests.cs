@@ -208,9 +208,9 @@ public sealed class ToolTests
     }
 
     [Theory]
-    [InlineData("Name a book on bookies as zookeeper://", "backup --to backups")]
-    [InlineData("Name a book on bookies as zookeeper://", "ledgers list")]
-    [InlineData("Name a book on bookies as zookeeper://", "doctor")]
+    [InlineData("is a node. Specify a folder", "backup --to backups")]
+    [InlineData("is a node. Specify a folder", "ledgers list")]
+    [InlineData("is a node. Specify a folder", "doctor")]
     [InlineData("is no folder", "repair")]
     [InlineData("Name the database of the read models by --postgres", "projections verify levels")]
     [InlineData("Set ActionPolicy", "projections retry levels 0")]

@@ -40,8 +40,7 @@ internal static class AggregateCommands
         {
             var states = await statesAt([words.GetValue(from), words.GetValue(to)]).ConfigureAwait(false);
             var changes = JsonChanges.Between(states[0], states[1]).ToList();
-            if (changes.Count > 0 || report.IsJson(words))
-                await report.WriteAsync(words, changes).ConfigureAwait(false);
+            await report.WriteAsync(words, changes, "No differences found.").ConfigureAwait(false);
             return changes.Count == 0 ? 0 : 1;
         });
         report.AddTo(command);

@@ -9,20 +9,18 @@ using Daybook.Tiering.Backups;
 
 namespace Daybook.Cli.Backups;
 
-/// <summary>
-/// <c>daybook backup</c>, <c>restore</c>, <c>verify</c> and <c>backups</c>: books that no process has open, or that are on a server, and
-/// backups wherever under-stores can be. A program backs up its own embedded book itself.
-/// </summary>
+/// <summary><c>daybook backup</c>, <c>restore</c>, <c>verify</c> and <c>backups</c>.</summary>
 internal static class BackupCommands
 {
     private const int Whole = 0;
     private const int Found = 1;
+    private const string NoBackups = "No backups found.";
 
-    public static Command Backup()
+    public static Command Backup(TimeProvider time)
     {
-        var (place, to) = (new BookPlace(), Place("--to", "Where all backups go: a folder, s3://BUCKET or azure://CONTAINER."));
-        var command = new Command("backup",
-            "Back up a closed book, or one in PostgreSQL or on bookies. What an earlier backup in the same place has is not copied again.")
+        var place = new BookPlace { SnapshotClock = time };
+        var to = Place("--to", "The backup location: a folder, s3://BUCKET or azure://CONTAINER.");
+        var command = new Command("backup", "Back up a book, even while it is running. Backups in the same location are incremental.")
         {
             to,
         };
@@ -39,7 +37,8 @@ internal static class BackupCommands
             var made = await ProgressBar.RunAsync(words, "entries", () => ToCopyAsync(book, under, token), meter =>
             {
                 var ledgers = new MeteredLedgers(book.Ledgers, meter);
-                return new BookBackup(ledgers, book.Coordinator, _ => null, Scheduler.ThreadPool, TimeProvider.System)
+                var clock = book.SnapshotTime is { } taken ? new StoppedClock(taken) : TimeProvider.System;
+                return new BookBackup(ledgers, book.Coordinator, _ => null, Scheduler.ThreadPool, clock)
                 {
                     SinkProgress = reactions,
                 }.RunAsync(under, token).AsTask();
@@ -92,11 +91,14 @@ internal static class BackupCommands
             if (isBook == words.GetValue(from) is not null)
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     "Name a book by --book, or the place of backups by --from.");
-            var found = isBook
+            var under = isBook ? null : UnderPlace.Existing(words.GetRequiredValue(from));
+            var found = under is null
                 ? await VerifyAsync(place, words, token).ConfigureAwait(false)
-                : await VerifyAsync(UnderPlace.Existing(words.GetRequiredValue(from)), words.GetValue(name), words,
-                    token).ConfigureAwait(false);
-            await report.WriteAsync(words, [.. found.Select(problem => new DamageReport(problem))]).ConfigureAwait(false);
+                : await VerifyAsync(under, words.GetValue(name), words, token).ConfigureAwait(false);
+            var isEmpty = under is not null && found.Count == 0
+                && (await new BackupPlace(under).ListAsync(token).ConfigureAwait(false)).Count == 0;
+            await report.WriteAsync(words, [.. found.Select(problem => new DamageReport(problem))], isEmpty ? NoBackups : null)
+                .ConfigureAwait(false);
             return found.Count == 0 ? Whole : Found;
         });
         return command;
@@ -116,7 +118,7 @@ internal static class BackupCommands
             var others = await place.UnfinishedAsync(token).ConfigureAwait(false);
             var all = whole.Select(each => new BackupReport(each.Name, $"{each.Position}"))
                 .Concat(others.Select(name => new BackupReport(name, null)));
-            await report.WriteAsync(words, [.. all]).ConfigureAwait(false);
+            await report.WriteAsync(words, [.. all], NoBackups).ConfigureAwait(false);
         });
         var drop = new Command("drop", "Delete a backup, and the ledgers that no other one needs.") { from, dropped };
         drop.SetAction((words, token) =>
@@ -176,6 +178,12 @@ internal static class BackupCommands
 
     private static Option<string?> Name() =>
         new("--backup") { HelpName = "NAME", Description = "The name of the backup, as 'daybook backups list' shows it." };
+
+    /// <summary>Dates a backup at its snapshot. With a later date, a point-in-time restore would miss the commands in between.</summary>
+    private sealed class StoppedClock(DateTimeOffset now) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => now;
+    }
 }
 
 /// <summary>A backup, as <c>daybook backups list --json</c> shows it.</summary>

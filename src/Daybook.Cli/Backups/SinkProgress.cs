@@ -14,6 +14,11 @@ internal static class SinkProgress
     public static async Task<IReadOnlyList<ReactionProgress>> ReadAsync(
         ParseResult words, AttachedBook book, BookAddress.Stored address, CancellationToken cancellationToken)
     {
+        if (book.SnapshotTime is not null)
+        {
+            await WarnAsync(words, book, "they are in use.", cancellationToken).ConfigureAwait(false);
+            return [];
+        }
         if (address is BookAddress.InFolder { Folder: var folder }
             && Path.GetFullPath(Path.Combine(folder, ReadOnlyFolder.ReadModelsFile)) is var file && File.Exists(file))
             return SqliteProgressFile.Read(file, await book.Stored.ReadIdAsync(cancellationToken).ConfigureAwait(false));

@@ -33,8 +33,7 @@ internal static class AddressSchemes
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is not valid, or names a node.</exception>
     public static BookAddress.Stored ParseStored(string text) => Parse(text) as BookAddress.Stored
         ?? throw new DaybookException(ErrorCode.InvalidArgument,
-            $"This needs the ledgers of the book, and the node at '{text}' only shows it. Name a book on bookies as {ClusterForm}, and " +
-            $"one in PostgreSQL as {PostgresAddress.Form}. For a book in a folder, end its process and name the folder.");
+            $"This command needs direct access to the store, but '{text}' is a node. Specify {Stores}.");
 
     private static bool HasScheme(string text, string scheme) => text.StartsWith($"{scheme}://", StringComparison.OrdinalIgnoreCase);
 

@@ -22,6 +22,9 @@ internal sealed record AttachedBook(StoredBook Stored) : IAsyncDisposable
     /// <summary>Its under-store; null for none.</summary>
     public IUnderStore? Under { get; private init; }
 
+    /// <summary>When its folder was read, if another process has it open; otherwise null.</summary>
+    public DateTimeOffset? SnapshotTime { get; init; }
+
     /// <summary>Opens a book to read it. Nothing can be written to one in a folder.</summary>
     /// <exception cref="DaybookException">There is no book, or it is open elsewhere or damaged.</exception>
     public static async Task<AttachedBook> OpenAsync(BookAddress.Stored address, CancellationToken cancellationToken)

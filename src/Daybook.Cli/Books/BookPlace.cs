@@ -8,8 +8,7 @@ namespace Daybook.Cli.Books;
 internal sealed class BookPlace(string? orElse = null)
 {
     private readonly Option<string?> _book =
-        new("--book") { HelpName = "PLACE", Required = true,
-            Description = $"The book: {AddressSchemes.Stores}{orElse}. No process may have one in a folder open." };
+        new("--book") { HelpName = "PLACE", Required = true, Description = $"The book: {AddressSchemes.Stores}{orElse}." };
 
     private readonly Option<string?> _under = UnderPlace.Option();
     private readonly ClusterOptions _cluster = new();
@@ -22,6 +21,9 @@ internal sealed class BookPlace(string? orElse = null)
 
     /// <summary>Whether the command changes the book. Default false: a book in a folder is opened read-only.</summary>
     public bool IsWritable { get; init; }
+
+    /// <summary>The clock for a <see cref="FolderSnapshot"/> of a folder that is in use. Default null: such a folder is an error.</summary>
+    public TimeProvider? SnapshotClock { get; init; }
 
     public void AddTo(Command command)
     {
@@ -52,7 +54,7 @@ internal sealed class BookPlace(string? orElse = null)
     {
         var book = IsWritable
             ? await AttachedBook.OpenWritableAsync(Find(words)!, cancellationToken).ConfigureAwait(false)
-            : await AttachedBook.OpenAsync(Find(words)!, cancellationToken).ConfigureAwait(false);
+            : await OpenReadOnlyAsync(Find(words)!, cancellationToken).ConfigureAwait(false);
         try
         {
             return readsAll || Under(words) is not null
@@ -62,6 +64,22 @@ internal sealed class BookPlace(string? orElse = null)
         {
             await book.DisposeAsync().ConfigureAwait(false);
             throw;
+        }
+    }
+
+    private async Task<AttachedBook> OpenReadOnlyAsync(BookAddress.Stored address, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AttachedBook.OpenAsync(address, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.AlreadyInUse && SnapshotClock is { } time
+            && address is BookAddress.InFolder { Folder: var folder })
+        {
+            if (!FolderSnapshot.IsSupported(folder))
+                throw new DaybookException(e.Code, "The book is in use. The tool cannot back up a running book on Windows or on a " +
+                    "network file system. Stop the application, or call BackUpAsync in it.", e);
+            return await FolderSnapshot.OpenAsync(folder, time, cancellationToken).ConfigureAwait(false);
         }
     }
 }

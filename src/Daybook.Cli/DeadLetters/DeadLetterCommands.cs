@@ -39,7 +39,7 @@ internal sealed class DeadLetterCommands
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var letters = await ListAsync(book, words.GetValue(reaction), token).ConfigureAwait(false);
-            await _report.WriteAsync(words, letters).ConfigureAwait(false);
+            await _report.WriteAsync(words, letters, "No dead letters found.").ConfigureAwait(false);
             return letters.Count == 0 ? 0 : 1;
         });
         return list;

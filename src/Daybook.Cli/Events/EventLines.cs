@@ -9,12 +9,15 @@ namespace Daybook.Cli.Events;
 /// <summary>Prints events one by one: a line each for people, or a line of JSON (<c>--json</c>).</summary>
 internal sealed class EventLines
 {
+    public const string NoEvents = "No events found.";
+
     private readonly Option<bool> _json = new("--json") { Description = "Print each event as a line of JSON, as 'daybook export' does." };
 
     public void AddTo(Command command) => command.Options.Add(_json);
 
+    /// <summary>Prints the events, or a note on standard error if there are none.</summary>
     /// <returns>How many there were.</returns>
-    public async Task<long> WriteAsync(ParseResult words, IAsyncEnumerable<RecordedEvent> events)
+    public async Task<long> WriteAsync(ParseResult words, IAsyncEnumerable<RecordedEvent> events, string ifEmpty = NoEvents)
     {
         var written = 0L;
         await foreach (var recorded in events.ConfigureAwait(false))
@@ -23,6 +26,8 @@ internal sealed class EventLines
             await words.InvocationConfiguration.Output.WriteLineAsync(line).ConfigureAwait(false);
             written++;
         }
+        if (written == 0)
+            await words.InvocationConfiguration.Error.WriteLineAsync(ifEmpty).ConfigureAwait(false);
         return written;
     }
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
-using System.Globalization;
 using System.Text;
+using Daybook.Cli.Views;
 
 namespace Daybook.Cli.Events;
 
@@ -16,10 +15,9 @@ internal sealed class EventQuery
         Description = "Only events with this correlation id." };
     private readonly Option<string?> _text = new("--text") { HelpName = "TEXT",
         Description = "Only events whose stored body contains this." };
-    private readonly Option<DateTimeOffset?> _since = new("--since") { HelpName = "TIME", CustomParser = TimeOf,
-        Description = "Only events from this time on, such as 2026-12-22T06:30:00Z." };
-    private readonly Option<DateTimeOffset?> _before = new("--before") { HelpName = "TIME", CustomParser = TimeOf,
-        Description = "Only events before this time." };
+    private readonly Option<DateTimeOffset?> _since =
+        TimeOption.Create("--since", "Only events at or after this time, such as 2026-12-22T06:30:00Z.");
+    private readonly Option<DateTimeOffset?> _before = TimeOption.Create("--before", "Only events before this time.");
 
     public void AddTo(Command command)
     {
@@ -46,15 +44,5 @@ internal sealed class EventQuery
         if (words.GetValue(_before) is { } before)
             conditions.Add(each => each.Metadata.Time < before);
         return recorded => conditions.TrueForAll(condition => condition(recorded));
-    }
-
-    /// <summary>A time without an offset is UTC, as the times of events are printed.</summary>
-    private static DateTimeOffset? TimeOf(ArgumentResult given)
-    {
-        var text = given.Tokens.Single().Value;
-        if (DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
-            return time;
-        given.AddError($"'{text}' is no time. Give one such as 2026-12-22T06:30:00Z.");
-        return null;
     }
 }

@@ -24,21 +24,22 @@ internal static class ExportCommand
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var events = (await book.OpenEventsAsync(token).ConfigureAwait(false)).Where(query.Of(words));
-            await RunAsync(events, words.GetValue(to), words.InvocationConfiguration.Output).ConfigureAwait(false);
+            await RunAsync(events, words.GetValue(to), words.InvocationConfiguration).ConfigureAwait(false);
         });
         return command;
     }
 
-    private static async Task RunAsync(IAsyncEnumerable<RecordedEvent> events, string? file, TextWriter output)
+    private static async Task RunAsync(IAsyncEnumerable<RecordedEvent> events, string? file, InvocationConfiguration console)
     {
         if (file is null)
         {
-            await WriteAsync(events, output).ConfigureAwait(false);
+            if (await WriteAsync(events, console.Output).ConfigureAwait(false) == 0)
+                await console.Error.WriteLineAsync(EventLines.NoEvents).ConfigureAwait(false);
             return;
         }
         await using var lines = new StreamWriter(file, append: false, s_utf8);
         var written = await WriteAsync(events, lines).ConfigureAwait(false);
-        await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"Wrote {written:N0} events to '{file}'."))
+        await console.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"Wrote {written:N0} events to '{file}'."))
             .ConfigureAwait(false);
     }
 

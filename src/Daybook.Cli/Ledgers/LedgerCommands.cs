@@ -36,7 +36,7 @@ internal static class LedgerCommands
             var found = new List<LedgerRow>();
             await foreach (var ledger in LedgerReport.ReadAllAsync(book.Stored, token).ConfigureAwait(false))
                 found.Add(LedgerRow.Of(ledger, await book.Ledgers.OpenAsync(ledger.Ledger, token).ConfigureAwait(false)));
-            await report.WriteAsync(words, found).ConfigureAwait(false);
+            await report.WriteAsync(words, found, "No ledgers found.").ConfigureAwait(false);
             return found.Exists(each => each.Gone is { Count: > 0 } || each.MissingCopies > 0) ? 1 : 0;
         });
         return command;

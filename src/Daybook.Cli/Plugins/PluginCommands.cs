@@ -29,7 +29,7 @@ internal static class PluginCommands
         {
             await using var book = place.Connect(words);
             var plugins = await book.PluginsAsync(token).ConfigureAwait(false);
-            await report.WriteAsync(words, plugins).ConfigureAwait(false);
+            await report.WriteAsync(words, plugins, "No plugins are loaded.").ConfigureAwait(false);
             return plugins.All(plugin => plugin.Quarantined.Count == 0) ? 0 : 1;
         });
         return list;

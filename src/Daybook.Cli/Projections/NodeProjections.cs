@@ -8,15 +8,8 @@ namespace Daybook.Cli.Projections;
 internal sealed class NodeProjections(BookOperations node, TextWriter output) : IAsyncDisposable
 {
     /// <summary>What runs on each partition.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: nothing has the name.</exception>
-    public async Task<IReadOnlyList<ProjectionRun>> RunsAsync(string? name, CancellationToken cancellationToken)
-    {
-        var all = await node.QueryAsync<IReadOnlyList<ProjectionRun>>(cancellationToken).ConfigureAwait(false);
-        var found = all.Where(run => name is null || run.Name == name).ToList();
-        return found.Count > 0 || name is null ? found
-            : throw new DaybookException(ErrorCode.UnknownType,
-                $"There is no projection '{name}'; there are: {string.Join(", ", all.Select(run => $"'{run.Name}'").Distinct())}.");
-    }
+    public Task<IReadOnlyList<ProjectionRun>> RunsAsync(CancellationToken cancellationToken) =>
+        node.QueryAsync<IReadOnlyList<ProjectionRun>>(cancellationToken);
 
     /// <summary>Tries again the event that a projection is parked at.</summary>
     /// <param name="name">The projection.</param>

@@ -38,17 +38,18 @@ internal sealed class ProjectionCommands
 
     private Command Status()
     {
-        var name = new Argument<string?>("name") { Description = "One projection.", Arity = ArgumentArity.ZeroOrOne };
-        var report = RunReport.Create();
-        var command = new Command("status", "Show what runs, its progress, what is parked and why.") { name };
+        var name = new Argument<string?>("name") { Description = "Only this projection or reaction.", Arity = ArgumentArity.ZeroOrOne };
+        var report = new RunReport();
+        var command = new Command("status", "Show the lag and errors of projections and reactions. Exits with 1 if one is stuck.") { name };
         report.AddTo(command);
         command.SetAction(async (words, token) =>
         {
-            if (_place.IsNode(words) || report.IsJson(words))
-                await report.WriteAsync(words, await _place.RunsAsync(words, words.GetValue(name), token).ConfigureAwait(false))
-                    .ConfigureAwait(false);
-            else
+            var runs = await _place.RunsAsync(words, words.GetValue(name), token).ConfigureAwait(false);
+            if (runs.Count > 0 && report.IsDetailed(words) && !_place.IsNode(words)) // the database also knows the progress of rebuilds
                 await _place.Database(words).StatusAsync(words.GetValue(name), token).ConfigureAwait(false);
+            else
+                await report.WriteAsync(words, runs, "No projections or reactions found.").ConfigureAwait(false);
+            return RunReport.ExitCodeOf(runs);
         });
         return command;
     }

@@ -9,14 +9,15 @@ internal static class ReactionCommands
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable)
     {
-        var (place, report) = (new ReadModelPlace(variable, null), RunReport.Create());
-        var list = new Command("list", "Show how far each is in each partition, and what is parked. 'daybook projections' resumes them.");
+        var (place, report) = (new ReadModelPlace(variable, null), new RunReport());
+        var list = new Command("list", "Show the lag and errors of reactions. Exits with 1 if one is stuck.");
         report.AddTo(list);
         place.AddTo(list);
         list.SetAction(async (words, token) =>
         {
-            var runs = await place.RunsAsync(words, null, token).ConfigureAwait(false);
-            await report.WriteAsync(words, [.. runs.Where(run => run.IsReaction)]).ConfigureAwait(false);
+            var runs = (await place.RunsAsync(words, null, token).ConfigureAwait(false)).Where(each => each.Run.IsReaction).ToList();
+            await report.WriteAsync(words, runs, "No reactions found.").ConfigureAwait(false);
+            return RunReport.ExitCodeOf(runs);
         });
         return new Command("reactions", "Look at the reactions of a book, and retire old ones.") { list, Retire() };
     }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Nodes;
-using Daybook.Core.Operations;
 using Daybook.Postgres.Operations;
 
 namespace Daybook.Cli.Projections;
@@ -48,11 +47,23 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
     /// <param name="words">The command line.</param>
     /// <param name="name">One projection or reaction; null for all.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    public async Task<IReadOnlyList<ProjectionRun>> RunsAsync(ParseResult words, string? name, CancellationToken cancellationToken)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: nothing has that name.</exception>
+    public async Task<IReadOnlyList<WatchedRun>> RunsAsync(ParseResult words, string? name, CancellationToken cancellationToken)
+    {
+        var all = await AllRunsAsync(words, cancellationToken).ConfigureAwait(false);
+        var found = all.FindAll(each => name is null || each.Run.Name == name);
+        if (found.Count > 0 || name is null)
+            return found;
+        var names = string.Join(", ", all.Select(each => $"'{each.Run.Name}'").Distinct());
+        throw new DaybookException(ErrorCode.UnknownType,
+            $"The projection '{name}' does not exist; {(all.Count == 0 ? "none has run yet" : $"there are: {names}")}.");
+    }
+
+    private async Task<List<WatchedRun>> AllRunsAsync(ParseResult words, CancellationToken cancellationToken)
     {
         if (!IsNode(words))
-            return [.. (await Database(words).RunsAsync(name, cancellationToken).ConfigureAwait(false)).Select(RunReport.Of)];
+            return [.. (await Database(words).RunsAsync(null, cancellationToken).ConfigureAwait(false)).Select(WatchedRun.Of)];
         await using var node = Node(words);
-        return await node.RunsAsync(name, cancellationToken).ConfigureAwait(false);
+        return [.. (await node.RunsAsync(cancellationToken).ConfigureAwait(false)).Select(run => new WatchedRun(run))];
     }
 }

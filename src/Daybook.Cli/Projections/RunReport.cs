@@ -1,28 +1,34 @@
+using System.CommandLine;
 using Daybook.Cli.Reports;
 using Daybook.Core.Operations;
-using Daybook.Postgres.Operations;
 
 namespace Daybook.Cli.Projections;
 
-/// <summary>Projections and reactions by partition, as a table or JSON.</summary>
-internal static class RunReport
+/// <summary>Prints the status of projections and reactions: a summary, every partition, or JSON.</summary>
+internal sealed class RunReport
 {
-    public static Report<ProjectionRun> Create() => new(
+    private readonly Option<bool> _details = new("--details") { Description = "Show every partition, even if it is healthy." };
+    private readonly Report<ProjectionRun> _partitions = new(
         ("name", each => each.Name), ("version", each => each.Version), ("build", each => each.Build),
         ("partition", each => each.Partition),
         ("next record", each => each.Next), ("end", each => each.Head), ("skipped", each => each.Skipped), ("state", each => each.State),
         ("parked at", each => each.ParkedAt), ("retrying at", each => each.RetryingAt),
         ("error", each => each.Error?.ReplaceLineEndings(" ")));
 
-    /// <summary>A run as its process has recorded it in the database.</summary>
-    public static ProjectionRun Of(KnownRun known)
+    /// <summary>1 if something is stuck, otherwise 0.</summary>
+    public static int ExitCodeOf(IEnumerable<WatchedRun> runs) => runs.Any(run => run.IsStuck) ? 1 : 0;
+
+    public void AddTo(Command command)
     {
-        var ((projection, build), run) = (known.Run.Build, known.Run);
-        var position = run.ParkedAt is null ? null : run.Position.ToString();
-        return new ProjectionRun(projection.Name, projection.Version, build, known.IsCurrent, run.Partition.Value, run.State,
-            run.Checkpoint, run.Head, run.Skipped, run.IsRetrying ? null : position, run.Error)
-        {
-            RetryingAt = run.IsRetrying ? position : null,
-        };
+        command.Options.Add(_details);
+        _partitions.AddTo(command);
     }
+
+    /// <summary>Whether every partition is wanted as text.</summary>
+    public bool IsDetailed(ParseResult words) => words.GetValue(_details) && !_partitions.IsJson(words);
+
+    public Task WriteAsync(ParseResult words, IReadOnlyList<WatchedRun> runs, string ifEmpty) =>
+        runs.Count == 0 || words.GetValue(_details) || _partitions.IsJson(words)
+            ? _partitions.WriteAsync(words, [.. runs.Select(each => each.Run)], ifEmpty)
+            : words.InvocationConfiguration.Output.WriteLineAsync(RunSummary.Of(runs));
 }

@@ -1,7 +1,5 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json;
-using Daybook.Terminals;
 
 namespace Daybook.Cli.Reports;
 
@@ -19,10 +17,9 @@ internal sealed class Report<T>(Func<IReadOnlyList<T>, string> text)
     {
     }
 
-    /// <summary>With an aligned table.</summary>
-    /// <param name="columns">Its titles, and what stands below them. Numbers are aligned to the right.</param>
+    /// <summary>With a <see cref="Table"/>.</summary>
     public Report(params (string Title, Func<T, object?> Value)[] columns)
-        : this(rows => Table(rows, columns))
+        : this(rows => Table.Of(rows, columns))
     {
     }
 
@@ -31,24 +28,11 @@ internal sealed class Report<T>(Func<IReadOnlyList<T>, string> text)
     /// <summary>Whether JSON is wanted.</summary>
     public bool IsJson(ParseResult words) => words.GetValue(_json);
 
-    public Task WriteAsync(ParseResult words, IReadOnlyList<T> rows) =>
-        words.InvocationConfiguration.Output.WriteLineAsync(IsJson(words) ? JsonSerializer.Serialize(rows, s_json) : text(rows));
-
-    private static string Table(IReadOnlyList<T> rows, (string Title, Func<T, object?> Value)[] columns)
-    {
-        var cells = rows.Select(row => Array.ConvertAll(columns, column => column.Value(row))).ToArray();
-        var lines = cells.Select(row => Array.ConvertAll(row, Text)).Prepend(Array.ConvertAll(columns, column => column.Title)).ToArray();
-        var widths = columns.Select((_, i) => lines.Max(line => line[i].Length)).ToArray();
-        var right = columns.Select((_, i) => cells.Any(row => row[i] is int or long)).ToArray();
-        return string.Join(Environment.NewLine, lines.Select(line =>
-            string.Join("  ", line.Select((cell, i) => right[i] ? cell.PadLeft(widths[i]) : cell.PadRight(widths[i]))).TrimEnd()));
-    }
-
-    private static string Text(object? value) => value switch
-    {
-        null => "-",
-        int or long => string.Create(CultureInfo.InvariantCulture, $"{value:N0}"),
-        DateTimeOffset time => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture),
-        _ => TerminalText.Escape(value.ToString()!),
-    };
+    /// <param name="words">The command line.</param>
+    /// <param name="rows">What was found.</param>
+    /// <param name="ifEmpty">Replaces the text if there are no rows. It goes to standard error, so that a pipe gets only rows.</param>
+    public Task WriteAsync(ParseResult words, IReadOnlyList<T> rows, string? ifEmpty = null) =>
+        IsJson(words) ? words.InvocationConfiguration.Output.WriteLineAsync(JsonSerializer.Serialize(rows, s_json))
+        : rows.Count == 0 && ifEmpty is not null ? words.InvocationConfiguration.Error.WriteLineAsync(ifEmpty)
+        : words.InvocationConfiguration.Output.WriteLineAsync(text(rows));
 }

@@ -26,8 +26,10 @@ internal static class StreamCommands
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var found = await book.StreamsAsync(words.GetRequiredValue(prefix), token).ToListAsync(token).ConfigureAwait(false);
-            await report.WriteAsync(words, [.. found.OrderBy(each => each.Stream, StringComparer.Ordinal)]).ConfigureAwait(false);
+            var start = words.GetRequiredValue(prefix);
+            var found = await book.StreamsAsync(start, token).ToListAsync(token).ConfigureAwait(false);
+            await report.WriteAsync(words, [.. found.OrderBy(each => each.Stream, StringComparer.Ordinal)],
+                start.Length == 0 ? "No streams found." : $"No streams found with the prefix '{start}'.").ConfigureAwait(false);
         });
         return command;
     }
@@ -45,8 +47,9 @@ internal static class StreamCommands
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var events = book.EventsAsync(new StreamId(words.GetRequiredValue(name)), words.GetValue(from), words.GetValue(last), token);
-            return await lines.WriteAsync(words, events).ConfigureAwait(false) > 0 ? 0 : 1;
+            var stream = new StreamId(words.GetRequiredValue(name));
+            var events = book.EventsAsync(stream, words.GetValue(from), words.GetValue(last), token);
+            return await lines.WriteAsync(words, events, $"No events found in stream '{stream}'.").ConfigureAwait(false) > 0 ? 0 : 1;
         });
         return command;
     }

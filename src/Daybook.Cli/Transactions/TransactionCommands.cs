@@ -59,7 +59,7 @@ internal sealed class TransactionCommands
         {
             await using var book = await _place.OpenAsync(words, token).ConfigureAwait(false);
             var found = await run(book, words, token).ConfigureAwait(false);
-            await _report.WriteAsync(words, found.Transactions).ConfigureAwait(false);
+            await _report.WriteAsync(words, found.Transactions, "No in-doubt transactions found.").ConfigureAwait(false);
             foreach (var partition in found.Silent)
                 await words.InvocationConfiguration.Error.WriteLineAsync(
                     $"daybook: Partition {partition} has no owner, so nobody knows its transactions.").ConfigureAwait(false);

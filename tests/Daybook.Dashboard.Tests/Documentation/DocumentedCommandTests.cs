@@ -49,13 +49,17 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
         var here = new List<string>();
         for (var i = 0; i < words.Length; i++)
             here.Add(await FindAsync(words, i));
+        if (words is ["projections", "status", ..] or ["reactions", "list", ..]) // an earlier line may have parked the projection
+            await Wait.UntilAsync(async () => await RunAsync(here, database, TextWriter.Null, default) != 1, "nothing is stuck");
         var (follows, expected) = (words.Contains("--follow"), words is ["aggregates", "diff", ..] ? 1 : 0);
         using var stop = new CancellationTokenSource();
         using var output = new EndingWriter(follows ? stop : null);
-        var code = await DaybookTool.RunAsync(here, name => name == "DAYBOOK_POSTGRES" ? database : null, output, output,
-            cancellationToken: stop.Token);
+        var code = await RunAsync(here, database, output, stop.Token);
         Assert.True(code == (follows ? 130 : expected), $"{string.Join(' ', here)} ended with {code}: {output}");
     }
+
+    private static Task<int> RunAsync(List<string> words, string? database, TextWriter output, CancellationToken cancellationToken) =>
+        DaybookTool.RunAsync(words, name => name == "DAYBOOK_POSTGRES" ? database : null, output, output, null, cancellationToken);
 
     /// <summary>What a word of the documentation is in this test.</summary>
     private async Task<string> FindAsync(string[] words, int i) => (words[Math.Max(0, i - 1)], words[i]) switch

@@ -18,7 +18,9 @@ public static class Orders
     internal static async Task FillAsync(IDaybook book)
     {
         await book.SendAsync(new PayOrder("42", 1), s_known, new CommandOptions { CorrelationId = "7f3a" });
-        for (var amount = 2; amount <= 7; amount++)
+        await book.SendAsync(new PayOrder("42", 2), CommandId.From("http", "pay-42"));
+        await book.SendAsync(new PayOrder("42", 3), CommandId.From("orders", "m-981"));
+        for (var amount = 4; amount <= 7; amount++)
             await book.SendAsync(new PayOrder("42", amount), new CommandId(Guid.NewGuid()));
         await PayAllAsync(book);
     }

@@ -96,7 +96,7 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
 
         await RefusedAsync(second, await Sql.QueryAsync(database, "select distinct book from daybook.checkpoints"));
         var status = "";
-        await Wait.UntilAsync(async () => (status = await Node.DoAsync(database, "status")).Contains("Running", StringComparison.Ordinal),
+        await Wait.UntilAsync(async () => (status = await Node.DetailsAsync(database)).Contains("Running", StringComparison.Ordinal),
             "the first book was shown");
         await first.HeardAsync(await first.SpeakAsync("a"));
 

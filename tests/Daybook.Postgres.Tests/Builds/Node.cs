@@ -61,7 +61,17 @@ internal sealed class Node : IAsyncDisposable
         return (code, output.ToString(), error.ToString());
     }
 
+    /// <summary>The status of every partition, whether or not something is stuck.</summary>
+    internal static async Task<string> DetailsAsync(string database, string name = "")
+    {
+        var (code, output, error) = await TryAsync(database, $"status {name} --details");
+        Assert.True(code <= 1, $"projections status ended with {code}: {error}{output}");
+        return output;
+    }
+
     internal Task<string> DoAsync(string command) => DoAsync(_database, command);
+
+    internal Task<string> DetailsAsync() => DetailsAsync(_database);
 
     internal async Task AppliedAsync(Position position, string projection = "tally") =>
         await Host.WaitForAsync(projection, position, new CancellationTokenSource(TimeSpan.FromMinutes(1)).Token);

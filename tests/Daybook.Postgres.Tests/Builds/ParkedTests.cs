@@ -32,6 +32,9 @@ public sealed class ParkedTests(SharedPostgres postgres)
         Assert.Contains("broken in Apply", status, StringComparison.Ordinal);
         Assert.Contains("Event: 'Broken' at 0@1 of stream 's', version 2", status, StringComparison.Ordinal);
         Assert.Contains("leave the event out: projections skip tally 0@1", status, StringComparison.Ordinal);
+        var (code, summary, _) = await Node.TryAsync(database, "status");
+        Assert.Equal(1, code);
+        Assert.Matches(@"(?s)Parked \(1 of 2\).*tally, partition 0: Parked at 0@1.*broken in Apply.*projections unpark tally", summary);
         await node.DoAsync("skip tally 0@1");
         await node.AppliedAsync(last);
         Assert.Equal(new Tally(7, 3), await node.Sink.ReadModel(new CountingProjection()).GetAsync("a"));
@@ -95,7 +98,7 @@ public sealed class ParkedTests(SharedPostgres postgres)
     {
         var status = "";
         await Wait.UntilAsync(
-            async () => (status = await node.DoAsync("status")) is not null
+            async () => (status = await node.DetailsAsync()) is not null
                 && texts.All(text => status.Contains(text, StringComparison.Ordinal)),
             $"the status contained '{string.Join("' and '", texts)}'");
         return status;

@@ -32,6 +32,13 @@ public sealed class StatusTests(SharedPostgres postgres)
 
         var status = await StatusAsync(database, "partitions 0, 1, 2: Stopped");
         Assert.Single(status.Split("was folded from book elsewhere"), part => part.Contains("but this is book", StringComparison.Ordinal));
+        var (code, summary, _) = await Node.TryAsync(database, "status");
+        Assert.Equal(1, code);
+        Assert.Contains("tally, partitions 0, 1, 2: Stopped", summary, StringComparison.Ordinal);
+
+        await other.DisposeAsync();
+        await Sql.ExecuteAsync(database, "update daybook.runs set seen_at = now() - interval '1 minute'");
+        Assert.EndsWith("NotRunning", (await Node.DoAsync(database, "status")).TrimEnd(), StringComparison.Ordinal);
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]
@@ -80,7 +87,7 @@ public sealed class StatusTests(SharedPostgres postgres)
     private static async Task<string> StatusAsync(string database, string until)
     {
         var status = "";
-        await Wait.UntilAsync(async () => (status = await Node.DoAsync(database, "status")).Contains(until, StringComparison.Ordinal),
+        await Wait.UntilAsync(async () => (status = await Node.DetailsAsync(database)).Contains(until, StringComparison.Ordinal),
             $"the status contained '{until}'");
         return status;
     }

@@ -171,7 +171,7 @@ public sealed class SwitchTests(SharedPostgres postgres)
 
         var line = "";
         await Wait.UntilAsync(
-            async () => (line = Of(await node.DoAsync("status"), "build 2: to be shown")).Contains("s left", StringComparison.Ordinal),
+            async () => (line = Of(await node.DetailsAsync(), "build 2: to be shown")).Contains("s left", StringComparison.Ordinal),
             "the time that is left was known");
 
         var (done, rate, left) = (Number(line, "; ", " of 6,000 records"), Number(line, "%), ", "/s"), Number(line, "/s, ", " s left"));

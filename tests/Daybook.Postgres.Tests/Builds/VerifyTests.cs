@@ -150,7 +150,7 @@ public sealed class VerifyTests(SharedPostgres postgres)
         var database = await postgres.DatabaseAsync();
         await using var node = await Node.StartAsync(database, [_zero]);
         _zero.Append("s", new Broken("a"));
-        await Servers.Wait.UntilAsync(async () => (await node.DoAsync("status")).Contains("Parked", StringComparison.Ordinal),
+        await Servers.Wait.UntilAsync(async () => (await node.DetailsAsync()).Contains("Parked", StringComparison.Ordinal),
             "it was parked");
         await node.DoAsync("skip tally 0@0");
         await node.AppliedAsync(_zero.Append("s", new Added(1, "a")));

@@ -72,7 +72,7 @@ public sealed class ReactionFaultTests(SharedPostgres postgres)
 
         var skip = $"skip reaction:mail {busy}";
         await Wait.UntilAsync(
-            async () => (await Node.DoAsync(database, "status reaction:mail")).Contains($"projections {skip}", StringComparison.Ordinal),
+            async () => (await Node.DetailsAsync(database)).Contains($"projections {skip}", StringComparison.Ordinal),
             "it was seen retrying");
         await Node.DoAsync(database, skip);
         await boxes.Book.Projections.WaitForAsync("reaction:mail", next, Limit);
@@ -91,11 +91,11 @@ public sealed class ReactionFaultTests(SharedPostgres postgres)
 
         var status = "";
         await Wait.UntilAsync(
-            async () => (status = await Node.DoAsync(database, "status reaction:mail")).Contains("Parked", StringComparison.Ordinal),
+            async () => (status = await Node.DetailsAsync(database)).Contains("Parked", StringComparison.Ordinal),
             "it was seen parked");
         Assert.Contains("no such address", status, StringComparison.Ordinal);
         Assert.Contains($"projections skip reaction:mail {poison}", status, StringComparison.Ordinal);
-        Assert.Equal(status, await Node.DoAsync(database, "status"));
+        Assert.Equal(status, await Node.DetailsAsync(database, "reaction:mail"));
         Boxes.Mail.IsPoison = false;
         await Node.DoAsync(database, $"skip reaction:mail {poison}");
         await boxes.Book.Projections.WaitForAsync("reaction:mail", next, Limit);

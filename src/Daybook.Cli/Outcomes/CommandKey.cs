@@ -1,0 +1,59 @@
+using System.CommandLine;
+using System.Globalization;
+using Daybook.Cli.Views;
+
+namespace Daybook.Cli.Outcomes;
+
+/// <summary>The words that identify a command: its id, an HTTP idempotency key, or the arguments of <c>CommandId.From</c>.</summary>
+internal sealed class CommandKey
+{
+    private readonly Argument<string> _key = new("id")
+    {
+        Description = "The command id, the Idempotency-Key of its HTTP request, or with --source its message id.",
+    };
+    private readonly Option<string?> _user = new("--user")
+    {
+        HelpName = "USER", Description = "The authenticated user who sent the Idempotency-Key: the subject claim, or else the name.",
+    };
+    private readonly Option<string?> _tenant = new("--tenant") { HelpName = "TENANT", Description = "The tenant of the HTTP request." };
+    private readonly Option<string?> _source = new("--source")
+    {
+        HelpName = "SOURCE", Description = "The first argument of CommandId.From(source, messageId).",
+    };
+    private readonly Option<DateTimeOffset?> _sentAt =
+        TimeOption.Create("--sent-at", "The third argument of CommandId.From(source, messageId, sentAt).");
+
+    public void AddTo(Command command)
+    {
+        command.Arguments.Add(_key);
+        foreach (var option in (Option[])[_user, _tenant, _source, _sentAt])
+            command.Options.Add(option);
+    }
+
+    /// <summary>Whether the id is computed from a key, so that a wrong scope gives another id.</summary>
+    public bool IsDerived(ParseResult words) => words.GetValue(_source) is not null || !Guid.TryParse(words.GetValue(_key), out _);
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a text is empty, or the options conflict.</exception>
+    public CommandId IdOf(ParseResult words)
+    {
+        var (key, user, tenant) = (words.GetRequiredValue(_key), words.GetValue(_user), words.GetValue(_tenant));
+        return (words.GetValue(_source), words.GetValue(_sentAt)) switch
+        {
+            (not null, _) when (user ?? tenant) is not null => throw new DaybookException(ErrorCode.InvalidArgument,
+                "--user and --tenant apply to HTTP idempotency keys, and cannot be combined with --source."),
+            ({ } source, { } sentAt) => CommandId.From(source, key, sentAt),
+            ({ } source, null) => CommandId.From(source, key),
+            (null, not null) => throw new DaybookException(ErrorCode.InvalidArgument, "--sent-at requires --source."),
+            _ => Guid.TryParse(key, out var id) ? new CommandId(id) : CommandId.From(HttpSourceOf(user, tenant), key),
+        };
+    }
+
+    /// <summary>The source that the HTTP gateway gives a text key. Stored ids depend on it, so it never changes.</summary>
+    private static string HttpSourceOf(string? user, string? tenant)
+    {
+        var sender = user is null ? "http" : $"http/{user}";
+        return string.IsNullOrEmpty(tenant)
+            ? sender
+            : string.Create(CultureInfo.InvariantCulture, $"tenant/{tenant.Length}/{tenant}/{sender}");
+    }
+}

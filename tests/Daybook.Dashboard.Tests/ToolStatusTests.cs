@@ -1,0 +1,45 @@
+using System.Text.Json;
+using Daybook.Projections;
+using Daybook.Reactions;
+using static Daybook.Cli.Tests.InProcessTool;
+
+namespace Daybook.Dashboard.Tests;
+
+/// <summary><c>daybook projections status</c> and <c>reactions list</c> on a node.</summary>
+public sealed class ToolStatusTests
+{
+    [Fact]
+    public async Task Status_has_a_row_for_each_name_and_fails_while_one_is_stuck()
+    {
+        await using var shop = await RunningShop.StartAsync(configure: book => book.AddReaction<Mail>());
+        string[] status = ["projections", "status", "--book", $"{shop.Address}"];
+        await Wait.UntilAsync(async () => (await ToolAsync([.. status, "--details"])).Output.Split("Running").Length == 13, "all run");
+        var (code, output) = await ToolAsync(status);
+        Assert.Equal(0, code);
+        Assert.Equal(["name", "levels", "reaction:mail", "reaction:refill"], output.TrimEnd().Split('\n').Select(row => row.Split(' ')[0]));
+
+        var position = Assert.IsType<Outcome.Accepted>(await shop.SendAsync(new Order("ink", Mail.Failing))).Position;
+        await Wait.UntilAsync(async () => ((code, output) = await ToolAsync(status)).code == 1, "the reaction is stuck");
+
+        Assert.Matches(@"reaction:mail .* Retrying \(1 of 4\)", output);
+        Assert.Contains($"reaction:mail, partition {position.Partition}: Retrying at {position}", output, StringComparison.Ordinal);
+        Assert.Contains("The mail server is down.", output, StringComparison.Ordinal);
+        Assert.Contains($"daybook projections skip reaction:mail {position}", output, StringComparison.Ordinal);
+        var json = await ToolAsync([.. status, "--json"]);
+        Assert.Equal((1, 12), (json.Code, JsonElement.Parse(json.Output).GetArrayLength()));
+        Assert.Equal(1, (await ToolAsync("reactions", "list", "--book", $"{shop.Address}")).Code);
+        Assert.Equal(0, (await ToolAsync([.. status, "levels"])).Code);
+        Assert.Equal("No plugins are loaded.", (await ToolAsync("plugins", "list", "--book", $"{shop.Address}")).Output.Trim());
+    }
+
+    [Reaction("mail")]
+    private sealed class Mail : IReaction
+    {
+        public const int Failing = 7;
+
+        public bool Concerns(ProjectedEvent projected) => projected.Body is Ordered { Pieces: Failing };
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) =>
+            throw new IOException("The mail server is down.");
+    }
+}
