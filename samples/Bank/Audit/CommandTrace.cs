@@ -5,7 +5,7 @@ using Daybook;
 
 namespace Bank.Audit;
 
-/// <summary>The events of one command in all streams; distinguishes a torn or doubled transaction from a whole one.</summary>
+/// <summary>The events of one command, or of one of its entries; distinguishes a torn or doubled transaction from a whole one.</summary>
 internal sealed class CommandTrace(CommandId id)
 {
     private readonly HashSet<(StreamId, Type)> _effects = [];

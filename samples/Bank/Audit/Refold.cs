@@ -1,5 +1,6 @@
 using Bank.Accounts;
 using Bank.Amounts;
+using Bank.Entries;
 using Daybook;
 
 namespace Bank.Audit;
@@ -11,7 +12,7 @@ internal sealed class Refold
 {
     private readonly Dictionary<StreamId, long> _versions = [];
     private readonly Dictionary<AccountId, Account> _accounts = [];
-    private readonly Dictionary<CommandId, CommandTrace> _commands = [];
+    private readonly Dictionary<(CommandId, JournalEntryId?), CommandTrace> _commands = [];
     private readonly Dictionary<Currency, WideSum> _fromOutside = [];
     private readonly List<string> _broken = [];
 
@@ -40,8 +41,9 @@ internal sealed class Refold
             AddFromOutside(ReadModels.Movements.Of(body).Single());
         if (ReadModels.Movements.IsFirstOf(body))
             Movements++;
-        if (!_commands.TryGetValue(recorded.Metadata.CommandId, out var trace))
-            _commands.Add(recorded.Metadata.CommandId, trace = new CommandTrace(recorded.Metadata.CommandId));
+        var key = (recorded.Metadata.CommandId, (body as EntryRecorded)?.Entry ?? (body as Posted)?.Entry);
+        if (!_commands.TryGetValue(key, out var trace))
+            _commands.Add(key, trace = new CommandTrace(recorded.Metadata.CommandId));
         trace.Add(recorded.Stream, body);
     }
 

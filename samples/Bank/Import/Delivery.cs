@@ -10,14 +10,21 @@ public sealed class Delivery(IDaybook book, TimeProvider time)
 
     /// <summary>Sends, and sends again while the answer is in doubt or the book is unavailable: for about half a minute.</summary>
     /// <exception cref="DaybookException">The command was refused as malformed, or the book stayed unavailable.</exception>
-    public async ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CommandId id, CancellationToken cancellationToken = default)
-        where TCommand : notnull
+    public ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CommandId id, CancellationToken cancellationToken = default)
+        where TCommand : notnull =>
+        RetryAsync(() => book.SendAsync(command, id, null, cancellationToken), cancellationToken);
+
+    /// <summary>Waits until every partition shows its part of a command, with the same retries.</summary>
+    internal ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken) =>
+        RetryAsync(() => book.PositionsOfAsync(accepted, cancellationToken), cancellationToken);
+
+    private async ValueTask<T> RetryAsync<T>(Func<ValueTask<T>> request, CancellationToken cancellationToken)
     {
         for (var attempt = 1; ; attempt++)
         {
             try
             {
-                var outcome = await book.SendAsync(command, id, null, cancellationToken);
+                var outcome = await request();
                 if (outcome is not Outcome.InDoubt || attempt == MaxAttempts)
                     return outcome;
             }

@@ -19,7 +19,7 @@ public sealed class MovementLog : IDocumentProjection<LoggedMovement>
     {
         var metadata = projected.Recorded.Metadata;
         return Movements.IsFirstOf(projected.Body)
-            ? [string.Create(CultureInfo.InvariantCulture, $"{metadata.Time.UtcTicks:D19}-{metadata.CommandId}")]
+            ? [string.Create(CultureInfo.InvariantCulture, $"{metadata.Time.UtcTicks:D19}-{Movements.IdOf(projected)}")]
             : [];
     }
 

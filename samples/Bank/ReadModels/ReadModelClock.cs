@@ -37,6 +37,8 @@ public sealed class ReadModelClock(IDaybook book, IProjections projections, IRea
             await WaitAsync(status.Projection.Name, LastOf(status), cancellationToken);
         foreach (var position in acknowledged)
             await WaitAsync(position, cancellationToken);
+        foreach (var position in await LastImportAsync(cancellationToken))
+            await WaitAsync(position, cancellationToken);
         await foreach (var account in NewestAccounts(cancellationToken))
         {
             await foreach (var last in book.Streams.ReadAsync(account.Stream, direction: ReadDirection.Backwards,
@@ -46,6 +48,23 @@ public sealed class ReadModelClock(IDaybook book, IProjections projections, IRea
                 break;
             }
         }
+    }
+
+    /// <summary>The entries of one import command are in many partitions. Only the last command can still be partly invisible.</summary>
+    private async Task<IReadOnlyList<Position>> LastImportAsync(CancellationToken cancellationToken)
+    {
+        await foreach (var row in movements.QueryAsync(descending: true, limit: 1, cancellationToken: cancellationToken))
+        {
+            if (row.Value.Entry is not { } entry)
+                break;
+            await foreach (var recorded in book.Streams.ReadAsync(entry.Stream, cancellationToken: cancellationToken))
+            {
+                var id = recorded.Metadata.CommandId;
+                if (id.Value != entry.Value && await book.OutcomeOfAsync(id, null, cancellationToken) is Outcome.Accepted accepted)
+                    return await book.PositionsOfAsync(accepted, cancellationToken);
+            }
+        }
+        return [];
     }
 
     private static Position LastOf(ProjectionStatus status) => new(status.Partition, new JournalOffset(status.Head.Value - 1));

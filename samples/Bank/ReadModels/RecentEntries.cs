@@ -9,7 +9,7 @@ using Daybook.Projections;
 namespace Bank.ReadModels;
 
 /// <summary>Something that moved money, as shown in the list of recent entries.</summary>
-/// <param name="Id">The command that did it.</param>
+/// <param name="Id">The journal entry, or the command that did it.</param>
 /// <param name="Kind"><c>deposit</c>, <c>withdrawal</c>, <c>transfer</c> or <c>entry</c>.</param>
 /// <param name="Time">When the bank recorded it.</param>
 /// <param name="Date">The date it is booked on.</param>
@@ -36,7 +36,7 @@ public sealed partial class RecentEntries : IDocumentProjection<RecentEntry>
             return [];
         var metadata = projected.Recorded.Metadata;
         var date = (projected.Body as EntryRecorded)?.Date ?? DateOf(metadata);
-        return [string.Create(CultureInfo.InvariantCulture, $"{date:yyyy-MM-dd}-{metadata.Time.UtcTicks:D19}-{metadata.CommandId}")];
+        return [string.Create(CultureInfo.InvariantCulture, $"{date:yyyy-MM-dd}-{metadata.Time.UtcTicks:D19}-{Movements.IdOf(projected)}")];
     }
 
     /// <inheritdoc/>
@@ -57,7 +57,7 @@ public sealed partial class RecentEntries : IDocumentProjection<RecentEntry>
     private static RecentEntry Row(ProjectedEvent projected, string kind, params Posting[] postings)
     {
         var metadata = projected.Recorded.Metadata;
-        return new RecentEntry(metadata.CommandId.Value, kind, metadata.Time, DateOf(metadata), "", postings);
+        return new RecentEntry(Movements.IdOf(projected), kind, metadata.Time, DateOf(metadata), "", postings);
     }
 
     private static DateOnly DateOf(EventMetadata metadata) => DateOnly.FromDateTime(metadata.Time.UtcDateTime);

@@ -1,4 +1,6 @@
+using Bank.Import;
 using Bank.ReadModels;
+using Bank.Tests.Import;
 using Daybook;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
@@ -35,6 +37,24 @@ public sealed class ReadModelClockTests
         await waiting;
     }
 
+    [Fact]
+    public async Task Every_partition_of_the_last_import_command_is_waited_for()
+    {
+        var file = await Journal.BeancountAsync([.. Enumerable.Range(1, 30).SelectMany(i => new[] { $"{i} A {i} U", $"{i} B -{i} U" })]);
+        await using var book = await new DaybookBuilder().UseMemory().AddBankHandlers()
+            .AddProjection<MovementLog, LoggedMovement>().OpenAsync();
+        var import = await new Importer(book, new Delivery(book, TimeProvider.System)).ImportAsync([file]);
+        foreach (var position in import.Positions)
+            await book.Projections.WaitForAsync("movement_log", position);
+        var projections = new StuckProjections();
+        projections.Passed.SetResult();
+
+        await new ReadModelClock(book, projections, book.ReadModel<LoggedMovement>(), _time).CatchUpAsync();
+
+        Assert.InRange(import.Positions.Count, 4, int.MaxValue); // more than those of the two accounts and the coordinator
+        Assert.All(import.Positions, position => Assert.Contains(position.Partition, projections.Awaited));
+    }
+
     private ReadModelClock Clock(StuckProjections projections) =>
         new(new ScriptedBook(), projections, new MemoryProjectionWriter<LoggedMovement>(new MovementLog()), _time);
 
@@ -43,6 +63,8 @@ public sealed class ReadModelClockTests
         public int FailedAttempts { get; set; }
 
         public TaskCompletionSource Passed { get; } = new();
+
+        public HashSet<PartitionId> Awaited { get; } = [];
 
         public IReadOnlyList<ProjectionStatus> Status =>
         [
@@ -53,8 +75,11 @@ public sealed class ReadModelClockTests
             },
         ];
 
-        public ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default) =>
-            new(Passed.Task);
+        public ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default)
+        {
+            Awaited.Add(position.Partition);
+            return new(Passed.Task);
+        }
 
         public void Retry(string projection, PartitionId partition) => throw new InvalidOperationException();
 
