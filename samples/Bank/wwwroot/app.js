@@ -6,7 +6,7 @@ const shown = { balances: new Map(), entries: new Set(), version: "" };
 // Amounts are decimal strings and stay strings: no digit is lost in floating point.
 const grouped = text => {
   const [whole, fraction] = text.split(".");
-  const digits = whole.replace(/\B(?=(\d{3})+$)/g, "\u202f");
+  const digits = whole.replace(/\B(?=(\d{3})+$)/g, ",");
   return (fraction ? `${digits}.${fraction}` : digits).replace("-", "\u2212");
 };
 const isNegative = text => text.startsWith("-") && /[1-9]/.test(text);
@@ -43,7 +43,7 @@ function accountName(account) {
 }
 
 function showStats(stats) {
-  const number = value => value.toLocaleString("en-US").replaceAll(",", "\u202f");
+  const number = value => value.toLocaleString("en-US");
   $("accounts").value = number(stats.accounts);
   $("movements").value = number(stats.movements);
   $("lag").value = stats.lag === 0 ? "up to date" : `${number(stats.lag)} behind`;
@@ -72,6 +72,22 @@ function showBalances(rows) {
     $("balances").tBodies[0].append(element("tr", "", element("td", "nothing", filter ? "No account matches this name." : "No accounts yet.")));
   options("names", rows.map(row => row.account));
   options("currencies", rows.map(row => row.currency));
+  showExamples(rows);
+}
+
+// The examples are the placeholders. Where the book allows it, they name a transfer that will be accepted.
+const examplePrefix = "e.g. ";
+const exampleOf = input => input.placeholder.slice(examplePrefix.length);
+
+function showExamples(rows) {
+  const amount = Number(exampleOf($("transfer").elements.amount));
+  const payeeOf = payer => rows.find(row => row.currency === payer.currency && row.account !== payer.account);
+  const payers = rows.filter(row => Number(row.amount) >= amount);
+  const payer = payers.find(payeeOf) ?? payers[0] ?? rows[0];
+  if (!payer) return;
+  const examples = { from: payer.account, account: payer.account, to: payeeOf(payer)?.account, currency: payer.currency };
+  for (const input of document.querySelectorAll("form:not(#open) input"))
+    if (examples[input.name]) input.placeholder = examplePrefix + examples[input.name];
 }
 
 function showTrialBalance(lines) {
@@ -179,6 +195,12 @@ $("tabs").addEventListener("click", event => {
     $(tab.dataset.form).hidden = tab.dataset.form !== chosen;
   }
   answer("", false);
+});
+
+$("example").addEventListener("click", () => {
+  const form = document.querySelector("form:not([hidden])");
+  for (const input of form.querySelectorAll("input")) input.value = exampleOf(input);
+  form.querySelector("button").focus();
 });
 
 $("filter").addEventListener("input", () => { shown.version = ""; refresh(); });

@@ -9,12 +9,12 @@ namespace Bank.Tests.Http;
 [Collection(BrowserCollection.Name), Integration]
 public sealed class LayoutTests(Browser shared)
 {
-    // All that reaches beyond its card, or beyond the page.
+    // All that reaches beyond its section, or beyond the page.
     private const string SticksOut = """
-        () => [...document.querySelectorAll('.card *, header *')].filter(node => {
-          const card = (node.closest('.scroll') ?? node.closest('.card, header')).getBoundingClientRect();
+        () => [...document.querySelectorAll('section *, header *')].filter(node => {
+          const outer = (node.closest('.scroll') ?? node.closest('section, header')).getBoundingClientRect();
           const box = node.getBoundingClientRect();
-          return box.width > 0 && !node.closest('svg') && (box.right > card.right + 1 || box.left < card.left - 1);
+          return box.width > 0 && !node.closest('svg') && (box.right > outer.right + 1 || box.left < outer.left - 1);
         }).map(node => node.outerHTML.slice(0, 120))
           .concat(document.documentElement.scrollWidth > innerWidth ? ['the page scrolls sideways'] : [])
         """;
@@ -39,7 +39,7 @@ public sealed class LayoutTests(Browser shared)
     [InlineData(400)]
     [InlineData(768)]
     [InlineData(1280)]
-    public async Task Nothing_sticks_out_of_its_card_and_no_name_breaks_inside_a_word(int width)
+    public async Task Nothing_sticks_out_of_its_section_and_no_name_breaks_inside_a_word(int width)
     {
         await using var bank = await BankWithPayrollAsync();
         var browser = await shared.BlankAsync();
@@ -51,7 +51,7 @@ public sealed class LayoutTests(Browser shared)
     }
 
     [SkippableFact(typeof(MissingToolException))]
-    public async Task A_name_without_a_place_to_break_stays_in_its_card()
+    public async Task A_name_without_a_place_to_break_stays_in_its_section()
     {
         await using var bank = await BankWithPayrollAsync();
         await bank.PostAsync("/accounts", $$"""{"account":"{{new string('x', 150)}}","currencies":["EUR"]}""");

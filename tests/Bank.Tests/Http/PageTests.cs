@@ -19,7 +19,7 @@ public sealed class PageTests(Browser shared)
         page.SetDefaultTimeout(60_000);
         await page.GotoAsync(bank.Address.ToString());
         await Expect(page.Locator("#live")).ToHaveTextAsync("live");
-        await Expect(Amount(page, "alice")).ToHaveTextAsync("1\u202f000.50");
+        await Expect(Amount(page, "alice")).ToHaveTextAsync("1,000.50");
 
         await TransferAsync(page, "400.25");
 
@@ -31,6 +31,9 @@ public sealed class PageTests(Browser shared)
         await Expect(page.Locator("#trial")).ToHaveTextAsync("0");
         await Expect(page.Locator("#movements")).ToHaveTextAsync("2");
         await Expect(page.Locator("#total")).ToHaveTextAsync("4 since the start");
+
+        await ExpectWorkingExamplesAsync(page);
+        await ExpectLookOfDashboardAsync(page);
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -45,7 +48,7 @@ public sealed class PageTests(Browser shared)
         await TransferAsync(page, "4000");
 
         await Expect(page.Locator("#answer.bad")).ToHaveTextAsync("Account 'alice' holds 1000.50 EUR, less than 4000 EUR.");
-        await Expect(Amount(page, "alice")).ToHaveTextAsync("1\u202f000.50");
+        await Expect(Amount(page, "alice")).ToHaveTextAsync("1,000.50");
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]
@@ -67,6 +70,35 @@ public sealed class PageTests(Browser shared)
 
         await Expect(Amount(page, "bob")).ToHaveTextAsync("7");
         await page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.IgnoreErrors });
+    }
+
+    private static async Task ExpectWorkingExamplesAsync(IPage page)
+    {
+        await Expect(page.Locator("input:not([placeholder])")).ToHaveCountAsync(0);
+        await Expect(page.Locator("#transfer [name=to]")).ToHaveAttributeAsync("placeholder", "e.g. bob");
+        foreach (var form in (string[])["deposit", "withdraw", "transfer", "open"])
+        {
+            await page.ClickAsync($"[data-form={form}]");
+            await page.ClickAsync("#example");
+            await page.ClickAsync($"#{form} button");
+            await Expect(page.Locator("#answer")).ToHaveTextAsync("Done.");
+        }
+        await Expect(Amount(page, "bob")).ToHaveTextAsync("410.25");
+    }
+
+    private static async Task ExpectLookOfDashboardAsync(IPage page)
+    {
+        const string Look = """
+            () => {
+              const style = getComputedStyle(document.documentElement);
+              return ['font-family', 'font-size', '--paper', '--raised', '--ink', '--soft', '--line', '--accent', '--wash', '--bad']
+                .map(name => style.getPropertyValue(name));
+            }
+            """;
+        var bank = await page.EvaluateAsync<string[]>(Look);
+        await page.GetByRole(AriaRole.Link, new() { Name = "Look inside" }).ClickAsync();
+        await page.WaitForURLAsync(url => url.Contains("/dashboard/", StringComparison.Ordinal));
+        Assert.Equal(await page.EvaluateAsync<string[]>(Look), bank);
     }
 
     private static ILocator Amount(IPage page, string account) => page.Locator($"tr[data-key='{account}/EUR'] .amount");
