@@ -6,7 +6,7 @@ using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Events;
 
-/// <summary><c>daybook export</c> writes the events of a book as lines of JSON, for programs that do not know Daybook.</summary>
+/// <summary><c>daybook export</c> writes the events of a book as lines of JSON, for other programs and <c>daybook import</c>.</summary>
 internal static class ExportCommand
 {
     private static readonly UTF8Encoding s_utf8 = new(encoderShouldEmitUTF8Identifier: false);

@@ -6,7 +6,7 @@ using Npgsql;
 
 namespace Daybook.Cli.Importing;
 
-/// <summary><c>daybook import marten</c> copies the streams of a Marten event store into a book.</summary>
+/// <summary><c>daybook import</c>, and its subcommand <c>marten</c>, which copies a Marten event store into a book.</summary>
 internal static class ImportCommand
 {
     private const int Equal = 0;
@@ -36,7 +36,7 @@ internal static class ImportCommand
             new MartenSource(PostgresAddress.Parse(words.GetRequiredValue(from)), words.GetRequiredValue(schema)),
             words.GetRequiredValue(map),
             new BookTarget(AddressOf(words.GetRequiredValue(data)), words.GetValue(partitions), words.GetValue(report)), words));
-        return new Command("import", "Copy events into a book.") { marten };
+        return new Command("import", "Copy events into a book.") { JsonLinesCommand.Create(), marten };
     }
 
     private static BookAddress.Stored AddressOf(string text) =>

@@ -3,7 +3,7 @@ using Daybook.Core.Log;
 
 namespace Daybook.Cli.Importing;
 
-/// <summary>The book that an import writes to, in a folder or in PostgreSQL. The tool owns it meanwhile, and has no handlers.</summary>
+/// <summary>The book that an import writes to. The tool owns it meanwhile, and has no handlers.</summary>
 internal sealed class TargetBook : IAsyncDisposable
 {
     private TargetBook(Book book) => Book = book;
@@ -13,13 +13,15 @@ internal sealed class TargetBook : IAsyncDisposable
     /// <summary>Opens the book, or creates it.</summary>
     /// <param name="address">Where it is.</param>
     /// <param name="partitions">The number of partitions of a new book.</param>
+    /// <param name="time">Gives events their times; the system's clock by default.</param>
     /// <exception cref="DaybookException">It is open elsewhere, or damaged.</exception>
-    public static async Task<TargetBook> OpenAsync(BookAddress.Stored address, int partitions)
+    public static async Task<TargetBook> OpenAsync(BookAddress.Stored address, int partitions, TimeProvider? time = null)
     {
         var existing = address is BookAddress.InFolder { Folder: var folder }
             ? await BookFolder.ReadPartitionsAsync(folder).ConfigureAwait(false)
             : await PartitionsOfUnusedAsync(address).ConfigureAwait(false);
-        return new(await address.Choose().Configure(o => o.Partitions = existing ?? partitions).OpenAsync().ConfigureAwait(false));
+        var builder = address.Choose().Configure(o => o.Partitions = existing ?? partitions);
+        return new(await builder.OpenAsync(time: time).ConfigureAwait(false));
     }
 
     /// <summary>All stored events, those of the engine included, partition by partition.</summary>

@@ -15,7 +15,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
     private static readonly string[] s_paths = ["--book", "--from", "--to", "--under"];
 
     /// <summary>The lines with one of these words start a cluster, and an application on it.</summary>
-    private static readonly string[] s_serverWords = ["zookeeper://", "http", "Host=", "daybook projections", "daybook import"];
+    private static readonly string[] s_serverWords = ["zookeeper://", "http", "Host=", "daybook projections", "import marten"];
 
     private readonly TemporaryFolder _folder = new();
 
@@ -64,7 +64,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
     /// <summary>What a word of the documentation is in this test.</summary>
     private async Task<string> FindAsync(string[] words, int i) => (words[Math.Max(0, i - 1)], words[i]) switch
     {
-        ("--from", _) when words[0] == "import" => await shop.MartenAsync(),
+        ("--from", _) when words is ["import", "marten", ..] => await shop.MartenAsync(),
         var (option, word) when word.StartsWith("postgres://", StringComparison.Ordinal) =>
             await shop.SchemaAsync(withBook: option == "--book" && words[0] != "restore"),
         ("--to", "zookeeper://zk1:2181/grown") => (await shop.RunningAsync()).PlaceOf("grown"),

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Daybook.Cli.Tests;
 using Daybook.Embedded;
 using Daybook.Embedded.Subjects;
 using Daybook.Subjects;
@@ -20,6 +21,7 @@ internal static class ShopFolder
             clock.Now = clock.Now.AddMinutes(20);
             await book.BackUpAsync(Under.Folder(folder["mnt/backups"]));
         }
+        await InProcessTool.ToolAsync("export", "--book", folder["data"], "--to", folder["events.jsonl"]);
         await new SqliteSubjectKeyStore(folder["data/subject-keys.db"]).AddAsync([new SubjectKey("customer/17", new byte[] { 1, 2, 3 })]);
         Directory.CreateDirectory(folder["mnt/history"]);
         Directory.CreateDirectory(folder["plugins/stock"]);
