@@ -46,7 +46,11 @@ internal sealed class AggregateEndpoints(AggregateInfo aggregate, GatewayJson js
     {
         var text = string.IsNullOrEmpty(key) ? context.Request.Query[nameof(key)].ToString() : RouteKey.Of(context.Request, nameof(key));
         var read = await FindAsync<TState>(ServedBook.Of(context), text, VersionOf(version), cancellationToken).ConfigureAwait(false);
-        return new AggregateResult<TState>(read, json: json.Responses) { AcceptsVersion = !aggregate.ChangesWithoutEvents };
+        return new AggregateResult<TState>(read, json: json.Responses)
+        {
+            AcceptsVersion = !aggregate.ChangesWithoutEvents,
+            ShowsKey = true,
+        };
     }
 
     /// <summary>The aggregate whose stream has the text as it is, if there is one; otherwise that of the same key in another

@@ -5,7 +5,8 @@ namespace Daybook.AspNetCore;
 
 /// <summary>
 /// An aggregate as HTTP: 200 with its state, and an <c>ETag</c> of its version and a hash of the body; 304 if the client has that body
-/// already (<c>If-None-Match</c>); 412 if <c>If-Match</c> names another; 404 if it does not exist.
+/// already (<c>If-None-Match</c>); 412 if <c>If-Match</c> names another; 404 if it does not exist. Errors quote the key only if it is
+/// a route value or query value of the request.
 /// </summary>
 /// <param name="aggregate">What <see cref="IDaybook.ReadAsync"/> returned.</param>
 /// <param name="view">Makes the answer; null for the state as it is.</param>
@@ -18,6 +19,9 @@ public sealed class AggregateResult<TState>(Aggregate<TState> aggregate, Func<TS
     /// be erased from its state.</summary>
     internal bool AcceptsVersion { get; init; }
 
+    /// <summary>Whether the key is known to be the client's own.</summary>
+    internal bool ShowsKey { get; init; }
+
     /// <inheritdoc/>
     public async Task ExecuteAsync(HttpContext httpContext)
     {
@@ -28,7 +32,7 @@ public sealed class AggregateResult<TState>(Aggregate<TState> aggregate, Func<TS
     private async Task<IResult> ResultForAsync(HttpContext context)
     {
         if (aggregate.State is not { } state)
-            return ProblemResult.Of(NotFound());
+            return ProblemResult.Of(NotFound(context.Request));
         using var body = new MemoryStream();
         await JsonSerializer.SerializeAsync(body, view?.Invoke(state) ?? state, json ?? GatewayJson.OfApplication(context.RequestServices),
             context.RequestAborted).ConfigureAwait(false);
@@ -48,7 +52,7 @@ public sealed class AggregateResult<TState>(Aggregate<TState> aggregate, Func<TS
         var isRead = HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method); // other conditions are the command's
         if (isRead && !EntityTags.Allows(request.Headers, tag, version))
             throw new HttpProblemException(StatusCodes.Status412PreconditionFailed, "Precondition failed",
-                $"The entity tag of '{aggregate.Stream}' is {tag}, which is not in 'If-Match'.{EntityTags.AdviceOn(request.Headers)}");
+                $"The entity tag is {tag}, which is not in 'If-Match'.{EntityTags.AdviceOn(request.Headers)}");
         context.Response.Headers.ETag = tag;
         context.Response.Headers.CacheControl = "private, no-cache";
         return isRead && EntityTags.IsKnown(request, tag, AcceptsVersion ? version : tag)
@@ -56,9 +60,11 @@ public sealed class AggregateResult<TState>(Aggregate<TState> aggregate, Func<TS
             : TypedResults.Text(body, "application/json; charset=utf-8");
     }
 
-    private HttpProblemException NotFound()
+    private HttpProblemException NotFound(HttpRequest request)
     {
         var name = aggregate.Stream.Value.Split('/', 2);
-        return HttpProblemException.NotFound($"There is no {name[0]} '{name[1]}'.");
+        var isClients = ShowsKey || request.RouteValues.Values.Contains(name[1])
+            || request.Query.Any(parameter => parameter.Value.Contains(name[1]));
+        return HttpProblemException.NotFound(isClients ? $"There is no {name[0]} '{name[1]}'." : $"There is no such {name[0]}.");
     }
 }

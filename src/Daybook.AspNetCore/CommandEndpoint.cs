@@ -4,15 +4,26 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Daybook.AspNetCore;
 
+/// <summary>The body of an endpoint that reads none.</summary>
+internal sealed class NoBody;
+
 /// <summary>An endpoint that sends the commands of one type.</summary>
-/// <param name="commandOf">Makes the command of a body and the id that the client chose.</param>
+/// <param name="commandOf">Makes the command of a body, the id that the client chose and the rest of the request.</param>
 /// <param name="json">How the body is read, and the result written.</param>
-internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, TCommand> commandOf, GatewayJson json)
+internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, HttpCommandContext, TCommand> commandOf, GatewayJson json)
     where TBody : notnull
     where TCommand : notnull
 {
     /// <summary>The address of what a command creates; null when it creates nothing.</summary>
     public Func<HttpRequest, TCommand, string>? Created { get; init; }
+
+    /// <inheritdoc cref="OutcomeResult.ShowsKeys"/>
+    public bool ShowsKeys { get; init; }
+
+    /// <inheritdoc cref="OutcomeResult.ShowsStream"/>
+    public bool ShowsStream { get; init; } = true;
+
+    private static bool HasBody => typeof(TBody) != typeof(NoBody);
 
     public RouteHandlerBuilder Map(RouteGroupBuilder group, string pattern)
     {
@@ -29,17 +40,18 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, TC
         var key = RequestKey.Of(context.Request, tenant ?? ServedBook.KeyScopeOf(context));
         var options = CommandHeaders.OptionsOf(context.Request) with { Tenant = tenant };
         var retries = new CommandRetries(context, key, options);
-        using var body = await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false);
+        var request = new HttpCommandContext(context, tenant);
+        using var body = HasBody ? await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false) : new MemoryStream();
         (TCommand Command, CommandId Id) sent;
         try
         {
-            var read = (TBody)json.Parse(body, typeof(TBody));
-            sent.Id = await retries.IdAsync(id => commandOf(read, id)).ConfigureAwait(false);
-            sent.Command = commandOf(read, sent.Id);
+            var read = (TBody)(HasBody ? json.Parse(body, typeof(TBody)) : new NoBody());
+            sent.Id = await retries.IdAsync(id => commandOf(read, id, request)).ConfigureAwait(false);
+            sent.Command = commandOf(read, sent.Id, request);
         }
         catch (HttpProblemException e) when (e.IsAboutJson)
         {
-            if (await retries.RecordedAsync(LenientReadings(body)).ConfigureAwait(false) is not { } recorded)
+            if (await retries.RecordedAsync(LenientReadings(body, request)).ConfigureAwait(false) is not { } recorded)
                 throw;
             sent = recorded;
         }
@@ -48,18 +60,24 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, TC
             var name = typeof(TCommand).IsAbstract || typeof(TCommand) == typeof(object) ? "" : BookCatalog.NameOf(typeof(TCommand));
             if (await retries.OutcomeAsync(name).ConfigureAwait(false) is not { } recorded)
                 throw;
-            return new OutcomeResult(recorded) { Json = json.Responses, IsCreating = Created is not null };
+            return ResultOf(recorded, null, retries.MayBeOfOtherUser);
         }
         if (!ServedBook.IsConnected(context))
             key.Announce(); // the book behind the application's own IDaybook looks up the former id
         var outcome = await ServedBook.Of(context).SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false);
-        return new OutcomeResult(outcome, outcome is Outcome.Accepted ? Created?.Invoke(context.Request, sent.Command) : null)
-        {
-            Json = json.Responses,
-        };
+        return ResultOf(outcome, outcome is Outcome.Accepted ? Created?.Invoke(context.Request, sent.Command) : null, isWithheld: false);
     }
 
-    private IEnumerable<Func<CommandId, TCommand>> LenientReadings(MemoryStream body) =>
+    private OutcomeResult ResultOf(Outcome outcome, string? created, bool isWithheld) => new(outcome, created)
+    {
+        Json = json.Responses,
+        IsCreating = Created is not null,
+        ShowsKeys = ShowsKeys,
+        ShowsStream = ShowsStream,
+        IsWithheld = isWithheld,
+    };
+
+    private IEnumerable<Func<CommandId, TCommand>> LenientReadings(MemoryStream body, HttpCommandContext request) =>
         json.Lenient.Select(lenient =>
-            (Func<CommandId, TCommand>)(id => commandOf((TBody)JsonBody.Deserialize(body, typeof(TBody), lenient), id)));
+            (Func<CommandId, TCommand>)(id => commandOf((TBody)JsonBody.Deserialize(body, typeof(TBody), lenient), id, request)));
 }

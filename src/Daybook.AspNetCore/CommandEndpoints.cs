@@ -21,12 +21,23 @@ internal sealed class CommandEndpoints(RouteGroupBuilder group, BookCatalog cata
                 .WithMetadata([new RequestSizeLimitAttribute(options.MaxBodyBytes), .. options.PoliciesOf(command)]);
             if (!described.Add(command))
                 endpoint.ExcludeFromDescription(); // its full name, beside the short one
+            endpoint.Add(built => HideUnlessServed(built, command));
         }
     }
 
+    /// <summary>The application maps its <see cref="ContextCommands"/> after the gateway, so they are known only now.</summary>
+    private void HideUnlessServed(EndpointBuilder endpoint, Type command)
+    {
+        if (options.ServesCommand(command))
+            return;
+        endpoint.Metadata.Add(new SuppressMatchingMetadata());
+        endpoint.Metadata.Add(new ExcludeFromDescriptionAttribute());
+    }
+
     private RouteHandlerBuilder MapCommand<TCommand>(string name)
-        where TCommand : notnull => new CommandEndpoint<TCommand, TCommand>(static (command, _) => command, json)
+        where TCommand : notnull => new CommandEndpoint<TCommand, TCommand>(static (command, _, _) => command, json)
         {
+            ShowsKeys = true,
             Created = options.IsCreating(typeof(TCommand)) ? AddressOf : null,
         }.Map(group, $"commands/{name}");
 

@@ -1,4 +1,6 @@
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.AspNetCore;
 
@@ -8,6 +10,11 @@ namespace Daybook.AspNetCore;
 /// <param name="options">The options of its command.</param>
 internal sealed class CommandRetries(HttpContext context, RequestKey key, CommandOptions options)
 {
+    /// <summary>Whether <see cref="OutcomeAsync"/> may find another user's outcome. It cannot compare the content of commands, so only
+    /// a text key shows who sent the first attempt.</summary>
+    public bool MayBeOfOtherUser => key.IsGuid
+        && (RequestKey.IdOf(context.User) is not null || context.RequestServices.GetService<IAuthenticationSchemeProvider>() is not null);
+
     /// <summary>The id to send a command with: the former one if its tenant has used that.</summary>
     public async ValueTask<CommandId> IdAsync<TCommand>(Func<CommandId, TCommand> commandOf)
         where TCommand : notnull =>

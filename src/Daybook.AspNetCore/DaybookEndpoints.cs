@@ -27,7 +27,7 @@ public static class DaybookEndpoints
         Action<DaybookHttpOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
-        var options = new DaybookHttpOptions();
+        var options = new DaybookHttpOptions { Reserved = ContextCommands.Of(endpoints.ServiceProvider) };
         configure?.Invoke(options);
         var catalog = endpoints.ServiceProvider.GetKeyedService<BookCatalog>(options.Book)
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
@@ -38,7 +38,7 @@ public static class DaybookEndpoints
 
         var json = new GatewayJson(endpoints.ServiceProvider, catalog);
         var group = endpoints.MapGroup(prefix).WithTags("Daybook").WithMetadata(options);
-        group.AddEndpointFilter(ProblemFilter.InvokeAsync);
+        group.AddEndpointFilter(ProblemFilter.InvokeForClientAsync);
         new CommandEndpoints(group, catalog.WithCommands(options.ServesCommand), options, json).Map();
         PluginCommands.Map(group, catalog, options);
         AggregateEndpoints.Map(group, [.. catalog.Aggregates.Where(aggregate => options.ServesAggregate(aggregate.StateType))], options,
@@ -64,10 +64,53 @@ public static class DaybookEndpoints
     {
         ArgumentNullException.ThrowIfNull(group);
         ArgumentNullException.ThrowIfNull(commandOf);
-        return new CommandEndpoint<TBody, TCommand>(commandOf, new GatewayJson(((IEndpointRouteBuilder)group).ServiceProvider, null))
+        var json = new GatewayJson(((IEndpointRouteBuilder)group).ServiceProvider, null);
+        return new CommandEndpoint<TBody, TCommand>((body, id, _) => commandOf(body, id), json)
         {
             Created = created is null ? null : (_, command) => created(command),
         }.Map(group, pattern);
+    }
+
+    /// <summary>
+    /// Maps an endpoint that creates its command from the body, the user and the route values. It takes the gateway's headers and gives
+    /// its responses, except that a conflict does not name its stream.
+    /// </summary>
+    /// <remarks>The application's gateways stop serving <typeparamref name="TCommand"/> at <c>commands/{name}</c>, where a client could
+    /// name any user in the body, unless it is listed with <see cref="DaybookHttpOptions.Expose"/>.</remarks>
+    /// <param name="group">The group that <see cref="MapDaybook"/> returned; or another one, in an application that handles exceptions
+    /// itself (<see cref="ProblemResult"/>).</param>
+    /// <param name="pattern">The route, such as <c>/accounts/{account}/payments</c>.</param>
+    /// <param name="commandOf">Creates the command. It may be called more than once, and must create the same command for a retry.
+    /// An <see cref="HttpProblemException"/> fails the request. A recorded outcome takes precedence, except over 401 and 403.</param>
+    /// <param name="created">The address of what the command has created, for a 201 response; null if it creates nothing.</param>
+    public static RouteHandlerBuilder MapCommand<TBody, TCommand>(this RouteGroupBuilder group, string pattern,
+        Func<TBody, CommandId, HttpCommandContext, TCommand> commandOf, Func<TCommand, string>? created = null)
+        where TBody : notnull
+        where TCommand : notnull
+    {
+        ArgumentNullException.ThrowIfNull(group);
+        ArgumentNullException.ThrowIfNull(commandOf);
+        var services = ((IEndpointRouteBuilder)group).ServiceProvider;
+        ContextCommands.Of(services).Add(typeof(TCommand));
+        return new CommandEndpoint<TBody, TCommand>(commandOf, new GatewayJson(services, null))
+        {
+            Created = created is null ? null : (_, command) => created(command),
+            ShowsStream = false,
+        }.Map(group, pattern).DescribesRoute();
+    }
+
+    /// <summary>Maps an endpoint that creates its command from the user and the route values alone. It ignores any body, and otherwise
+    /// behaves like the overload that also takes a body.</summary>
+    /// <param name="group">The group that <see cref="MapDaybook"/> returned.</param>
+    /// <param name="pattern">The route, such as <c>/orders/{order}/cancel</c>.</param>
+    /// <param name="commandOf">Creates the command. It may be called more than once, and must create the same command for a retry.</param>
+    /// <param name="created">The address of what the command has created, for a 201 response; null if it creates nothing.</param>
+    public static RouteHandlerBuilder MapCommand<TCommand>(this RouteGroupBuilder group, string pattern,
+        Func<CommandId, HttpCommandContext, TCommand> commandOf, Func<TCommand, string>? created = null)
+        where TCommand : notnull
+    {
+        ArgumentNullException.ThrowIfNull(commandOf);
+        return group.MapCommand<NoBody, TCommand>(pattern, (_, id, request) => commandOf(id, request), created);
     }
 
     /// <summary>

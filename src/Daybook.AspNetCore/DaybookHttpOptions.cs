@@ -96,6 +96,9 @@ public sealed class DaybookHttpOptions
         return this;
     }
 
+    /// <summary>The commands that are served only if they are exposed by name; see <see cref="ContextCommands"/>.</summary>
+    internal IReadOnlySet<Type> Reserved { get; set; } = new HashSet<Type>();
+
     /// <summary>What the endpoint of all commands of plugins requires.</summary>
     internal IEnumerable<object> PluginPolicies => _pluginPolicies;
 
@@ -109,7 +112,7 @@ public sealed class DaybookHttpOptions
     internal bool IsCreating(Type command) => _creating.Contains(command);
 
     /// <summary>Whether a command is served.</summary>
-    internal bool ServesCommand(Type type) => (_exposed.Contains(type) || ServesAll) && !IsInternal(type);
+    internal bool ServesCommand(Type type) => (_exposed.Contains(type) || (ServesAll && !Reserved.Contains(type))) && !IsInternal(type);
 
     /// <summary>Whether a command of a plugin is served.</summary>
     internal bool ServesPluginCommand(Type type) => ServesPlugins && !IsInternal(type);

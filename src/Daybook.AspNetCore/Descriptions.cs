@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.AspNetCore;
@@ -18,10 +19,27 @@ internal static class Descriptions
     private static readonly MethodInfo s_command = typeof(Descriptions).GetMethod(nameof(Command),
         BindingFlags.NonPublic | BindingFlags.Static)!;
 
+    private static readonly ParameterInfo s_routeValue = ((Delegate)RouteValue).Method.GetParameters()[0];
+
     /// <summary>The body and the headers of a command.</summary>
     public static object[] OfCommand<TBody>()
         where TBody : notnull =>
-        [.. s_command.MakeGenericMethod(typeof(TBody)).GetParameters().Select(parameter => new Described(parameter))];
+    [
+        .. from parameter in s_command.MakeGenericMethod(typeof(TBody)).GetParameters()
+           where parameter.ParameterType != typeof(NoBody)
+           select new Described(parameter, parameter.Name!),
+    ];
+
+    /// <summary>States the parameters of the route, including those of its groups, as text.</summary>
+    public static RouteHandlerBuilder DescribesRoute(this RouteHandlerBuilder endpoint)
+    {
+        endpoint.Add(built =>
+        {
+            foreach (var parameter in ((RouteEndpointBuilder)built).RoutePattern.Parameters)
+                built.Metadata.Add(new Described(s_routeValue, parameter.Name));
+        });
+        return endpoint;
+    }
 
     /// <summary>States the response to an accepted command, with the type of its result. The book is known only when the endpoint is
     /// built, from the group that it is in.</summary>
@@ -53,9 +71,11 @@ internal static class Descriptions
         [FromHeader(Name = "If-Match"), Description("The ETag or version that the aggregate must have, such as \"3\".")] string? version)
         where TBody : notnull => throw new NotSupportedException($"{body}{key}{version}");
 
-    private sealed class Described(ParameterInfo parameter) : IParameterBindingMetadata
+    private static void RouteValue([Required] string value) => throw new NotSupportedException(value);
+
+    private sealed class Described(ParameterInfo parameter, string name) : IParameterBindingMetadata
     {
-        public string Name => parameter.Name!;
+        public string Name => name;
 
         public bool HasTryParse => parameter.ParameterType == typeof(string);
 

@@ -24,7 +24,8 @@ public sealed record AcceptedCommand(
 public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, long Version, string Position)
     where TResult : notnull
 {
-    /// <summary>What the handler returned. It is missing only if the command was recorded before its handler had a result.</summary>
+    /// <summary>What the handler returned. It is missing only if the command was recorded before its handler had a result, or in a
+    /// retry that cannot be shown to come from the same user.</summary>
     public TResult Result { get; init; } = default!;
 }
 
@@ -36,6 +37,16 @@ public sealed record AcceptedCommand<TResult>(Guid CommandId, string Outcome, lo
 /// <param name="created">The path of the resource that the command created; null when it created none.</param>
 public sealed class OutcomeResult(Outcome outcome, string? created = null) : IResult
 {
+    /// <summary>Whether a conflict names its aggregate, in <c>stream</c> and in <c>detail</c>. Default true. Turn it off if the key holds
+    /// something that the client must not see. Daybook's own rejections leave out keys and unique values either way.</summary>
+    public bool ShowsStream { get; init; } = true;
+
+    /// <summary>Whether the client sent the whole command, so that a rejection may quote its keys.</summary>
+    internal bool ShowsKeys { get; init; }
+
+    /// <summary>Whether the result, the sentence of a rejection and the stream are left out, because they may be another user's.</summary>
+    internal bool IsWithheld { get; init; }
+
     /// <summary>How the result is written; null for the JSON options of the application.</summary>
     internal JsonSerializerOptions? Json { get; init; }
 
@@ -52,18 +63,23 @@ public sealed class OutcomeResult(Outcome outcome, string? created = null) : IRe
     private IResult ResultFor(HttpContext context) => outcome switch
     {
         Outcome.Accepted x => Accepted(x, context.Response),
-        Outcome.Rejected x => Problem(
-            StatusCodes.Status422UnprocessableEntity, "rejected", "The command was rejected", x.Detail ?? x.Reason, ("reason", x.Reason)),
-        Outcome.Conflict x => Problem(
-            HasCondition(context.Request.Headers) ? StatusCodes.Status412PreconditionFailed : StatusCodes.Status409Conflict, "conflict",
-            "The command was in conflict",
-            $"'{x.Stream}' is at version {x.Actual}, not at the expected one.{EntityTags.AdviceOn(context.Request.Headers)}",
-            ("stream", x.Stream.Value), ("version", x.Actual.Value)),
+        Outcome.Rejected x => Problem(StatusCodes.Status422UnprocessableEntity, "rejected", "The command was rejected",
+            IsWithheld ? x.Reason : ClientText.Of(x, ShowsKeys), ("reason", x.Reason)),
+        Outcome.Conflict x => Conflict(x, context.Request.Headers),
         Outcome.InDoubt => InDoubt(context.Response),
         _ => throw new InvalidOperationException($"unknown outcome {outcome}"),
     };
 
-    private static bool HasCondition(IHeaderDictionary headers) => headers.IfMatch.Count > 0 || headers.IfNoneMatch.Count > 0;
+    private ProblemHttpResult Conflict(Outcome.Conflict conflict, IHeaderDictionary headers)
+    {
+        var hasCondition = headers.IfMatch.Count > 0 || headers.IfNoneMatch.Count > 0;
+        var stream = ShowsStream && !IsWithheld ? conflict.Stream.Value : null;
+        var subject = stream is null ? "The aggregate" : $"'{stream}'";
+        return Problem(hasCondition ? StatusCodes.Status412PreconditionFailed : StatusCodes.Status409Conflict, "conflict",
+            "The command was in conflict",
+            $"{subject} is at version {conflict.Actual}, not at the expected one.{EntityTags.AdviceOn(headers)}",
+            ("stream", stream), ("version", conflict.Actual.Value));
+    }
 
     private JsonHttpResult<AcceptedCommand> Accepted(Outcome.Accepted accepted, HttpResponse response)
     {
@@ -71,7 +87,7 @@ public sealed class OutcomeResult(Outcome outcome, string? created = null) : IRe
         if (created is not null)
             response.Headers.Location = string.Concat(created.EnumerateRunes().Select(Escaped));
         var body = new AcceptedCommand(accepted.CommandId.Value, "accepted", accepted.Version.Value, accepted.Position.ToString(),
-            accepted.Result is EventData stored ? GatewayJson.OfStored(stored.Data) : accepted.Result);
+            IsWithheld ? null : accepted.Result is EventData stored ? GatewayJson.OfStored(stored.Data) : accepted.Result);
         return TypedResults.Json(body, Json, statusCode: IsCreating ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 

@@ -37,6 +37,7 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
         if (!served.Catalog.CommandNames.ContainsKey(name) && gateway!.Catalog.HasCommandLike(name))
             served.Catalog.Command(name);
         Outcome outcome;
+        var isWithheld = false;
         try
         {
             outcome = await gateway!.SendAsync(name, catalog => In(catalog).Read(name, body), key.Announce(), given, cancellationToken)
@@ -46,13 +47,13 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
         {
             var retries = new CommandRetries(context, key, given);
             if (!e.IsAboutJson && await retries.OutcomeAsync(name).ConfigureAwait(false) is { } found)
-                outcome = found;
+                (outcome, isWithheld) = (found, retries.MayBeOfOtherUser);
             else if (await retries.RecordedAsync(served.LenientReadings(name, body)).ConfigureAwait(false) is var (command, id))
                 outcome = await local!.SendAsync(command, id, given, cancellationToken).ConfigureAwait(false);
             else
                 throw;
         }
-        return new OutcomeResult(outcome) { Json = In(gateway!.Catalog).Json.Responses };
+        return new OutcomeResult(outcome) { Json = In(gateway!.Catalog).Json.Responses, ShowsKeys = true, IsWithheld = isWithheld };
     }
 
     /// <summary>Whether a request may be the retry of a command whose handler is gone.</summary>

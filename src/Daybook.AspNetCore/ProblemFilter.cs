@@ -10,14 +10,24 @@ namespace Daybook.AspNetCore;
 /// too.</summary>
 internal static partial class ProblemFilter
 {
-    public static async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
+    /// <summary>For operators, who may see keys.</summary>
+    public static ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next) =>
+        RunAsync(invocation, next, showsKeys: true);
+
+    /// <summary>For the clients of an application.</summary>
+    public static ValueTask<object?> InvokeForClientAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next) =>
+        RunAsync(invocation, next, showsKeys: false);
+
+    private static async ValueTask<object?> RunAsync(
+        EndpointFilterInvocationContext invocation, EndpointFilterDelegate next, bool showsKeys)
     {
         var services = invocation.HttpContext.RequestServices;
         try
         {
             return await next(invocation).ConfigureAwait(false);
         }
-        catch (Exception e) when (ProblemResult.Of(e, services.GetRequiredService<IHostEnvironment>().IsDevelopment()) is { } problem)
+        catch (Exception e) when (services.GetRequiredService<IHostEnvironment>().IsDevelopment() is var showsAll
+            && ProblemResult.Of(e, showsAll, showsAll || showsKeys) is { } problem)
         {
             if (e is DaybookException { IsTransient: false } error
                 && ProblemResult.StatusOf(error) >= StatusCodes.Status500InternalServerError)

@@ -15,12 +15,15 @@ public static class ProblemResult
     /// </summary>
     /// <param name="exception">The exception.</param>
     /// <param name="showsCause">Whether the answer has the message of an error that is not the client's (status 500 and above). Such a
-    /// message may name folders, servers and processes.</param>
+    /// message may name folders, servers and processes. If false, other messages lose their keys and what they say about other
+    /// senders' commands.</param>
     /// <returns>The answer; null for exceptions of other kinds.</returns>
-    public static IResult? Of(Exception exception, bool showsCause) => exception switch
+    public static IResult? Of(Exception exception, bool showsCause) => Of(exception, showsCause, showsKeys: showsCause);
+
+    internal static IResult? Of(Exception exception, bool showsCause, bool showsKeys) => exception switch
     {
         HttpProblemException e => Of(e),
-        DaybookException e => Problem(e, StatusOf(e), showsCause),
+        DaybookException e => Problem(e, StatusOf(e), showsCause, showsKeys),
         BadHttpRequestException e => Problem(e.StatusCode, "Bad request", e.Message),
         _ => null,
     };
@@ -40,11 +43,12 @@ public static class ProblemResult
         _ => StatusCodes.Status503ServiceUnavailable,
     };
 
-    private static IResult Problem(DaybookException e, int status, bool showsCause)
+    private static IResult Problem(DaybookException e, int status, bool showsCause, bool showsKeys)
     {
         var isClients = status < StatusCodes.Status500InternalServerError;
         var title = e.Code == ErrorCode.Overloaded ? "Too many requests" : isClients ? "The request is not valid" : "The book failed";
-        var problem = Problem(status, title, isClients || showsCause ? e.Message : WithoutCause(e), ("code", e.Code.ToString()));
+        var detail = isClients ? (showsKeys ? e.Message : ClientText.Of(e)) : (showsCause ? e.Message : WithoutCause(e));
+        var problem = Problem(status, title, detail, ("code", e.Code.ToString()));
         return e.IsTransient || e is InDoubtException ? new Later(problem) : problem;
     }
 

@@ -11,6 +11,9 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
 {
     private const int MaxLength = 200;
 
+    /// <summary>Whether the client gave the id itself, so that it may be another user's.</summary>
+    public bool IsGuid { get; private init; }
+
     /// <summary>The ids under which the command may be recorded.</summary>
     public CommandId[] Ids => Former is { } former ? [Id, former] : [Id];
 
@@ -26,7 +29,7 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
         if (key.Length is 0 or > MaxLength)
             throw CommandHeaders.Malformed(Header, $"one text of 1 to {MaxLength} characters", values.ToString());
         if (Guid.TryParse(key, out var id))
-            return id != Guid.Empty ? new(new CommandId(id), null)
+            return id != Guid.Empty ? new(new CommandId(id), null) { IsGuid = true }
                 : throw CommandHeaders.Malformed(Header, "another GUID than the empty one", key);
         var sender = SenderOf(request.HttpContext.User);
         return string.IsNullOrEmpty(tenant) ? new(CommandId.From(sender, key), null) : new(
@@ -42,7 +45,9 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
         return Id;
     }
 
-    private static string SenderOf(ClaimsPrincipal user) =>
-        ((user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Identity?.Name) is { } name ? $"http/{name}"
-            : "http";
+    /// <summary>What identifies a user; null if nothing does.</summary>
+    public static string? IdOf(ClaimsPrincipal user) =>
+        (user.FindFirst(ClaimTypes.NameIdentifier) ?? user.FindFirst("sub"))?.Value ?? user.Identity?.Name;
+
+    private static string SenderOf(ClaimsPrincipal user) => IdOf(user) is { } name ? $"http/{name}" : "http";
 }

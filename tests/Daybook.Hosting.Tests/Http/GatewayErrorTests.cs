@@ -37,9 +37,11 @@ public sealed class GatewayErrorTests
     [Fact]
     public async Task Error_shows_its_cause_in_development()
     {
-        await using var gateway = await Gateway.WithAnswerAsync(_ => throw new DaybookException(ErrorCode.NotOwner, "the message"),
-            "Development");
+        var error = new DaybookException(ErrorCode.NotOwner, "the message");
+        await using var gateway = await Gateway.WithAnswerAsync(_ => throw error, "Development");
         Assert.Equal("the message", (await gateway.PutAsync("a", 1)).Problem(503));
+        error = new DaybookException(ErrorCode.InvalidArgument, "It names 'jar/a' twice.");
+        Assert.Equal(error.Message, (await gateway.PutAsync("a", 1)).Problem(400));
     }
 
     [Fact]

@@ -36,7 +36,9 @@ public sealed class RetryGatewayTests(SharedGateway shared) : IClassFixture<Shar
     {
         var (key, json) = ($"{Guid.NewGuid()}", """{"parcel":"guid","shippingSpeed":0}""");
         Assert.Equal(201, (await PostAsync("commands/Ship", json, key, "north")).Status);
-        Assert.Contains("another tenant", (await PostAsync("commands/Ship", json, key, "south")).Problem(422), StringComparison.Ordinal);
+        var other = await PostAsync("commands/Ship", json, key, "south");
+        Assert.Equal(("CommandIdReused", null), (other.Text("code"), other.Text("result")));
+        Assert.DoesNotContain("tenant", other.Problem(422), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,0 +1,47 @@
+using System.Globalization;
+using System.Security.Claims;
+using Microsoft.AspNetCore.Http;
+
+namespace Daybook.AspNetCore;
+
+/// <summary>The user and the route values of a request, for the function that creates its command. Nothing here is read from the body or
+/// the query string.</summary>
+public sealed class HttpCommandContext
+{
+    internal HttpCommandContext(HttpContext httpContext, string? tenant) => (HttpContext, Tenant) = (httpContext, tenant);
+
+    /// <summary>The whole request. Its body has been read already.</summary>
+    public HttpContext HttpContext { get; }
+
+    /// <summary>The user, who may be anonymous unless the endpoint requires authorization.</summary>
+    public ClaimsPrincipal User => HttpContext.User;
+
+    /// <summary>The authenticated user's name identifier claim, or else their <c>sub</c> claim or their name.</summary>
+    /// <exception cref="HttpProblemException">401: the user is anonymous, or has none of these claims.</exception>
+    public string UserId => User.Identities.Any(identity => identity.IsAuthenticated) && RequestKey.IdOf(User) is { Length: > 0 } id
+        ? id
+        : throw new HttpProblemException(StatusCodes.Status401Unauthorized, "Unauthorized",
+            "This request needs an authenticated user with an id or a name. Sign in and send it again.");
+
+    /// <summary>The tenant from <see cref="DaybookHttpOptions.TenantOf"/>; null if there is none. By default that is a header, which any
+    /// client can set.</summary>
+    public string? Tenant { get; }
+
+    /// <summary>A route value, such as <c>order</c> in <c>/orders/{order}</c>. As in ASP.NET Core, <c>%2F</c> is not decoded.</summary>
+    /// <param name="name">The name of the route parameter.</param>
+    /// <exception cref="InvalidOperationException">The route has no such value.</exception>
+    public string Route(string name) => HttpContext.Request.RouteValues[name] is { } value
+        ? Convert.ToString(value, CultureInfo.InvariantCulture)!
+        : throw new InvalidOperationException($"The route has no value '{name}'. Add {{{name}}} to its pattern. Read an optional value " +
+            "from HttpContext.Request.RouteValues.");
+
+    /// <summary>A route value, parsed with the invariant culture.</summary>
+    /// <param name="name">The name of the route parameter.</param>
+    /// <exception cref="HttpProblemException">400: the value cannot be parsed.</exception>
+    /// <exception cref="InvalidOperationException">The route has no such value.</exception>
+    public T Route<T>(string name)
+        where T : IParsable<T> => T.TryParse(Route(name), CultureInfo.InvariantCulture, out var value)
+        ? value
+        : throw new HttpProblemException(StatusCodes.Status400BadRequest, "Bad route value",
+            $"'{name}' in the path must be a valid {typeof(T).Name}; it was '{Route(name)}'.", name);
+}
