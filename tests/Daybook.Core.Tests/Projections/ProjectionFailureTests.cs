@@ -55,7 +55,7 @@ public sealed partial class ProjectionFailureTests
         };
         var code = ProjectionFailures.Table.Select(row => $"{row.Cause}: {string.Join(' ', row.Names)}: {words[row.Kind]}");
 
-        var page = File.ReadLines(Checkout.PathOf("docs", "projections.md"))
+        var page = File.ReadLines(Checkout.PathOf("docs", "reference", "projections.md"))
             .SkipWhile(l => !l.StartsWith("| what fails |", StringComparison.Ordinal)).Skip(2).TakeWhile(l => l.StartsWith('|'))
             .Select(l => l.Split('|', StringSplitOptions.TrimEntries)[1..4])
             .Select(c => $"{c[0]}: {string.Join(' ', Names().Matches(c[1]).Select(m => m.Groups[1].Value))}: {c[2]}");
