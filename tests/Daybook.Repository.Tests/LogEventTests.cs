@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Repository.Tests;
 
-/// <summary>docs/operating.md names every log event, by an id that no other event has.</summary>
+/// <summary>docs/reference/log-events.md names every log event, by an id that no other event has.</summary>
 public sealed partial class LogEventTests
 {
     private const BindingFlags Any =
@@ -16,7 +16,7 @@ public sealed partial class LogEventTests
         var written = Assemblies.All.SelectMany(assembly => assembly.GetTypes()).SelectMany(type => type.GetMethods(Any))
             .Select(method => method.GetCustomAttribute<LoggerMessageAttribute>()).OfType<LoggerMessageAttribute>()
             .Select(log => $"{log.EventId} {log.Level} {log.Message}").ToList();
-        var documented = Row().Matches(File.ReadAllText(Path.Combine(Repository.Root, "docs", "operating.md")))
+        var documented = Row().Matches(File.ReadAllText(Path.Combine(Repository.Root, "docs", "reference", "log-events.md")))
             .Select(row => $"{row.Groups[1].Value} {row.Groups[2].Value} {row.Groups[3].Value}").ToList();
         Assert.True(written.Count > 40, $"only {written.Count} were found");
         Assert.Equal(written.Order(StringComparer.Ordinal), documented.Order(StringComparer.Ordinal));
