@@ -9,7 +9,7 @@ internal static class TypeReflection
 {
     /// <summary>The warning at what examines types, for programs that are trimmed or compiled ahead of time.</summary>
     public const string Needed =
-        "It finds handlers, states and events by reflection, which a trimmed program has no members for. Register them with " +
+        "Handlers, states and events are found by reflection, which does not work in a trimmed program. Register them with " +
         "AddModel<TModel> and a class marked with [BookModel].";
 
     /// <summary>False in programs that are trimmed or compiled ahead of time. It follows the SDK's switch for reflection in

@@ -32,8 +32,8 @@ public sealed class RepartitionCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("has 2 partitions already", 2)]
-    [InlineData("must lie between 1 and 4096", 0)]
+    [InlineData("already has 2 partitions", 2)]
+    [InlineData("must be between 1 and 4096", 0)]
     public async Task Repartitioning_into_as_many_or_no_partitions_is_refused(string why, int partitions)
     {
         await using (await Book("book", 2).OpenAsync())

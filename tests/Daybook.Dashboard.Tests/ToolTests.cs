@@ -198,7 +198,8 @@ public sealed class ToolTests
                 app.MapDaybookDashboard(configure: options => options.ActionPolicy = Users.Operators).RequireAuthorization();
             });
         // as an application answers that describes all errors
-        Assert.Contains("--token or the variable DAYBOOK_TOKEN", await ToolAsync("status", "--book", Node(shop)), StringComparison.Ordinal);
+        Assert.Contains("--token or the environment variable DAYBOOK_TOKEN",
+            await ToolAsync("status", "--book", Node(shop)), StringComparison.Ordinal);
         Assert.Equal(0, (await RunAsync("status", "--book", Node(shop), "--token", "bob")).Code);
         Assert.Contains("does not allow this",
             await ToolAsync("projections", "retry", "levels", "0", "--book", Node(shop), "--token", "bob"), StringComparison.Ordinal);

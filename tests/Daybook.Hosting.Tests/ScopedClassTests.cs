@@ -37,7 +37,7 @@ public sealed class ScopedClassTests
     {
         using var host = Builder(book => book.AddBehavior<Audit>().AddPreparation<Weigh>(ServiceLifetime.Scoped)).Build();
         var refused = await Assert.ThrowsAsync<DaybookException>(() => host.StartAsync());
-        Assert.Contains("Audit cannot be made", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Audit cannot be created", refused.Message, StringComparison.Ordinal);
     }
 
     private static HostApplicationBuilder Builder(Action<DaybookBuilder> add)

@@ -11,7 +11,7 @@ internal static class WellFormed
     public static void Check(string text, string what)
     {
         if (IndexOfHalf(text) is var half and >= 0)
-            throw new DaybookException(ErrorCode.InvalidArgument, $"{what} holds the half character U+{(int)text[half]:X4}.");
+            throw new DaybookException(ErrorCode.InvalidArgument, $"{what} has the lone surrogate U+{(int)text[half]:X4}.");
     }
 
     private static int IndexOfHalf(string text)

@@ -20,7 +20,7 @@ public static class CoordinationKey
         foreach (var segment in key.AsSpan().Split('/'))
             if (!IsSegment(key.AsSpan()[segment]))
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"Key '{key}' is not made of segments of letters, digits, '-', '_' and '.' with '/' between them.");
+                    $"Key '{key}' must consist of segments of letters, digits, '-', '_' and '.' separated by '/'.");
     }
 
     /// <summary>Checks the size of a value.</summary>

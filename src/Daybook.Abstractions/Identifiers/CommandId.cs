@@ -27,7 +27,7 @@ public readonly record struct CommandId(Guid Value)
     {
         if (string.IsNullOrEmpty(source) || string.IsNullOrEmpty(messageId))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                "A command id is made from a source and a message id; neither may be empty.");
+                "A command id requires a source and a message id; neither may be empty.");
         return new CommandId(NameBasedId.Of("daybook.message", source, messageId));
     }
 
@@ -89,7 +89,7 @@ internal static class NameBasedId
         catch (EncoderFallbackException e)
         {
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"An id cannot be made from a text that holds half a surrogate pair, at index {e.Index}.", e);
+                $"An id cannot be created from text that contains half a surrogate pair, at index {e.Index}.", e);
         }
     }
 }

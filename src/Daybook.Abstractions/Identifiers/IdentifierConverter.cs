@@ -32,7 +32,7 @@ public sealed class IdentifierConverter : JsonConverterFactory
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the type is no identifier.</exception>
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
         s_converters.GetValueOrDefault(typeToConvert)
-        ?? throw new DaybookException(ErrorCode.InvalidArgument, $"'{typeToConvert}' is no identifier of Daybook.");
+        ?? throw new DaybookException(ErrorCode.InvalidArgument, $"'{typeToConvert}' is not a Daybook identifier type.");
 
     /// <param name="read">The value of an identifier.</param>
     /// <param name="make">The identifier of a value.</param>
@@ -62,7 +62,7 @@ public sealed class IdentifierConverter : JsonConverterFactory
                 && int.TryParse(partition, CultureInfo.InvariantCulture, out var p)
                 && long.TryParse(offset, CultureInfo.InvariantCulture, out var o)
                 ? new Position(new PartitionId(p), new JournalOffset(o))
-                : throw new JsonException("A position has the form \"1@17\".");
+                : throw new JsonException("A position must have the form \"1@17\".");
 
         public override void Write(Utf8JsonWriter writer, Position value, JsonSerializerOptions options) =>
             writer.WriteStringValue(value.ToString());

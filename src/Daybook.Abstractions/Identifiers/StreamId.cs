@@ -26,7 +26,7 @@ public readonly record struct StreamId : IComparable<StreamId>
     /// <exception cref="DaybookException">One of them is empty, or together they are no stream name
     /// (<see cref="ErrorCode.InvalidArgument"/>).</exception>
     public static StreamId For(string category, string key) => string.IsNullOrEmpty(category) || string.IsNullOrEmpty(key)
-        ? throw new DaybookException(ErrorCode.InvalidArgument, "A stream is named by a category and a key; neither may be empty.")
+        ? throw new DaybookException(ErrorCode.InvalidArgument, "A stream name requires a category and a key; neither may be empty.")
         : new($"{category}/{key}");
 
     /// <inheritdoc/>
@@ -59,7 +59,7 @@ public readonly record struct StreamId : IComparable<StreamId>
             if (char.IsControl(value[i]))
                 throw new DaybookException(ErrorCode.InvalidArgument, $"A stream name holds the control character U+{(int)value[i]:X4}.");
             if (char.IsSurrogate(value[i]) && !char.IsSurrogatePair(value, i++))
-                throw new DaybookException(ErrorCode.InvalidArgument, $"A stream name holds the half character U+{(int)value[i - 1]:X4}.");
+                throw new DaybookException(ErrorCode.InvalidArgument, $"A stream name has the lone surrogate U+{(int)value[i - 1]:X4}.");
         }
         return value;
     }

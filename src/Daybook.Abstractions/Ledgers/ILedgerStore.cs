@@ -42,7 +42,7 @@ public partial interface ILedgerStore
     ValueTask<ILedgerWriter> CreateAtAsync(
         LedgerId ledger, ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
         throw new DaybookException(ErrorCode.InvalidArgument,
-            $"A book cannot be restored into '{GetType().Name}' or promoted to it, since it creates no ledgers under given ids.");
+            $"A book cannot be restored into '{GetType().Name}' or promoted to it, which cannot create ledgers with specified ids.");
 
     /// <summary>Opens a ledger to read it, without disturbing its writer. It may be open or closed.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/>.</exception>

@@ -9,7 +9,7 @@ public static class LedgerErrors
 
     /// <summary>The ledger ends before that entry.</summary>
     public static DaybookException NoSuchEntry(LedgerId ledger, EntryId entry, EntryId last) =>
-        new(ErrorCode.NoSuchEntry, $"Ledger {ledger} has no entry {entry} that may be read; its last one is {last}.");
+        new(ErrorCode.NoSuchEntry, $"Ledger {ledger} has no readable entry {entry}; its last entry is {last}.");
 
     /// <summary>A later owner fenced the ledger.</summary>
     public static DaybookException Fenced(LedgerId ledger) =>
@@ -17,13 +17,13 @@ public static class LedgerErrors
 
     /// <summary>The ledger is closed, or this writer has let go of it.</summary>
     public static DaybookException Closed(LedgerId ledger) =>
-        new(ErrorCode.LedgerClosed, $"Ledger {ledger} is closed and takes no more entries from this writer.");
+        new(ErrorCode.LedgerClosed, $"Ledger {ledger} is closed and accepts no more entries from this writer.");
 
     /// <summary>A ledger cannot have the id that it had in another store.</summary>
     public static DaybookException IdTaken(LedgerId ledger, Exception? inner = null) =>
         new(ErrorCode.InvalidArgument,
-            $"The ledger store has given id {ledger} to another ledger before, and the restored records refer to that id. " +
-            "Restore into a new folder or cluster.", inner);
+            $"The ledger store has already assigned id {ledger} to another ledger, and the restored records refer to that id. Restore " +
+            "into a new folder or cluster.", inner);
 
     /// <summary>The most metadata that a ledger can be created with, in bytes.</summary>
     public const int MaxMetadataBytes = 1024;

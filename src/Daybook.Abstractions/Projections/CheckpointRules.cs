@@ -44,5 +44,5 @@ internal readonly struct CheckpointRules(ProjectionId projection)
         $"Projection {projection} on partition {partition} is claimed by epoch {claimed}; epoch {epoch} must stop.");
 
     public DaybookException Gap(ProjectionBatch batch, JournalOffset checkpoint) => new(ErrorCode.VersionMismatch,
-        $"A batch for projection {projection} starts at {batch.First} of partition {batch.Partition}, behind its checkpoint {checkpoint}.");
+        $"A batch for projection {projection} starts at {batch.First} of partition {batch.Partition}, past its checkpoint {checkpoint}.");
 }

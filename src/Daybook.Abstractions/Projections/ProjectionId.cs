@@ -24,7 +24,7 @@ public readonly record struct ProjectionId(string Name, int Version)
         RequireName(projection, attribute.Name);
         return attribute.Version >= 1
             ? new ProjectionId(attribute.Name, attribute.Version)
-            : throw Invalid(projection, $"has version {attribute.Version}; the first is 1");
+            : throw Invalid(projection, $"has version {attribute.Version}; versions start at 1");
     }
 
     /// <summary>What the names of reactions begin with, where they stand beside those of projections: in status, logs,
@@ -48,7 +48,7 @@ public readonly record struct ProjectionId(string Name, int Version)
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is not allowed.</exception>
     internal static ProjectionId OfReaction(string name) => IsName(name)
         ? new ProjectionId(ReactionPrefix + name, 1)
-        : throw new DaybookException(ErrorCode.InvalidArgument, $"'{name}' cannot be the name of an outlet: {NameRule}.");
+        : throw new DaybookException(ErrorCode.InvalidArgument, $"'{name}' is not a valid outlet name: {NameRule}.");
 
     /// <inheritdoc/>
     public override string ToString() => $"{Name} v{Version}";

@@ -46,7 +46,7 @@ public sealed class ReactionContext(ProjectedEvent projected, IdempotencyId id, 
         if (!_steps.Add(step))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The reaction to {Recorded.Position} sends two commands as step '{step}'; they would share one command id, and the " +
-                "second would do nothing. Name the steps.");
+                "second would do nothing. Give each step its own name.");
         ValueTask<Outcome> SendWithAsync(CommandId commandId) => SendAsync(command, commandId, options ?? FromEvent, cancellationToken);
         var outcome = SendStep is null ? await SendWithAsync(id.ToCommandId(step)).ConfigureAwait(false)
             : await SendStep(step, SendWithAsync, cancellationToken).ConfigureAwait(false);

@@ -49,14 +49,14 @@ public sealed class DeliveredEvent
     private void Refuse(string reason, bool parks)
     {
         ArgumentNullException.ThrowIfNull(reason);
-        WellFormed.Check(reason, "The reason for refusing an event");
+        WellFormed.Check(reason, "The reason for rejecting an event");
         lock (_lock)
         {
             if (!_isClosed)
                 (Refusal, IsToBeParked) = (reason, IsToBeParked || parks);
             else if (_isAcknowledged || (parks && !IsToBeParked))
                 throw new InvalidOperationException(
-                    $"It is too late to refuse version {Recorded.Version} of '{Recorded.Stream}': the loop has moved on, and the event " +
+                    $"It is too late to reject version {Recorded.Version} of '{Recorded.Stream}': the loop has moved on, and the event " +
                     $"{(_isAcknowledged ? "was acknowledged" : "will be delivered again")}. Finish each event before asking for the " +
                     "next. Parallel.ForEachAsync, Chunk and channels read ahead; to work in parallel, run several loops under one name.");
         }

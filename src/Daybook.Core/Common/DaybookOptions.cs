@@ -121,6 +121,6 @@ public sealed partial class DaybookOptions
     {
         if (value < least || value > greatest)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The option {nameof(DaybookOptions)}.{option} is {value}{unit}; it must lie between {least} and {greatest}{unit}.");
+                $"The option {nameof(DaybookOptions)}.{option} is {value}{unit}; it must be between {least} and {greatest}{unit}.");
     }
 }

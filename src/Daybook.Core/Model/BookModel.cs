@@ -76,7 +76,7 @@ internal sealed class BookModel(
     /// <summary>The aggregate of a stream that another process of the book names.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: it is not registered here.</exception>
     public AggregateModel KnownAggregateOf(StreamId stream) => AggregateOf(stream) ?? throw new DaybookException(ErrorCode.UnknownType,
-        $"No aggregate is registered here for the stream '{stream}', which another process of the book names. Register the same handlers " +
+        $"No aggregate is registered here for the stream '{stream}', which another process of the book uses. Register the same handlers " +
         "in all processes.");
 
     /// <summary>The aggregate that makes the same states as one of an earlier model; null when there is none.</summary>
@@ -113,5 +113,5 @@ internal sealed class BookModel(
         _aggregates.TryGetValue(state, out var model)
             ? model
             : throw new DaybookException(ErrorCode.UnknownType, 
-                $"No handler or registration knows the aggregate '{state}'; add it with AddAggregate<T>, or a handler that takes it.");
+                $"No handler or registration uses the aggregate '{state}'; add it with AddAggregate<T>, or a handler that takes it.");
 }

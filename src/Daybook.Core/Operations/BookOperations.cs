@@ -110,7 +110,7 @@ internal abstract class BookOperations : IAsyncDisposable
 
     /// <returns>The node's note, if the action has not done all that was asked.</returns>
     protected virtual Task<string?> ActAsync(string name, JsonObject body, CancellationToken cancellationToken) =>
-        throw new DaybookException(ErrorCode.InvalidArgument, "Only a node can do this. Name one as http://HOST:PORT.");
+        throw new DaybookException(ErrorCode.InvalidArgument, "This operation requires a running node. Specify one as http://HOST:PORT.");
 
     [RequiresUnreferencedCode(TypeReflection.Needed)]
     [RequiresDynamicCode(TypeReflection.Needed)]

@@ -22,7 +22,7 @@ internal sealed record CopyAudit(int Ledgers, IReadOnlyList<(LedgerId Ledger, Mi
             return group.Key is not { } bookie
                 ? ("ledgers", $"were created on too few bookies: {amount} lack a copy. Run 'daybook ledgers replicate --recover-open'.")
                 : ($"bookie {bookie}", group.Any(each => each.Copies.IsUnreachable)
-                    ? $"does not answer, and should hold {amount}. Start it, or run 'daybook ledgers replicate {bookie}' if it is lost."
+                    ? $"is not responding, and should hold {amount}. Start it, or run 'daybook ledgers replicate {bookie}' if it is lost."
                     : $"lacks {amount}. Run 'daybook ledgers replicate'.");
         });
 

@@ -53,7 +53,7 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
         else if (skip is null)
             await RetryEverywhereAsync(projection, cancellationToken).ConfigureAwait(false);
         else
-            throw new DaybookException(ErrorCode.InvalidArgument, "Name the partition of the event that is to be skipped.");
+            throw new DaybookException(ErrorCode.InvalidArgument, "Specify the partition of the event to skip.");
     }
 
     /// <summary>Accepts on every partition that a projection lacks deleted events. After a failure, call it again.</summary>
@@ -85,8 +85,8 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
     {
         await RecordAsync(new OperatorAction(user, "rebuild") { Projection = projection }, cancellationToken).ConfigureAwait(false);
         var builds = _book.Builds ?? throw new DaybookException(ErrorCode.InvalidArgument,
-            "The read models of this book cannot be rebuilt while it runs: that takes PostgreSQL. Raise the version of the projection " +
-            "instead.");
+            "The read models of this book cannot be rebuilt while it runs: that requires PostgreSQL. Raise the version of " +
+            "the projection instead.");
         await builds.RebuildAsync(projection, cancellationToken).ConfigureAwait(false);
     }
 
@@ -95,7 +95,7 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
     {
         await RecordAsync(new(user, "move") { Partition = partition, Process = process }, cancellationToken).ConfigureAwait(false);
         var network = _book.Network ?? throw new DaybookException(ErrorCode.InvalidArgument,
-            "One process owns all partitions of this book. They move only on silos.");
+            "One process owns all partitions of this book. Partitions can be moved only between silos.");
         var partitions = (await _book.Watch.LookNowAsync(cancellationToken).ConfigureAwait(false)).Report.Partitions;
         RequestCheck.Partition(new PartitionId(partition), partitions.Count);
         var neighbor = partitions.FirstOrDefault(status => status.OwnedBy == process) ?? throw new DaybookException(
@@ -154,7 +154,7 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
     private static OperatorAction ActionOnLetter(string user, string action, string reaction, StreamId stream, StreamVersion version)
     {
         if (string.IsNullOrEmpty(reaction))
-            throw new DaybookException(ErrorCode.InvalidArgument, "Name the reaction of the dead letter.");
+            throw new DaybookException(ErrorCode.InvalidArgument, "Specify the reaction of the dead letter.");
         var projection = ProjectionId.ReactionPrefix + RoutedDeadLetters.WithoutPrefix(reaction);
         return new OperatorAction(user, action) { Projection = projection, Letter = $"{stream}@{version}" };
     }

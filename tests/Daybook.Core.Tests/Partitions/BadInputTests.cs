@@ -31,9 +31,9 @@ public sealed class BadInputTests
         { "record too large", ErrorCode.TooLarge, nameof(DaybookOptions.MaxRecordBytes) },
         { "default stream", ErrorCode.InvalidArgument, "stream id" },
         { "version to come", ErrorCode.InvalidArgument, "version 9" },
-        { "position to wait for", ErrorCode.InvalidArgument, "position 77@0 is not one of this book, which has 2 partitions" },
-        { "position to skip", ErrorCode.InvalidArgument, "position 2@0 is not one of this book" },
-        { "position of an outcome", ErrorCode.InvalidArgument, "position -1@0 is not one of this book" },
+        { "position to wait for", ErrorCode.InvalidArgument, "position 77@0 is not valid for this book, which has 2 partitions" },
+        { "position to skip", ErrorCode.InvalidArgument, "position 2@0 is not valid for this book" },
+        { "position of an outcome", ErrorCode.InvalidArgument, "position -1@0 is not valid for this book" },
         { "partition to retry", ErrorCode.InvalidArgument, "no partition 77; the book has 2 partitions" },
         { "partition to truncate", ErrorCode.InvalidArgument, "no partition 77; the book has 2 partitions" },
     };

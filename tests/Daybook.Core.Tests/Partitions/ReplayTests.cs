@@ -12,8 +12,8 @@ public sealed class ReplayTests
     public void Record_of_an_unknown_kind_is_damage_in_a_journal_and_in_a_recovery_point()
     {
         var entry = EntryOf((RecordKind)99, _ => { });
-        AssertDamage("unknown kind 99 stands in ledger 3", () => new Replay(_state).Apply(entry, default));
-        AssertDamage("unknown kind 99 stands in a recovery point", () => new RecoveryPointRestore(_state).Apply(entry.Data.Span));
+        AssertDamage("unknown kind 99 was found in ledger 3", () => new Replay(_state).Apply(entry, default));
+        AssertDamage("unknown kind 99 was found in a recovery point", () => new RecoveryPointRestore(_state).Apply(entry.Data.Span));
     }
 
     [Fact]

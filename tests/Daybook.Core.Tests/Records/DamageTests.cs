@@ -39,7 +39,7 @@ public sealed class DamageTests
         StringComparison.Ordinal);
 
     [Theory]
-    [InlineData(3, "No journal record stands at byte 3")]
+    [InlineData(3, "No journal record starts at byte 3")]
     [InlineData(EntryFrame.HeaderBytes, "The journal record at byte 32 claims 0 bytes")]
     public void Place_without_a_record_is_reported(int at, string message) =>
         Assert.Contains(message, Damage(() => new RecordCursor(Entry(first: 0, count: 1)).MoveTo(at)), StringComparison.Ordinal);

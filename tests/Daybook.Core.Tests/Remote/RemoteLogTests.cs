@@ -22,9 +22,9 @@ public sealed class RemoteLogTests
 
         Assert.Equal(
             [
-                "Warning: A message from another process was refused (1 so far): Unknown.",
-                "Warning: A message from another process was refused (61 so far): Unknown.",
-                "Information: Messages from other processes are no longer refused as UnknownType; 70 were",
+                "Warning: A message from another process was rejected (1 so far): Unknown.",
+                "Warning: A message from another process was rejected (61 so far): Unknown.",
+                "Information: Messages from other processes are no longer rejected with UnknownType; 70 were rejected in total",
             ],
             lines.Lines);
     }

@@ -53,7 +53,7 @@ public sealed class UpcastTests
     {
         var builder = new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers))
             .AddUpcast<Paid, PaidWithFee>(old => new(old.Amount, 0)).AddUpcast<PaidWithFee, Paid>(e => new(e.Amount));
-        Assert.Contains("circle", (await Refused.OpeningAsync(builder)).Message, StringComparison.Ordinal);
+        Assert.Contains("form a cycle", (await Refused.OpeningAsync(builder)).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -45,7 +45,7 @@ public sealed class BadTagTests
 
     [Fact]
     public Task Handler_that_asks_for_tags_which_no_event_has_is_refused() =>
-        Refused.WithAsync(typeof(AskingInVain), nameof(Enter), "Lift", "by 2 properties, and no event is tagged so");
+        Refused.WithAsync(typeof(AskingInVain), nameof(Enter), "Lift", "by 2 properties, and no event has such a tag");
 
     public sealed record Enter(string Room, string Lift);
 

@@ -89,7 +89,8 @@ public sealed class ReadingTests
         _attic.Under.Changes = _ => true;
         var damaged = await Assert.ThrowsAsync<DaybookException>(() => Attic.ExpectAsync(tiers, ledger, Entries));
         Assert.Equal(ErrorCode.Corrupted, damaged.Code);
-        Assert.Matches("Object '[0-9a-f]{32}/1/[0-9a-f]{32}/[0-9]+' in memory has other bytes than were put there, or it is encrypted. Restore it",
+        Assert.Matches(
+            "Object '[0-9a-f]{32}/1/[0-9a-f]{32}/[0-9]+' in memory has other bytes than were written, or it is encrypted. Restore it",
             damaged.Message);
         _attic.Under.Changes = null;
         await Attic.ExpectAsync(tiers, ledger, Entries);

@@ -94,9 +94,9 @@ public sealed class InterruptedRepartitionTests : IDisposable
     }
 
     [Theory]
-    [InlineData(4, "has 4 partitions already")]
-    [InlineData(0, "Partitions is 0; it must lie between 1 and 4096")]
-    [InlineData(5000, "Partitions is 5000; it must lie between 1 and 4096")]
+    [InlineData(4, "already has 4 partitions")]
+    [InlineData(0, "Partitions is 0; it must be between 1 and 4096")]
+    [InlineData(5000, "Partitions is 5000; it must be between 1 and 4096")]
     [InlineData(8, "There is a book already")]
     public async Task Repartitioning_that_makes_no_sense_is_refused(int partitions, string why)
     {

@@ -53,7 +53,7 @@ public sealed class EncryptedUnderStoreTests : UnderStoreCompliance
         await ExpectAsync(rotated, "old");
         await ExpectAsync(Open(s_new), "new");
         var failure = await Assert.ThrowsAsync<DaybookException>(() => ExpectAsync(Open(s_new), "old"));
-        Assert.Equal("The key ring has no key 1. Add it again: something is encrypted with it.", failure.Message);
+        Assert.Equal("The key ring has no key 1. Add it back, because data is encrypted with it.", failure.Message);
     }
 
     [Theory]

@@ -159,8 +159,8 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
             var several => await AreOneAsync(several, cancellationToken).ConfigureAwait(false)
                 ? models.Now.Open(several[0])
                 : throw new DaybookException(ErrorCode.CommandIdReused,
-                    $"{several.Length} commands of aggregates in different partitions have the id {id}. Pass the stream of the aggregate " +
-                    "that yours names first."),
+                    $"{several.Length} commands for aggregates in different partitions have the id {id}. Pass the stream of your " +
+                    "command's first aggregate."),
         };
     }
 

@@ -79,7 +79,8 @@ internal sealed class BookStreams(CurrentModel models, IPartitionClient partitio
         cancellationToken.ThrowIfCancellationRequested();
         RequestCheck.Stream(stream);
         if (!Enum.IsDefined(direction))
-            throw new DaybookException(ErrorCode.InvalidArgument, $"A stream is read forwards or backwards; {direction} is neither.");
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"{direction} is not a valid read direction. Read forwards or backwards.");
         await foreach (var recorded in partitions.ReadEventsAsync(stream, from, direction, cancellationToken).ConfigureAwait(false))
         {
             if (EngineEvents.IsShownInStream(recorded))

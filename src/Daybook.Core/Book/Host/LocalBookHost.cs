@@ -168,17 +168,17 @@ internal sealed partial class LocalBookHost(
     }
 
     [LoggerMessage(2001, LogLevel.Warning,
-        "This process stands by until it owns the book and has opened its read models. " +
-        "It refuses commands only while it does not own the book. {Reason}")]
+        "This process stands by until it owns the book and has opened its read models. It accepts commands as soon as it owns " +
+        "the book. {Reason}")]
     private static partial void LogStandsBy(ILogger logger, string reason);
 
     [LoggerMessage(2002, LogLevel.Information, "This process owns the book, all {Partitions} partitions")]
     private static partial void LogReady(ILogger logger, int partitions);
 
-    [LoggerMessage(2003, LogLevel.Error, "The book cannot be owned here: {Reason}")]
+    [LoggerMessage(2003, LogLevel.Error, "This process cannot take ownership of the book: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 
     [LoggerMessage(2004, LogLevel.Warning,
-        "The book could not be closed in the time that the host allows; its leases end with the process")]
+        "The book could not be closed within the host's shutdown timeout; its leases end with the process")]
     private static partial void LogNotClosed(ILogger logger);
 }

@@ -51,7 +51,7 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
     /// <summary>The module host of a book; null if it has none.</summary>
     public static ModuleHost<TModule>? Of(Book book) => book.Extension as ModuleHost<TModule>;
 
-    public static DaybookException NotOpen() => new(ErrorCode.Closed, "The book of these plugins is not open.");
+    public static DaybookException NotOpen() => new(ErrorCode.Closed, "The book that hosts these plugins is not open.");
 
     /// <summary>Makes this the module host of the book that the builder opens.</summary>
     /// <returns>False if the builder has one already.</returns>
@@ -117,7 +117,7 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
     {
         if (HasBegun)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                "A builder with AddPlugins opens one book; make another builder for the next.");
+                "A builder with AddPlugins can open only one book. Create a new builder for each book.");
         (Services, Logging) = (services, logging);
         var first = LoadFirst(isAlone);
         Validate(first);

@@ -67,13 +67,13 @@ internal abstract partial class Outlet(MethodInfo selector)
     protected abstract ValueTask ReleaseAsync(PartitionId partition, Epoch epoch);
 
     [LoggerMessage(1304, LogLevel.Warning,
-        "The broker has lost messages of outlet '{Outlet}': partition {Partition} was published up to offset {Published}, and its last " +
-        "message is of offset {Last}. The events after that are published again")]
+        "The broker has lost messages of outlet '{Outlet}': partition {Partition} was published up to offset {Published}, and the last " +
+        "message is at offset {Last}. Later events will be published again")]
     private static partial void LogLost(ILogger logger, string outlet, PartitionId partition, long published, JournalOffset last);
 
     [LoggerMessage(1305, LogLevel.Warning,
-        "The broker has no message of outlet '{Outlet}' for partition {Partition}, which was published up to offset {Published}. They " +
-        "have expired or were lost, and are not published again")]
+        "The broker has no messages from outlet '{Outlet}' for partition {Partition}, which was published up to offset {Published}. They " +
+        "have expired or were lost, and will not be published again")]
     private static partial void LogEmpty(ILogger logger, string outlet, PartitionId partition, long published);
 
     private sealed class Writer(Outlet outlet, ProjectionId id, ReactionStart start, ICheckpoints checkpoints, Scheduler scheduler)

@@ -13,7 +13,7 @@ internal sealed class RoutedProjections(IBookHost host) : IProjections
     public IReadOnlyList<ProjectionStatus> Status => host.Local?.Running.Status ?? [];
 
     private BookProjections Running => host.Local?.Running ?? throw new DaybookException(ErrorCode.NotOwner,
-        "A projection is retried, skipped or accepted on the silo that has its partition; this process is a client.");
+        "A client cannot retry, skip or accept a projection. Make the call on the silo that owns the partition.");
 
     public async ValueTask WaitForAsync(string projection, Position position, CancellationToken cancellationToken = default)
     {

@@ -66,11 +66,11 @@ internal static partial class BookFactory
         if (needed > ledgers.MaxEntryBytes)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"With the option {nameof(DaybookOptions)}.{nameof(DaybookOptions.MaxRecordBytes)} at {limits.MaxRecordBytes}, the " +
-                $"ledger store must take entries of {needed} bytes; it takes at most {ledgers.MaxEntryBytes}. Lower that option, or " +
-                "raise the limit of the store.");
+                $"ledger store must accept entries of {needed} bytes; it accepts at most {ledgers.MaxEntryBytes}. Lower that option, or " +
+                "raise the store's limit.");
     }
 
-    [LoggerMessage(1202, LogLevel.Warning, "The model may have a mistake: {Finding}")]
+    [LoggerMessage(1202, LogLevel.Warning, "Possible mistake in the model: {Finding}")]
     private static partial void LogModelWarning(ILogger logger, string finding);
 
     [LoggerMessage(1203, LogLevel.Warning, "The book may have two spellings of decimal and time keys; choose one with UseKeyNaming")]

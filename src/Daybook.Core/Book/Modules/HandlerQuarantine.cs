@@ -20,8 +20,8 @@ internal sealed class HandlerQuarantine(string plugin, string command, int maxFa
     {
         if (LastFailure is { } last)
             throw new DaybookException(ErrorCode.HandlerFailed,
-                $"The command '{command}' is quarantined: its handler in the plugin '{plugin}' failed {maxFailures} times in a row, " +
-                $"the last time with: {last} Load a version that works, or call IPlugins.Release.");
+                $"The command '{command}' is quarantined: its handler in the plugin '{plugin}' failed {maxFailures} times in a row, the " +
+                $"last time with: {last} Load a working version, or call IPlugins.Release.");
     }
 
     public void Succeeded()

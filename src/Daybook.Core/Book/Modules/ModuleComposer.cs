@@ -17,10 +17,10 @@ internal sealed class ModuleComposer(DaybookBuilder application)
         var model = Build(modules);
         var commands = model.Commands.GroupBy(command => CommandNames.FullNameOf(command.CommandType));
         if (commands.FirstOrDefault(same => same.Count() > 1) is { } twice)
-            throw modules[^1].Refusal($"it handles the command '{twice.Key}', which the program or another plugin handles already");
+            throw modules[^1].Refusal($"it handles the command '{twice.Key}', which the program or another plugin already handles");
         var projections = application.Projections.Names.Select(own => own.Name).Concat(modules.SelectMany(module => module.Projections));
         if (projections.GroupBy(name => name, StringComparer.OrdinalIgnoreCase).FirstOrDefault(same => same.Count() > 1) is { } shared)
-            throw modules[^1].Refusal($"the program or another plugin has a projection '{shared.Key}' already");
+            throw modules[^1].Refusal($"the program or another plugin already has a projection '{shared.Key}'");
         return model;
     }
 

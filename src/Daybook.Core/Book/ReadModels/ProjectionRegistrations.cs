@@ -119,8 +119,8 @@ internal sealed partial class ProjectionRegistrations
                 "of the old one");
         foreach (var same in _all.Where(r => r.Document is not null).GroupBy(r => r.Document).Where(g => g.Count() > 1))
             throw Refused(same.ElementAt(0).Class, same.ElementAt(1).Class,
-                $"both make documents of the type {same.Key!.Name}, so a read model of that type would be either's. Give each a document " +
-                "type of its own");
+                $"both produce documents of type {same.Key!.Name}, so a read model of that type would be ambiguous. Use a separate " +
+                "document type for each");
     }
 
     internal IEnumerable<OpenProjection> Open(IProjectionSink sink, ProjectionParts parts) => _all.Select(r => r.Open(sink, parts));
@@ -154,7 +154,7 @@ internal sealed partial class ProjectionRegistrations
     private static ICheckpoints ProgressOf(ProjectionId id, IProjectionSink sink) => sink is ICheckpointSink keeper
         ? keeper.Checkpoints(id.Name)
         : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The reaction '{id.Name}' needs a sink that keeps its progress; {sink.GetType().Name} does not. Choose memory, SQLite or " +
+            $"The reaction '{id.Name}' needs a sink that stores its progress; {sink.GetType().Name} does not. Choose memory, SQLite or " +
             "PostgreSQL for read models.");
 
     private static T Make<[DynamicallyAccessedMembers(InjectedClass.Needed)] T>(IServiceProvider? services)

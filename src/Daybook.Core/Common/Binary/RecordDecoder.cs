@@ -111,7 +111,7 @@ internal ref struct RecordDecoder(ReadOnlySpan<byte> data)
 
     private readonly DaybookException NoCount(long value) => Damaged($"the count {value}");
 
-    private readonly DaybookException TooMany(int count) => Damaged($"{count} things in {_data.Length - Position} bytes");
+    private readonly DaybookException TooMany(int count) => Damaged($"{count} items in {_data.Length - Position} bytes");
 
     private readonly DaybookException Overrun(int count) => Damaged($"{count} bytes wanted where {_data.Length - Position} are left");
 

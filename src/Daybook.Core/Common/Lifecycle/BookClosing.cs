@@ -57,7 +57,7 @@ internal sealed class BookClosing
     /// <summary>What the end of a wait means to its caller.</summary>
     public static Exception Meaning(OperationCanceledException ended, CancellationToken caller) => caller.IsCancellationRequested
         ? new OperationCanceledException(ended.Message, ended, caller)
-        : Error("The read was ended: the book was closed.", ended);
+        : Error("The read was aborted: the book was closed.", ended);
 
     /// <summary>For requests that come too late.</summary>
     public static DaybookException Error(string message = "The book was closed; nothing was written. Open it again.",

@@ -11,7 +11,7 @@ internal static partial class LetterLog
         this ILogger logger, string reaction, StreamId stream, StreamVersion version, int attempts, string error);
 
     [LoggerMessage(1331, LogLevel.Warning,
-        "The dead letters of reaction '{Reaction}' take {Used} of {Limit} places. Replay or drop some; at the limit the reaction parks")]
+        "The dead letters of reaction '{Reaction}' use {Used} of {Limit} slots. Replay or drop some; at the limit the reaction parks")]
     public static partial void LettersNearLimit(this ILogger logger, string reaction, int used, int limit);
 
     [LoggerMessage(1332, LogLevel.Information,

@@ -15,8 +15,8 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
     private bool _isLoaded;
 
     private string Remedy =>
-        $"If the read model can do without them, run 'daybook projections accept {writer.Projection.Name}' or call " +
-        "IProjections.AcceptIncompleteAsync.";
+        $"If the read model does not need them, run 'daybook projections accept {writer.Projection.Name}' " +
+        "or call IProjections.AcceptIncompleteAsync.";
 
     /// <summary>Call it after the claim, when no earlier owner can apply another batch.</summary>
     public async ValueTask LoadAsync(JournalOffset checkpoint, CancellationToken cancellationToken)

@@ -121,7 +121,7 @@ public sealed partial class DocumentFold<TDocument>(
         {
             var status = System.Text.Rune.DecodeFromUtf16(rest, out var rune, out var used);
             if (status != System.Buffers.OperationStatus.Done || rune.Value == 0)
-                throw BadKey("the key of a document holds U+0000 or half a surrogate pair");
+                throw BadKey("the key of a document contains U+0000 or half a surrogate pair");
             rest = rest[used..];
         }
         return key;

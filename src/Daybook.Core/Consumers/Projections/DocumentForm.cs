@@ -61,8 +61,8 @@ public sealed class DocumentForm<TDocument>
         catch (Exception e) when (!TypeReflection.IsSupported && e is InvalidOperationException or NotSupportedException)
         {
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"This program runs without reflection, and no source-generated context has the document '{typeof(TDocument)}'. " +
-                "Add [JsonSerializable(typeof(…))] for it to the class marked with [BookModel].", e);
+                "This program runs without reflection, and no source-generated context includes the document type " +
+                $"'{typeof(TDocument)}'. Add [JsonSerializable(typeof(…))] for it to the class marked with [BookModel].", e);
         }
     }
 

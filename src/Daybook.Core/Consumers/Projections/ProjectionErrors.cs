@@ -18,8 +18,8 @@ public static class ProjectionErrors
     public static DaybookException OtherBook(ProjectionId projection, string place, string? found, string? book, string cure) =>
         new(ErrorCode.OtherBook,
         $"The read model of projection {projection} in {place} was folded from book {found}, but this is book {book}: the data folder or " +
-        $"cluster was deleted, replaced or restored, or two books share the read models. Nothing was changed. To keep the read model, " +
-        $"restore the data of book {found}; to have it rebuilt from book {book}, {cure}, then start again.")
+        "cluster was deleted, replaced or restored, or two books share the read models. Nothing was changed. To keep the read model, " +
+        $"restore the data of book {found}; to rebuild it from book {book}, {cure}, then restart.")
         {
             Data = { [ForeignMark] = book is not null && found?.StartsWith(book, StringComparison.Ordinal) == false },
         };
@@ -33,10 +33,9 @@ public static class ProjectionErrors
     /// <summary>The checkpoint counts records that the journal has lost.</summary>
     internal static DaybookException BeyondHead(ProjectionId projection, PartitionId partition, JournalOffset at, JournalOffset head) =>
         new(ErrorCode.Corrupted,
-            $"The checkpoint {at} of projection {projection} lies beyond the head {head} of " +
-            $"partition {partition}: its journal was restored from a backup, or lost its end. What the projection wrote of the lost " +
-            "records is there; it is refused from now on, also once the journal has grown past that. Remove its read model and start " +
-            "again to have it rebuilt.");
+            $"The checkpoint {at} of projection {projection} lies beyond the head {head} of partition {partition}: its journal was " +
+            "restored from a backup, or lost its end. The read model contains data from the lost records and can no longer be used, even " +
+            "after the journal grows past the checkpoint. Remove its read model and restart to rebuild it.");
 
     /// <summary>Whether an error is about a different book, and not about records that this book has lost.</summary>
     internal static bool IsForeign(Exception? error) => error is DaybookException && error.Data[ForeignMark] is true;

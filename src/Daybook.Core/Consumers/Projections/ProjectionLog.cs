@@ -23,20 +23,20 @@ internal static partial class ProjectionLog
     private static partial void Parked(this ILogger logger, string projection, PartitionId partition, JournalOffset checkpoint,
         string? reason, Exception? error);
 
-    [LoggerMessage(1102, LogLevel.Warning, "{Projection} on partition {Partition} tries again from offset {Checkpoint}: {Reason}")]
+    [LoggerMessage(1102, LogLevel.Warning, "{Projection} on partition {Partition} is retrying from offset {Checkpoint}: {Reason}")]
     private static partial void Retrying(this ILogger logger, string projection, PartitionId partition, JournalOffset checkpoint,
         string? reason);
 
     [LoggerMessage(1103, LogLevel.Error,
-        "{Projection} on partition {Partition} did not stop within {Seconds} s, because its code does not return. " +
-        "It is left behind; have its code return and obey its cancellation token")]
+        "{Projection} on partition {Partition} did not stop within {Seconds} s, because its code does not return. It was abandoned; make " +
+        "sure that its code observes the cancellation token")]
     internal static partial void LeftBehind(this ILogger logger, string projection, PartitionId partition, double seconds);
 
     [LoggerMessage(1104, LogLevel.Error, "{Projection} on partition {Partition} is stopped: {Reason}")]
     private static partial void Refused(this ILogger logger, string projection, PartitionId partition, string? reason);
 
     [LoggerMessage(1116, LogLevel.Warning,
-        "{Projection} gets events of type '{Type}' undecoded, because the type is not registered; the first is at {Position}")]
+        "{Projection} receives events of type '{Type}' undecoded, because the type is not registered; the first is at {Position}")]
     internal static partial void Undecoded(this ILogger logger, string projection, string type, Position position);
 
     [LoggerMessage(1340, LogLevel.Warning,

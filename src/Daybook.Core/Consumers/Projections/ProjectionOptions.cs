@@ -41,10 +41,10 @@ public sealed record ProjectionOptions
     {
         Require(BatchRecords >= 1, nameof(BatchRecords), "must be at least 1");
         Require(CatchUpRecords >= 1, nameof(CatchUpRecords), "must be at least 1");
-        Require(FirstRetryDelay > TimeSpan.Zero, nameof(FirstRetryDelay), "must be longer than zero");
+        Require(FirstRetryDelay > TimeSpan.Zero, nameof(FirstRetryDelay), "must be greater than zero");
         Require(MaxRetryDelay >= FirstRetryDelay, nameof(MaxRetryDelay), $"must not be shorter than {nameof(FirstRetryDelay)}");
         Require(AttemptsBeforeParking >= 1, nameof(AttemptsBeforeParking), "must be at least 1");
-        Require(OverdueAfter > TimeSpan.Zero, nameof(OverdueAfter), "must be longer than zero");
+        Require(OverdueAfter > TimeSpan.Zero, nameof(OverdueAfter), "must be greater than zero");
         Require(MaxDeadLetters is >= 1 and <= 10_000, nameof(MaxDeadLetters), "must be from 1 to 10,000");
         Require(ReplayedLetterRetention >= TimeSpan.Zero, nameof(ReplayedLetterRetention), "must not be negative");
     }

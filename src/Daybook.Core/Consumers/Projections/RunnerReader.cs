@@ -92,7 +92,7 @@ internal sealed class RunnerReader(
             : await Completeness.ReadAsync(from, records, stop).ConfigureAwait(false));
         if (batch.First != from || batch.Next <= from)
             throw new InvalidOperationException(
-                $"The feed of partition {feed.Partition} was asked for {from} on and returned {batch.First} to {batch.Next}.");
+                $"The feed of partition {feed.Partition} was read from {from} but returned {batch.First} to {batch.Next}.");
         await context.Decoder.PrepareAsync(batch.Events, stop).ConfigureAwait(false);
         return BatchDecoder.Decode(batch, head, writer.Projection.Name, context.Decoder, skips, StaysUndecoded);
     }

@@ -16,7 +16,7 @@ internal static class ReactionSettings
         {
             null => "Retry must not be null",
             { MaxAttempts: < 1 } => "Retry.MaxAttempts must be at least 1",
-            _ when policy.MaxDuration <= TimeSpan.Zero => "Retry.MaxDuration must be longer than zero",
+            _ when policy.MaxDuration <= TimeSpan.Zero => "Retry.MaxDuration must be greater than zero",
             _ when IsOutOfRange(policy.FirstDelay) => "Retry.FirstDelay must be between 2 ms and a day",
             _ when IsOutOfRange(policy.MaxDelay) => "Retry.MaxDelay must be between 2 ms and a day",
             _ when policy.MaxDelay < policy.FirstDelay => "Retry.MaxDelay must not be shorter than FirstDelay",

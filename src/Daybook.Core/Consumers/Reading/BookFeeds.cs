@@ -86,8 +86,8 @@ internal sealed class BookFeeds(
         {
             if (from.Value < 0 || maxRecords < 1)
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"{maxRecords} records from offset {from} cannot be read; offsets begin at 0, and a read asks for one record at " +
-                    "least.");
+                    $"Cannot read {maxRecords} records from offset {from}. The offset must not be negative, and the count must be " +
+                    "at least 1.");
             return closing.EndsAsync(
                 async (start, token) => EventAudience.Default.Narrow(
                     CutCommits.RequireNone(await feed.ReadAsync(start, maxRecords, token).ConfigureAwait(false), Partition)),

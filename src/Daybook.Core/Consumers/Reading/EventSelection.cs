@@ -22,7 +22,7 @@ internal sealed class EventSelection
         if (filter?.Types is { } types)
             _types = types.Count > 0 && !types.Any(string.IsNullOrEmpty)
                 ? [.. types]
-                : throw Bad($"{nameof(EventFilter.Types)} must name one type at least, and none by an empty name; leave it null for all types");
+                : throw Bad($"{nameof(EventFilter.Types)} must contain at least one type and no empty names; leave it null for all types");
         if (filter?.Partition is { } one)
             RequestCheck.Partition(one, partitions);
         (_models, _only, _includesEngineEvents) = (models, filter?.Partition, filter is { IncludesEngineEvents: true });
@@ -68,7 +68,7 @@ internal sealed class EventSelection
     /// <summary>What the names of a category's streams begin with.</summary>
     public static string Prefix(string category) => !string.IsNullOrEmpty(category) && !category.Contains('/', StringComparison.Ordinal)
         ? category + "/"
-        : throw Bad($"'{category}' is no category: that is the part of a stream's name before the first '/'");
+        : throw Bad($"'{category}' is not a valid category. A category is the part of a stream's name before the first '/'");
 
     private string StreamsText => _prefix is null ? "all streams" : $"streams '{_prefix}…'";
 

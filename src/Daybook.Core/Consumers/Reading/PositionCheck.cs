@@ -18,12 +18,12 @@ internal static class PositionCheck
         var (partition, place) = (feed.Partition, position.Places[feed.Partition.Value]);
         if (place.Next < feed.Start)
             throw new DaybookException(ErrorCode.Truncated,
-                $"The position goes on at offset {place.Next} of partition {partition}, which was truncated before offset {feed.Start}. " +
-                "To begin with what is kept, read without a position.");
+                $"The position continues at offset {place.Next} of partition {partition}, which was truncated before offset " +
+                $"{feed.Start}. To start at the oldest remaining event, read without a position.");
         if (place.Next > feed.End || (place.Next == feed.End && place.Seen > 0))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The position lies beyond the head: it goes on at offset {place.Next} of partition {partition}, which ends " +
-                $"at {feed.End}. If the book was restored from a backup, what was read after that is gone; begin again from a position " +
-                "that you know.");
+                $"The position lies beyond the head: it continues at offset {place.Next} of partition {partition}, which ends at " +
+                $"{feed.End}. If the book was restored from a backup, anything that was read after the backup is gone. Restart from " +
+                "a known position.");
     }
 }

@@ -92,8 +92,8 @@ internal sealed class Subscriber : IAsyncDisposable
     /// <summary>A subscriber that lacks a type of the subscription must not take part: it would mark those events as done.</summary>
     private SubscriptionState Checked(SubscriptionState found) => _selection.CanContinue(found.Filter) ? found
         : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The subscription '{_context.Record.Name}' is of {found.Filter}, not of {_selection}; use the same filter, or " +
-            "another name. A filter may gain types. It may lose a type only if that is upcast to one of the others, or is ignored.");
+            $"The subscription '{_context.Record.Name}' was created for {found.Filter}, not for {_selection}; use the same filter, or " +
+            "another name. You can add types to a filter, but remove a type only if it is ignored or upcast to one of the others.");
 
     /// <summary>Begins with the partitions that it holds now, and ends with those that it has lost.</summary>
     private void Keep(SubscriptionState state)

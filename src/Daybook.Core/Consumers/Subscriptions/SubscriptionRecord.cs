@@ -13,7 +13,7 @@ internal sealed class SubscriptionRecord
     {
         if (string.IsNullOrEmpty(name) || name.Length > 100 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"'{name}' cannot name a subscription: 1 to 100 letters, digits, '-' and '_' are allowed.");
+                $"'{name}' is not a valid subscription name: 1 to 100 letters, digits, '-' and '_' are allowed.");
         (_records, Name) = (records, name);
     }
 

@@ -38,6 +38,6 @@ internal sealed class StallWatch(StepFetcher fetcher, int partitions, TimeProvid
     private MergeStall Of(MergeWait wait, DateTimeOffset since) => new(wait.Partition, since,
         (wait.IsInDoubt
             ? $"Transaction {wait.Transaction} is in doubt: no decision has come from partition {wait.Partition}"
-            : $"Transaction {wait.Transaction} waits for its record in partition {wait.Partition}")
+            : $"Transaction {wait.Transaction} is waiting for its record in partition {wait.Partition}")
         + (fetcher.FailureOf(wait.Partition) is { } failure ? $", which cannot be read: {failure.Error.Message}" : "."));
 }

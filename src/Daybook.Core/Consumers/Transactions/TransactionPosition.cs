@@ -103,7 +103,7 @@ public sealed class TransactionPosition : IEquatable<TransactionPosition>
     }
 
     private static DaybookException Malformed(string? text) => new(ErrorCode.InvalidArgument,
-        $"'{(text?.Length > 80 ? text[..80] + "…" : text)}' is not a position of a reader by transaction; pass what " +
-        $"{nameof(TransactionPosition)}.{nameof(ToString)} returned, in full. A {nameof(BookPosition)} can lie inside a transaction, " +
+        $"'{(text?.Length > 80 ? text[..80] + "…" : text)}' is not a valid transaction position; pass what " +
+        $"{nameof(TransactionPosition)}.{nameof(ToString)} returned, in full. A {nameof(BookPosition)} can point inside a transaction, " +
         "and cannot be used.");
 }

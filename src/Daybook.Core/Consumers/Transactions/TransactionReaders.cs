@@ -45,26 +45,26 @@ internal sealed record TransactionReaders(
     {
         if (position.Book != book && position.Book == extents[0].FormerBook)
             throw new DaybookException(ErrorCode.OtherBook,
-                $"The position was stored before the book was re-partitioned from {position.Partitions} to {extents.Length} " +
-                "partitions, which gave its records other places. Read again without a position.");
+                $"The position was stored before the book was re-partitioned from {position.Partitions} to {extents.Length} partitions, " +
+                "which moved its records. Read again without a position.");
         if (position.Book != book || position.Partitions != extents.Length)
             throw new DaybookException(ErrorCode.OtherBook,
                 $"The position belongs to book {position.Book} with {position.Partitions} partitions; this is book {book} with " +
-                $"{extents.Length}. A restored book counts as another one. Use a position of this book, or none.");
+                $"{extents.Length}. A restored book counts as a different book. Use a position of this book, or none.");
         foreach (var (partition, extent) in extents.Select((extent, i) => (new PartitionId(i), extent)))
         {
             if (position.LowestOf(partition) < extent.Start)
                 throw new DaybookException(ErrorCode.Truncated,
                     $"The position needs partition {partition} from offset {position.LowestOf(partition)}, but it was truncated before " +
-                    $"offset {extent.Start}. To begin with what is kept, read without a position.");
+                    $"offset {extent.Start}. To start at the oldest remaining event, read without a position.");
             if (position.NextOf(partition) > extent.End && extent.MayEndLater)
                 throw new DaybookException(ErrorCode.NotOwner,
-                    $"The position goes on at offset {position.NextOf(partition)} of partition {partition}, whose ledgers end at " +
+                    $"The position continues at offset {position.NextOf(partition)} of partition {partition}, whose ledgers end at " +
                     $"{extent.End} for a process that does not own it. Try again, or read in the owner's process.");
             if (position.NextOf(partition) > extent.End)
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"The position lies beyond the head: it goes on at offset {position.NextOf(partition)} of partition {partition}, " +
-                    $"which ends at {extent.End}. If an older copy of the book was put back, begin from an earlier position.");
+                    $"The position lies beyond the head: it continues at offset {position.NextOf(partition)} of partition {partition}, " +
+                    $"which ends at {extent.End}. If an older copy of the book was restored, start from an earlier position.");
         }
     }
 

@@ -97,7 +97,7 @@ internal sealed partial class OpeningChecks(IOpeningCheck[] checks, CheckedBook 
         }
     }
 
-    [LoggerMessage(1225, LogLevel.Warning, "The check of keys and unique values has failed and is tried again: {Reason}")]
+    [LoggerMessage(1225, LogLevel.Warning, "The check of keys and unique values failed and will be tried again: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);
 
     [LoggerMessage(1226, LogLevel.Warning, "The check of keys and unique values continues in the background")]

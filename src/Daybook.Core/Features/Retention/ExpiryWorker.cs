@@ -125,6 +125,6 @@ internal sealed partial class ExpiryWorker(
         "Expired events of {Streams} streams were deleted from ledger {Ledger} of partition {Partition}.")]
     private partial void LogDeleted(int streams, LedgerId ledger, PartitionId partition);
 
-    [LoggerMessage(1302, LogLevel.Warning, "Expired events of partition {Partition} stay for now: {Reason}")]
+    [LoggerMessage(1302, LogLevel.Warning, "Expired events of partition {Partition} cannot be deleted yet: {Reason}")]
     private partial void LogKept(PartitionId partition, string reason);
 }

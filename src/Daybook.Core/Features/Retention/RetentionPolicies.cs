@@ -45,8 +45,8 @@ public sealed class RetentionPolicies
             policy.Value != Retention.Forever && model.Aggregate(policy.Key).HoldsPersonalData).Key;
         if (personal is not null)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The events of '{personal}' cannot expire: they hold personal data, so its state is not stored apart from them. Remove " +
-                "the policy.");
+                $"The events of '{personal}' cannot expire: they hold personal data, so its state is not stored separately from them. " +
+                "Remove the policy.");
         var limited = _policies.Where(policy => policy.Value != Retention.Forever)
             .ToDictionary(policy => model.Aggregate(policy.Key).Category, policy => policy.Value);
         return limited.Count > 0 ? new RetentionRules(limited, Every) : null;

@@ -24,8 +24,8 @@ internal static class CategoryCheck
                 .AnyAsync(found => model.AggregateOf(found.Stream) is null, cancellationToken).ConfigureAwait(false))
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     $"Nothing was truncated, because this program has no state for '{category}'. Without snapshots those aggregates " +
-                    "would become unreadable. Truncate with all handlers and plugins of the application. If the category is gone for " +
-                    $"good, call RetireCategory(\"{category}\") on the builder.");
+                    "would become unreadable. Truncate with all handlers and plugins of the application. If the category is no longer " +
+                    $"used, call RetireCategory(\"{category}\") on the builder.");
         }
     }
 }

@@ -76,6 +76,6 @@ internal sealed partial class RenamedStates(CheckedBook book, ILogger logger) : 
         return null;
     }
 
-    [LoggerMessage(1230, LogLevel.Error, "A state does not find its aggregates: {Finding}")]
+    [LoggerMessage(1230, LogLevel.Error, "A state type no longer matches its stored streams: {Finding}")]
     private static partial void LogRenamed(ILogger logger, string finding);
 }

@@ -9,5 +9,5 @@ namespace Daybook.Core.Features;
 internal sealed record DeclaredTag(string Category, int Properties, Func<AggregateModel, TagReader> ReaderFor)
 {
     public static DaybookException Wrong(Type type, string what) =>
-        new(ErrorCode.InvalidArgument, $"The event type '{type}' cannot be tagged so: {what}.");
+        new(ErrorCode.InvalidArgument, $"The event type '{type}' has an invalid tag: {what}.");
 }

@@ -23,7 +23,7 @@ internal static class TagInspector
                 yield return mark.Properties.Count == 0
                     ? TagOf(type, mark.Category ?? AggregateModel.KebabCase(property.Name), [property])
                     : throw DeclaredTag.Wrong(type,
-                        $"the [Tag] of '{property.Name}' names properties; put it on the event itself, or leave them out");
+                        $"the [Tag] of '{property.Name}' names properties; put it on the event itself, or omit the property names");
             }
         }
         foreach (var mark in type.GetCustomAttributes<TagAttribute>())
@@ -47,8 +47,8 @@ internal static class TagInspector
         return found.Length < 2
             ? found.FirstOrDefault()
             : throw DeclaredTag.Wrong(@event,
-                $"{found.Length} states have the category '{category}': {string.Join(", ", found.AsEnumerable())}; register one by " +
-                "AddAggregate");
+                $"{found.Length} states have the category '{category}': {string.Join(", ", found.AsEnumerable())}; register " +
+                "one with AddAggregate");
     }
 
     private static DeclaredTag TagOf(Type type, string category, PropertyInfo[] properties) => new(category, properties.Length, aggregate =>
@@ -71,5 +71,5 @@ internal static class TagInspector
 
     private static PropertyInfo PropertyOf(Type type, string name) =>
         type.GetProperty(name, BindingFlags.Public | BindingFlags.Instance)
-        ?? throw DeclaredTag.Wrong(type, $"its [Tag] names '{name}', which is no public property of it");
+        ?? throw DeclaredTag.Wrong(type, $"its [Tag] names '{name}', which is not one of its public properties");
 }

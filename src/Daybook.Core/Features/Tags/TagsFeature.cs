@@ -64,7 +64,7 @@ internal sealed class TagsFeature : IModelFeature
     {
         var aggregate = model.Aggregates.FirstOrDefault(aggregate => aggregate.Category == category) ?? throw DeclaredTag.Wrong(type,
             $"no state has the category '{category}'. Correct it, or register the state with AddAggregate<T>; its category is its name " +
-            "in kebab case, or what [Aggregate] states");
+            "in kebab case, or the value of [Aggregate]");
         return aggregate.Knows(model.ReadAs(type)) || !model.ChangesState(type) ? aggregate : throw DeclaredTag.Wrong(type,
             $"its tag '{category}' makes it an event of '{aggregate.StateType}', which has no method for it. Add a Create or Apply " +
             "method, or remove the tag");
@@ -78,9 +78,9 @@ internal sealed class TagsFeature : IModelFeature
             {
                 if (!tags.Any(tag => tag.Aggregate == aggregate && tag.Properties == count))
                     throw new DaybookException(ErrorCode.InvalidArgument,
-                        $"The handler of '{command.CommandType}' asks for '{aggregate.StateType}' by {count} properties, and no event is " +
-                        $"tagged so. Mark the events of that state with [Tag(\"{aggregate.Category}\", …)] and {count} of their " +
-                        "properties.");
+                        $"The handler of '{command.CommandType}' asks for '{aggregate.StateType}' by {count} properties, and no event " +
+                        $"has such a tag. Mark the events of that state with [Tag(\"{aggregate.Category}\", …)] and {count} " +
+                        "of their properties.");
             }
         }
     }

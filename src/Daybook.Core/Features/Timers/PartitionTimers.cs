@@ -111,7 +111,7 @@ internal sealed class PartitionTimers : IAsyncDisposable
             stop.ThrowIfCancellationRequested();
             failures = error is null ? 0 : failures + 1;
             _recordError = error is not null && TimerTrouble.Of(error, failures) is { } why
-                ? $"The ends of timers cannot be recorded: {why}" : null;
+                ? $"Completed timers cannot be recorded: {why}" : null;
             _trouble.Report(() => Trouble);
             if (failures > 0)
                 await _scheduler.DelayAsync(TimerSends.PauseAfter(Math.Min(failures, 4)), _time, stop).ConfigureAwait(false);

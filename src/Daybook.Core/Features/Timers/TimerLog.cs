@@ -16,7 +16,7 @@ internal static partial class TimerLog
     [LoggerMessage(1113, LogLevel.Information, "The timer command {Command} ({CommandId}) was decided without effect: {Reason}")]
     public static partial void TimerRejected(this ILogger logger, string command, Guid commandId, string reason);
 
-    [LoggerMessage(1114, LogLevel.Error, "Timers of partition {Partition} are not sent: {Reason}")]
+    [LoggerMessage(1114, LogLevel.Error, "Timers of partition {Partition} are not being sent: {Reason}")]
     public static partial void TimersUnsent(this ILogger logger, PartitionId partition, string reason);
 
     [LoggerMessage(1115, LogLevel.Warning, "Partition {Partition} may have pending timers, but AddTimers() was not called: {Reason}")]

@@ -34,11 +34,11 @@ internal sealed class TimerSends(TimeProvider time, Scheduler scheduler)
             lock (_lock)
             {
                 if (_failing.FirstOrDefault(send => send.Error is not null) is { } failing)
-                    return $"Timer commands that fail and are retried: {_failing.Count}, such as {failing}: {failing.Error}";
+                    return $"Timer commands that failed and are being retried: {_failing.Count}, such as {failing}: {failing.Error}";
                 var slow = _running.Where(send => time.GetElapsedTime(send.StartedAt) > s_slow).ToList();
                 return slow.Count == 0 ? null
-                    : $"Timer commands without an outcome after {s_slow.TotalSeconds} s: {slow.Count}, such as {slow[0]}. " +
-                        "A behavior or preparation has not returned, or the partition of the command does not answer.";
+                    : $"Timer commands without an outcome after {s_slow.TotalSeconds} s: {slow.Count}, such as {slow[0]}. A behavior or " +
+                        "preparation has not returned, or the partition of the command is not responding.";
             }
         }
     }

@@ -62,5 +62,6 @@ internal sealed class TimersFeature : IModelFeature
     }
 
     private static CommandScheduled Refuse(ScheduledCommand scheduled) => throw new DaybookException(ErrorCode.HandlerFailed,
-        $"The timer '{scheduled.Name}' would never send its command, since the book runs no timers; call AddTimers() on its builder.");
+        $"The timer '{scheduled.Name}' would never send its command, because timers are not enabled for the book; call AddTimers() "
+            + "on its builder.");
 }

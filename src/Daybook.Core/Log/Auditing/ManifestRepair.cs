@@ -26,7 +26,7 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
             .DistinctBy(origin => origin.Book).ToList();
         if (books is not [var book])
         {
-            report($"The ledgers are those of {books.Count} books; records can be put together only for one.");
+            report($"The ledgers belong to {books.Count} books; records can be rebuilt for only one book.");
             return false;
         }
         var manifests = await LedgerAudit.ReadManifestsAsync(coordinator, pageLost: _ => { }, cancellationToken).ConfigureAwait(false);
@@ -71,7 +71,8 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
             foreach (var run in manifest.Commands?.Runs.Where(run => run.HasOutcomes) ?? [])
             {
                 if (await FoundLedger.FindAsync(ledgers, run.Layout.Ledger, cancellationToken).ConfigureAwait(false) is null)
-                    LeaveOut($" in '{key}': the command ids of offsets {run.From} to {run.End}, for ledger {run.Layout.Ledger} is lost.");
+                    LeaveOut(
+                        $" in '{key}': the command ids of offsets {run.From} to {run.End}, because ledger {run.Layout.Ledger} is lost.");
             }
         }
         return _losses == before;
@@ -89,8 +90,8 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         {
             if (next is { } expected && frames.First.First != expected)
             {
-                LeaveOut($" in '{key}': {ledger}, for it begins at offset {frames.First.First} and the ledgers before it end " +
-                    $"at {expected}.");
+                LeaveOut($" in '{key}': {ledger}, because it begins at offset {frames.First.First} and the ledgers before it " +
+                    $"end at {expected}.");
                 continue;
             }
             chain.Add(ledger.Origin?.Rewrites is { } link
@@ -101,7 +102,7 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         var start = chain.Count == 0 ? default : chain[0].First;
         var point = start == default ? null : await RecoveryPointAsync(own, start, cancellationToken).ConfigureAwait(false);
         if (start > default(JournalOffset) && point is null)
-            LeaveOut($" in '{key}': what stands before offset {start}, for there is no recovery point.");
+            LeaveOut($" in '{key}': everything before offset {start}, because there is no recovery point.");
         var known = now?.Start == start ? now.Timers : null;
         var timers = known is { IsPartial: false } ? known
             : await TimersAsync(key, own, start, next ?? start, cancellationToken).ConfigureAwait(false) ?? known;

@@ -45,7 +45,7 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
         var text = Encoding.ASCII.GetString(record.Value.Span);
         BookIdentity.ExpectHere(text);
         return Guid.TryParse(text, out var id) ? id : throw new DaybookException(ErrorCode.Corrupted,
-            $"There is no book to back up: the coordination record '{BookKeys.Id}' holds '{text}', which is not the id of a book.");
+            $"There is no book to back up: the coordination record '{BookKeys.Id}' contains '{text}', which is not a valid book id.");
     }
 
     /// <summary>Empty for a book without records.</summary>

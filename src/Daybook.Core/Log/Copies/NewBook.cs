@@ -127,10 +127,10 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
 
     private DaybookException Occupied(Exception? inner = null) => new(ErrorCode.InvalidArgument, kind switch
     {
-        CopyKind.Promotion => "There is a book already where this one shall go, or what an interrupted promotion has left. Nothing was " +
-            "changed. Choose an empty place.",
-        CopyKind.Repartition => "There is a book already where the new one shall go. Nothing was changed. Choose an empty place.",
-        _ => "There is a book already, a restore that is under way, or what an interrupted restore has left. Nothing was changed. " +
-            "Restore into a new folder, schema or root, or remove what is there.",
+        CopyKind.Promotion => "There is a book already where this one would go, or data left by an interrupted promotion. Nothing was " +
+            "changed. Choose an empty location.",
+        CopyKind.Repartition => "There is a book already at the destination. Nothing was changed. Choose an empty location.",
+        _ => "There is a book already, a restore that is under way, or data left by an interrupted restore. Nothing was changed. Restore " +
+            "into a new folder, schema or root, or remove what is there.",
     }, inner);
 }

@@ -31,7 +31,7 @@ internal sealed record BookCut(
             var lacksOutcomes = manifest.Start > before[i].Manifest.Start && manifest.Commands is not null;
             if (manifest.Start > (point?.Offset ?? default) || lacksOutcomes)
                 throw new DaybookException(ErrorCode.Truncated,
-                    $"The journal of partition {i} was truncated again and again while it was backed up. Try again later.");
+                    $"The journal of partition {i} was truncated repeatedly during the backup. Try again later.");
             journals[new PartitionId(i)] = manifest with
             {
                 RecoveryPoint = point, Commands = commands, Truncated = null, Loose = null, Unchecked = null,
@@ -58,7 +58,8 @@ internal sealed record BookCut(
             ? await earlier.AtAsync(time!.Value, cancellationToken).ConfigureAwait(false)
             : await earlier.AtAsync(position, cancellationToken).ConfigureAwait(false);
         if (ends.All(end => end.Value == 0))
-            throw new DaybookException(ErrorCode.InvalidArgument, "The backup has no event up to there. Choose a later position or time.");
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                "The backup has no event up to that point. Choose a later position or time.");
         var (journals, cuts) = (Journals.ToDictionary(), Cuts.ToDictionary());
         for (var i = 0; i < readers.Length; i++)
         {

@@ -83,8 +83,8 @@ internal static class JournalCheck
         }
         var (one, other) = (Describe(recovered), Describe(whole));
         return one.SequenceEqual(other) ? chains.Violation
-            : "a recovery point and the records after it do not give what all records give. Only the first have " +
-                $"{string.Join("; ", one.Except(other))}. Only the second have {string.Join("; ", other.Except(one))}.";
+            : "a recovery point and the records after it give a different result than a full replay. Only the recovery point gives " +
+                $"{string.Join("; ", one.Except(other))}. Only the full replay gives {string.Join("; ", other.Except(one))}.";
     }
 
     private static string[] Describe(PartitionState state) =>

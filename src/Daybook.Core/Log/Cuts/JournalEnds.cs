@@ -62,7 +62,7 @@ internal sealed class JournalEnds(
         {
             if (!last[i].Manifest.HasAllOf(first[i].Manifest))
                 throw new DaybookException(ErrorCode.Truncated,
-                    $"Events of partition {i} were deleted again and again while it was backed up. Try again later.");
+                    $"Events of partition {i} were deleted repeatedly during the backup. Try again later.");
             journals[i] = new JournalReader(ledgers, BookKeys.Manifest(new PartitionId(i)), last[i].Manifest);
             near[i] = await CutRecord.ReadAsync(journals[i], first[i].Next, last[i].Next, cancellationToken)
                 .ToListAsync(cancellationToken).ConfigureAwait(false);

@@ -79,7 +79,7 @@ internal sealed record LetterRecord
             { Format: NewestFormat, Version: > 0, Partition: >= 0, Offset: >= 0, Attempts: >= 0, Parts: > 0 } letter
             && letter is { Reaction: not null, Stream: not null, Type: not null, Error: not null, Content: not null }
             ? letter
-            : throw VersionedRecord.Damaged(record.Key, "It holds no dead letter.");
+            : throw VersionedRecord.Damaged(record.Key, "It does not contain a dead letter.");
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, LetterJson.Default.LetterRecord);
 
@@ -114,7 +114,7 @@ internal sealed record LetterPart(int Format, string Content)
     /// <exception cref="DaybookException">The record is damaged, or of a later format.</exception>
     public static string ContentOf(CoordinationRecord record) =>
         VersionedRecord.Parse(record.Key, record.Value.Span, LetterRecord.NewestFormat, LetterJson.Default.LetterPart)?.Content
-        ?? throw VersionedRecord.Damaged(record.Key, "It holds no part of a dead letter.");
+        ?? throw VersionedRecord.Damaged(record.Key, "It does not contain a part of a dead letter.");
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]

@@ -28,7 +28,7 @@ internal static class BookIdentity
         return Guid.TryParseExact(record, "D", out var id)
             ? id
             : throw new DaybookException(ErrorCode.Corrupted,
-                $"The coordination record '{BookKeys.Id}' holds '{record}', which is not the id of a book.");
+                $"The coordination record '{BookKeys.Id}' contains '{record}', which is not a valid book id.");
     }
 
     /// <summary>Refuses a book that goes on elsewhere.</summary>
@@ -38,9 +38,9 @@ internal static class BookIdentity
     {
         if (record.StartsWith(Promoted, StringComparison.Ordinal))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                "This book was promoted to other stores and goes on there. Open it with those. If it does not open there, the promotion " +
-                "was interrupted: run 'daybook promote' again with the same places. Once it opens there, what is left here can be " +
-                "deleted, except for the keys of personal data.");
+                "This book was promoted to other stores and goes on there. Open it with those stores. If it does not open there, the " +
+                "promotion was interrupted: run 'daybook promote' again with the same locations. Once it opens there, what is left here " +
+                "can be deleted, except for the keys of personal data.");
     }
 
     /// <summary>Rejects a book that was promoted to other stores. It writes nothing.</summary>

@@ -70,8 +70,8 @@ internal sealed class BookSuccession : IAsyncDisposable
         catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
         {
             throw new DaybookException(ErrorCode.NotOwner,
-                "The book stays where it was: this process did not reach its coordinator for a while, and another one has gone on with " +
-                "the book. Try again.", e);
+                "The book stays where it was: this process lost contact with its coordinator, and another process has taken over the " +
+                "book. Try again.", e);
         }
         await BeginAsync(to, book, mark, CancellationToken.None).ConfigureAwait(false);
     }

@@ -58,7 +58,7 @@ internal sealed class ChainEdit(ChainPages pages, ChainLimits limits, Epoch epoc
     {
         if (await new JournalChain(manifest, pages).FindAsync(link.Id, cancellationToken).ConfigureAwait(false) is not { } found
             || found.Link != link)
-            throw new DaybookException(ErrorCode.Truncated, $"Ledger {link.Id} was truncated while it was rewritten.");
+            throw new DaybookException(ErrorCode.Truncated, $"Ledger {link.Id} was truncated while it was being rewritten.");
         var root = await ReplaceAsync(RootOf(manifest), found.Index, link with { Rewritten = rewritten }).ConfigureAwait(false);
         return With(manifest, root) with { Truncated = [link.Stored] };
     }

@@ -26,7 +26,7 @@ internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation 
             && Number(last) is { } highest && Number(start) is { } first && first > highest =>
             new((int)partitions, new LedgerRelocation(new LedgerId(highest), first)),
         _ => throw new DaybookException(ErrorCode.Corrupted,
-            $"The coordination record '{BookKeys.Partitions}' holds '{text}', which is not a number of partitions."),
+            $"The coordination record '{BookKeys.Partitions}' contains '{text}', which is not a valid partition count."),
     };
 
     /// <summary>Creates the record, or checks that the stored one is the same.</summary>
@@ -38,8 +38,8 @@ internal sealed record PartitionsRecord(int Count, LedgerRelocation? Relocation 
             throw new DaybookException(ErrorCode.Unavailable, "The book was moved here while it was being opened. Open it again.");
         if (made.Count != Count)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The option {nameof(DaybookOptions)}.{nameof(DaybookOptions.Partitions)} is {Count}, but this book was made with " +
-                $"{made.Count}. Set it to {made.Count}, or make a book with another number by 'daybook repartition'.");
+                $"The option {nameof(DaybookOptions)}.{nameof(DaybookOptions.Partitions)} is {Count}, but this book was created with " +
+                $"{made.Count}. Set it to {made.Count}, or run 'daybook repartition' to create a book with a different partition count.");
     }
 
     public byte[] ToBytes() => Encoding.ASCII.GetBytes(ToString());

@@ -69,8 +69,8 @@ internal sealed class ProgressRecords(ICoordinator coordinator)
     {
         var all = await ListAsync(cancellationToken).ConfigureAwait(false);
         if (!all.Exists(each => each.Reaction == reaction))
-            throw new DaybookException(ErrorCode.UnknownType, $"The book has no progress of '{reaction}'. It has progress of: " +
-                $"{string.Join(", ", all.Select(each => $"'{each.Reaction}'").Distinct().DefaultIfEmpty("none"))}.");
+            throw new DaybookException(ErrorCode.UnknownType, $"The book has no progress of '{reaction}'. Reactions with " +
+                $"recorded progress: {string.Join(", ", all.Select(each => $"'{each.Reaction}'").Distinct().DefaultIfEmpty("none"))}.");
         foreach (var (_, partition) in all.Where(each => each.Reaction == reaction))
             await ChangeAsync(reaction, partition, Retire, cancellationToken).ConfigureAwait(false);
 

@@ -128,7 +128,7 @@ internal readonly ref struct JournalRecord
 
     private DaybookException Unknown(LedgerId ledger) => _kind == RecordKind.Staged
         ? new(ErrorCode.NewerFormat,
-            $"Transaction {new RecordDecoder(_body).ReadTransaction()} in ledger {ledger} was staged for a commit in one round, " +
-            "which this version does not know.")
-        : new(ErrorCode.Corrupted, $"A journal record of the unknown kind {(int)_kind} stands in ledger {ledger}.");
+            $"Transaction {new RecordDecoder(_body).ReadTransaction()} in ledger {ledger} was staged for a single-round commit, which " +
+            "this version does not support.")
+        : new(ErrorCode.Corrupted, $"A journal record of unknown kind {(int)_kind} was found in ledger {ledger}.");
 }

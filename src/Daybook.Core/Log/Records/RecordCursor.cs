@@ -36,7 +36,7 @@ internal ref struct RecordCursor(ReadOnlySpan<byte> entry)
     public void MoveTo(int start)
     {
         if (start < EntryFrame.HeaderBytes || start > _entry.Length - 5)
-            throw new DaybookException(ErrorCode.Corrupted, $"No journal record stands at byte {start} of its entry.");
+            throw new DaybookException(ErrorCode.Corrupted, $"No journal record starts at byte {start} of its entry.");
         var length = BinaryPrimitives.ReadInt32LittleEndian(_entry[start..]);
         if (length < 1 || length > _entry.Length - start - 4)
             throw new DaybookException(ErrorCode.Corrupted, $"The journal record at byte {start} claims {length} bytes.");

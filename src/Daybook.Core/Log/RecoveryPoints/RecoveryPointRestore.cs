@@ -25,7 +25,8 @@ internal sealed class RecoveryPointRestore(PartitionState state)
                 Apply(entry.Data.Span);
             }
         }
-        return IsComplete ? state : throw new DaybookException(ErrorCode.Corrupted, $"The recovery point in ledger {ledger} is not whole.");
+        return IsComplete ? state : throw new DaybookException(ErrorCode.Corrupted,
+            $"The recovery point in ledger {ledger} is incomplete.");
     }
 
     public void Apply(ReadOnlySpan<byte> entry)
@@ -58,7 +59,7 @@ internal sealed class RecoveryPointRestore(PartitionState state)
                 IsComplete = true;
                 break;
             default:
-                throw new DaybookException(ErrorCode.Corrupted, $"A record of the unknown kind {(int)kind} stands in a recovery point.");
+                throw new DaybookException(ErrorCode.Corrupted, $"A record of unknown kind {(int)kind} was found in a recovery point.");
         }
     }
 

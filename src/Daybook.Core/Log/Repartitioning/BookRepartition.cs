@@ -29,7 +29,7 @@ internal sealed class BookRepartition(
         var partitions = await from.CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
         if (partitions == options.Partitions)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The book has {partitions} partitions already. Nothing was changed. Choose another number.");
+                $"The book already has {partitions} partitions. Nothing was changed. Choose another number.");
         var to = await openTarget(cancellationToken).ConfigureAwait(false);
         await using var closing = to.ConfigureAwait(false);
         if (await from.ResumeMoveAsync(to, scheduler, cancellationToken).ConfigureAwait(false) is not { } book)

@@ -31,8 +31,8 @@ internal sealed class GroupRouting(TargetJournal[] journals)
             var head = Fill(group.Stream, group.FirstVersion - 1);
             if (head.Version != group.FirstVersion - 1)
                 throw new DaybookException(ErrorCode.Corrupted,
-                    $"A record has events of stream '{head.Name}' from version {group.FirstVersion}, but those before end " +
-                    $"at {head.Version}. Run 'daybook doctor'.");
+                    $"A record has events of stream '{head.Name}' from version {group.FirstVersion}, but the preceding events end at " +
+                    $"{head.Version}. Run 'daybook doctor'.");
             var partition = _map.Of(group.Stream);
             _groups.Add((partition, head, group.LastVersion));
             if (!_partitions.Contains(partition))

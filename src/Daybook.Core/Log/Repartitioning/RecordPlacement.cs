@@ -59,7 +59,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
             else if (search.StreamOf(record) is { } stream)
                 CommitTo(stream, transaction, record, entry.Data.Span[1]);
             else
-                throw Refused(from, "the read models had a timer that none of its streams has set. Truncate it after that has ended");
+                throw Refused(from, "the read models had a timer that none of its streams has set. Truncate it after that timer has ended");
         }
     }
 

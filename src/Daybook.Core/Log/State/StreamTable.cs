@@ -76,7 +76,7 @@ internal sealed class StreamTable
     public static uint Hash(ReadOnlySpan<char> name) => (uint)string.GetHashCode(name);
 
     private static DaybookException TooLong(int bytes) =>
-        new(ErrorCode.Corrupted, $"A stream name of {bytes} bytes stands in a journal record.");
+        new(ErrorCode.Corrupted, $"A stream name of {bytes} bytes was found in a journal record.");
 
     private int PlaceOf(ReadOnlySpan<char> name, uint hash)
     {

@@ -58,7 +58,7 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
         VersionedRecord.Parse(BookKeys.Naming, bytes, NewestFormat, NamingRecordJson.Default.NamingRecord) is
             { Format: NewestFormat } record and ({ Naming: KeyNaming.Exact or KeyNaming.Preview } or { Naming: null, Mixed: true })
             ? new(record.Naming, record.Mixed)
-            : throw VersionedRecord.Damaged(BookKeys.Naming, "It names no naming.");
+            : throw VersionedRecord.Damaged(BookKeys.Naming, "It does not specify a key naming.");
 
     private static async ValueTask<(BookNaming Naming, bool HasJournals)> RecognizeAsync(
         ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken)

@@ -121,7 +121,7 @@ internal sealed record SubscriptionState
         catch (JsonException e)
         {
             throw new DaybookException(ErrorCode.Corrupted,
-                $"The coordination record '{record.Key}' is not that of a subscription: {e.Message}", e);
+                $"The coordination record '{record.Key}' is not a subscription record: {e.Message}", e);
         }
     }
 

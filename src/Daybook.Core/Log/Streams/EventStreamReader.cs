@@ -166,11 +166,11 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
     private static DaybookException Unreadable(
         string stream, StreamView view, AggregateModel model, long fingerprint, DaybookException truncated) =>
         new(ErrorCode.Truncated,
-        $"The state of stream '{stream}' cannot be made: its first events were truncated, and its snapshot at " +
-        $"version {view.SnapshotVersion} " + (model.Form.WhyUnstored is { } why
-            ? $"does not bring back all of '{model.StateType}'. {why}"
-            : $"was written of another shape of '{model.StateType}' than the program has now. Give the type back the members it had, or " +
-                $"read the book with the program that wrote it.{model.Form.Explain(fingerprint)}"),
+        $"The state of stream '{stream}' cannot be rebuilt: its first events were truncated, and its snapshot " +
+        $"at version {view.SnapshotVersion} " + (model.Form.WhyUnstored is { } why
+            ? $"does not restore all of '{model.StateType}'. {why}"
+            : $"was written with another shape of '{model.StateType}' than the program has now. Restore the previous members of the " +
+                $"type, or read the book with the program that wrote it.{model.Form.Explain(fingerprint)}"),
         truncated);
 
     /// <summary>The state after one more event, both in the form in which states are kept.</summary>

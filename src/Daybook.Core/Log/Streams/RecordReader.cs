@@ -24,7 +24,7 @@ internal sealed class RecordReader(JournalReader journal)
         var slices = await SlicesAsync(entry, at, OffsetOf(entry, at), cancellationToken).ConfigureAwait(false);
         return slices.FirstOrDefault(slice => slice.Stream.Value == stream)
             ?? throw new DaybookException(ErrorCode.Corrupted,
-                $"The record at {at} holds no event of stream '{stream}', though it should.");
+                $"The record at {at} unexpectedly contains no event of stream '{stream}'.");
     }
 
     /// <summary>All events that a record makes visible, by stream; none for records that hold no events.</summary>

@@ -24,7 +24,7 @@ internal sealed class AggregateModel
         _names = new StreamNames(Category);
         if (_creates.Parameters.Count == 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"'{stateType}' has no 'public static {stateType.Name} Create(TEvent)', so no first event could make one.");
+                $"'{stateType}' has no 'public static {stateType.Name} Create(TEvent)', so no event can create it.");
     }
 
     public Type StateType { get; }

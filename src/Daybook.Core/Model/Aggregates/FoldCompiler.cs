@@ -60,7 +60,7 @@ internal static class FoldCompiler
     {
         var needsStatic = method.Name == "Create";
         if (method.IsStatic != needsStatic)
-            return needsStatic ? "must be static, since it makes the first state" : "must not be static, since it changes a state";
+            return needsStatic ? "must be static, since it creates the initial state" : "must not be static, since it changes a state";
         if (!method.IsPublic)
             return "is not public; make it public";
         if (method.IsGenericMethodDefinition)
@@ -71,8 +71,7 @@ internal static class FoldCompiler
             return "must take its event by value";
         return state.IsAssignableFrom(method.ReturnType)
             ? null
-            : $"must return the new {state.Name}, not {method.ReturnType.Name}; states are values, never changed in place, and made " +
-                "without waiting";
+            : $"must return the new {state.Name}, not {method.ReturnType.Name}; states are immutable values and are created synchronously";
     }
 
     /// <summary>Whether a method that cannot be used was written to fold an event:

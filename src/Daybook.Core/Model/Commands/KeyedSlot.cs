@@ -178,7 +178,7 @@ internal abstract class KeyedSlot<TCommand>(string property) : ParameterSlot<TCo
         {
             null when isOptional => [],
             null or ImmutableArray<TKey> { IsDefault: true } => throw new DaybookException(ErrorCode.InvalidArgument,
-                "it has no list; give an empty one for no aggregates."),
+                "it has no list; pass an empty list for no aggregates."),
             var all => all.Distinct(),
         };
     }

@@ -23,7 +23,7 @@ internal sealed class Preparations
     public void Add(InjectedClass injected, Type[] interfaces)
     {
         if (interfaces.Length == 0)
-            throw Wrong($"'{injected.Type}' implements no IPrepare<TCommand, TResult>.");
+            throw Wrong($"'{injected.Type}' does not implement IPrepare<TCommand, TResult>.");
         foreach (var prepared in interfaces)
         {
             if (_classes.TryAdd(prepared, injected))
@@ -31,7 +31,7 @@ internal sealed class Preparations
             if (_classes[prepared].Type == injected.Type)
                 _classes[prepared] = injected.IsScoped ? injected : _classes[prepared];
             else
-                throw Wrong($"'{_classes[prepared].Type}' and '{injected.Type}' prepare the same: {TextOf(prepared)}. Remove one of them.");
+                throw Wrong($"'{_classes[prepared].Type}' and '{injected.Type}' both implement {TextOf(prepared)}. Remove one of them.");
         }
     }
 
@@ -42,9 +42,9 @@ internal sealed class Preparations
         foreach (var binding in commands.Values.Where(binding => binding.Preparation is not null).ToArray())
         {
             commands[binding.CommandType] = binding.PreparedBy(_classes.GetValueOrDefault(binding.Preparation!) ?? throw Wrong(
-                $"The handler of '{binding.CommandType}' has a [Prepared] parameter, and no class " +
-                $"implements {TextOf(binding.Preparation!)}. Write it, and add it with AddPreparation<T>; AddHandlersFrom finds it by " +
-                "itself."));
+                $"The handler of '{binding.CommandType}' has a [Prepared] parameter, and no class implements " +
+                $"{TextOf(binding.Preparation!)}. Implement it and register it with AddPreparation<T>; AddHandlersFrom " +
+                "finds it automatically."));
         }
         if (_classes.Keys.FirstOrDefault(prepared => !commands.Values.Any(binding => binding.Preparation == prepared)) is { } unused)
             throw Wrong($"'{_classes[unused].Type}' implements {TextOf(unused)}, and no handler takes the result. Mark a parameter of " +

@@ -47,7 +47,7 @@ internal sealed class PreparedSlot<TCommand, TResult>(JsonEventSerializer json) 
         var result = await ((IPrepare<TCommand, TResult>)preparation).PrepareAsync(command, id, options,
             cancellationToken).ConfigureAwait(false)
             ?? throw new DaybookException(ErrorCode.HandlerFailed,
-                $"{preparation.GetType().Name} has prepared nothing for '{typeof(TCommand).Name}'; return a value.");
+                $"{preparation.GetType().Name} returned null for '{typeof(TCommand).Name}'; return a value.");
         try
         {
             return Encoding.UTF8.GetString((_check ??= new(typeof(TResult), json)).Write(result));
@@ -68,7 +68,7 @@ internal sealed class PreparedSlot<TCommand, TResult>(JsonEventSerializer json) 
         _shape ??= new ContractShapes(json.Options).Of(typeof(TResult));
         if (BodyCheck.IsSuspect(_shape, body) && BodyCheck.Loss(_shape, body) is { } loss)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"What was prepared for the command '{typeof(TCommand).Name}' does not match '{typeof(TResult)}'. {loss}");
+                $"The value prepared for the command '{typeof(TCommand).Name}' does not match '{typeof(TResult)}'. {loss}");
         return new PreparedSlot<TCommand, TResult>(json) { _result = (TResult)json.Deserialize(typeof(TResult), body) };
     }
 

@@ -14,9 +14,9 @@ internal static class PurityCheck
         var (one, other) = (TextOf(first, codec), TextOf(second, codec));
         if (one != other && one == TextOf(first, codec)) // a serializer may salt what it writes
             throw new DaybookException(ErrorCode.HandlerFailed,
-                $"Impure handler: called twice with the same '{command}', states and context, it decided\n    {one}\nand then\n   " +
-                $" {other}\nA handler may use nothing else. Take the time from CommandContext, ids and random numbers from the command, " +
-                "and what has to be read from a [Prepared] parameter.");
+                $"Impure handler: called twice with the same '{command}', states and context, it decided\n    {one}\nand then\n    " +
+                $"{other}\nA handler must depend only on these inputs. Take the time from CommandContext, ids and random numbers from " +
+                "the command, and external data from a [Prepared] parameter.");
     }
 
     private static string TextOf(Decision decision, EventCodec codec)

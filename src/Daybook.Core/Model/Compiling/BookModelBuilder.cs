@@ -130,8 +130,8 @@ internal sealed class BookModelBuilder
     public void AddAggregate(AggregateModel model)
     {
         if (model.Category.Contains('/', StringComparison.Ordinal))
-            Warnings.Add($"The category '{model.Category}' of '{model.StateType}' holds a '/'. Retention and reads by category see only " +
-                "the part before it, and an aggregate with that part as its category could name the same streams.");
+            Warnings.Add($"The category '{model.Category}' of '{model.StateType}' contains a '/'. Retention and reads by category see " +
+                "only the part before it, and an aggregate with that part as its category could name the same streams.");
         _ = model.StreamOf("key");
         if (_aggregates.Values.FirstOrDefault(x => x.Category == model.Category) is { } twin)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -203,8 +203,8 @@ internal sealed class BookModelBuilder
     {
         if (_ignored.FirstOrDefault(_events.ContainsKey) is { } both)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The events named '{both}' are ignored, but '{_events[both]}' is registered for them. Remove the type, or the call of " +
-                "Ignore.");
+                $"The events named '{both}' are ignored, but '{_events[both]}' is registered for them. Remove the type, or the " +
+                "call to Ignore.");
         Serializer ??= new JsonEventSerializer([.. _json, .. _features.Select(feature => feature.Json)]);
         foreach (var feature in _features)
             feature.AddTypes(this);

@@ -19,7 +19,7 @@ internal sealed record HandlerCode(MethodBase Source, Type Command, ParameterInf
     public static HandlerCode Of(MethodInfo method)
     {
         if (method.ContainsGenericParameters)
-            throw Wrong(method, "it is open generic; register its class with all types given");
+            throw Wrong(method, "it is an open generic; register its class with all type arguments");
         return method.GetParameters() is [var command, _, ..] parameters
             ? new(method, command.ParameterType, parameters[1..], (given, others) => Expression.Call(method, [given, .. others]))
             : throw Wrong(method, "it needs a command and at least one aggregate as parameters, and it has " +

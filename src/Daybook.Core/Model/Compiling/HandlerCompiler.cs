@@ -22,9 +22,9 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
         var models = new List<AggregateModel>();
         var slots = parameters.Select(p => p.ParameterType == typeof(CommandContext) ? null : Slot<TCommand>(method, p, models)).ToArray();
         if (slots.OfType<PreparedSlot<TCommand>>().Count() > 1)
-            throw HandlerCode.Wrong(method, "it takes several [Prepared] parameters; put what they hold into one record");
+            throw HandlerCode.Wrong(method, "it takes several [Prepared] parameters; combine them into one record");
         if (models.Count == 0)
-            throw HandlerCode.Wrong(method, "it asks for no aggregate");
+            throw HandlerCode.Wrong(method, "it has no aggregate parameter");
 
         var command = Expression.Parameter(typeof(TCommand));
         var arguments = Expression.Parameter(typeof(object?[]));
@@ -44,7 +44,7 @@ internal sealed class HandlerCompiler(Func<Type, AggregateModel> aggregates, Act
     {
         if (parameter.IsDefined(typeof(PreparedAttribute)))
             return parameter.ParameterType.IsClass ? PreparedSlot<TCommand>.Of(parameter.ParameterType)
-                : throw HandlerCode.Wrong(method, $"the [Prepared] parameter '{parameter.Name}' is no class; make it a record");
+                : throw HandlerCode.Wrong(method, $"the [Prepared] parameter '{parameter.Name}' is not a class; make it a record");
         var properties = (parameter.GetCustomAttribute<KeyedByAttribute>()?.Properties ?? [parameter.Name!])
             .Select(name => KeyProperty<TCommand>(method, parameter, name)).ToArray();
         var nullability = new NullabilityInfoContext().Create(parameter);

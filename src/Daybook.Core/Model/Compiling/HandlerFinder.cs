@@ -12,8 +12,7 @@ namespace Daybook.Core.Model;
 internal static class HandlerFinder
 {
     private const string Preparing =
-        "Have a class that implements IPrepare<TCommand, TResult> read or wait for what it needs, and take the result as a [Prepared] " +
-        "parameter";
+        "Fetch the data it needs in a class that implements IPrepare<TCommand, TResult>, and take the result as a [Prepared] parameter";
 
     private const BindingFlags All =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
@@ -35,7 +34,7 @@ internal static class HandlerFinder
         var named = methods.Where(method => method.Name == "Handle" || (method.Name == "HandleAsync" && Decides(method))).ToArray();
         if (named.Length == 0 && methods.Where(Decides).Select(method => $"'{method.Name}'").ToArray() is not [] and var others)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"{NoneIn(type)} It has {string.Join(", ", others)}; rename what is a handler to Handle.");
+                $"{NoneIn(type)} It has {string.Join(", ", others)}; rename the handler methods to Handle.");
         return Sort(named, declaring => declaring == type);
     }
 
@@ -71,14 +70,14 @@ internal static class HandlerFinder
             return Decides(method) || method.ReturnType.Name.StartsWith("Task", StringComparison.Ordinal)
                 || method.ReturnType.Name.StartsWith("ValueTask", StringComparison.Ordinal)
                 ? $"it is asynchronous; a handler decides from its command and states alone, so return Decision. {Preparing}, or rename " +
-                    "the method if it is no handler"
-                : $"it returns {method.ReturnType.Name}; return Decision, or rename it if it is no handler";
+                    "the method if it is not a handler"
+                : $"it returns {method.ReturnType.Name}; return Decision, or rename it if it is not a handler";
         if (method.Name != "Handle")
             return "it waits for nothing; call it Handle";
         if (!method.IsStatic)
             return $"it is an instance method; make it static. {Preparing}";
         if (!method.IsPublic)
-            return "it is not public; make it public, or rename it if it is no handler";
+            return "it is not public; make it public, or rename it if it is not a handler";
         if (method.IsGenericMethodDefinition || method.DeclaringType!.ContainsGenericParameters)
             return "it is generic; write one handler for each command type";
         return method.GetParameters().Select(WhyUnusable).FirstOrDefault(why => why is not null);

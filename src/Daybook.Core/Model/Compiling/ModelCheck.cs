@@ -38,7 +38,7 @@ internal sealed class ModelCheck(IReadOnlyCollection<AggregateModel> aggregates,
             for (var type = start; upcasts.TryGetValue(type, out var next) && next != type; type = next)
             {
                 if (steps++ > upcasts.Count)
-                    throw new DaybookException(ErrorCode.InvalidArgument, $"The upcasts from '{start}' go round in a circle.");
+                    throw new DaybookException(ErrorCode.InvalidArgument, $"The upcasts from '{start}' form a cycle.");
             }
         }
     }
@@ -64,6 +64,6 @@ internal sealed class ModelCheck(IReadOnlyCollection<AggregateModel> aggregates,
         return parameter.IsAbstract || parameter.IsInterface
             ? "no registered event type derives from it. Register the assembly of those that do, and mark each of them with " +
                 "[EventType(\"…\")]."
-            : "the event type has no stable name. Mark it with [EventType(\"…\")], or rename the method if the type is no event.";
+            : "the event type has no stable name. Mark it with [EventType(\"…\")], or rename the method if the type is not an event.";
     }
 }

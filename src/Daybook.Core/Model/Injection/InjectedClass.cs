@@ -41,9 +41,9 @@ internal sealed record InjectedClass(
         {
             var cause = error is TargetInvocationException { InnerException: { } inner } ? inner : error;
             throw new DaybookException(ErrorCode.InvalidArgument, services is null && error is MissingMethodException
-                ? $"{Type.Name} has no constructor without parameters, and there is no container to supply them: open the book with one, " +
-                    "or in a host."
-                : $"{Type.Name} cannot be made: {ExceptionText.Of(cause)}", error);
+                ? $"{Type.Name} has no parameterless constructor, and there is no container to supply its arguments. Open the book with " +
+                    "a service provider, or in a host."
+                : $"{Type.Name} cannot be created: {ExceptionText.Of(cause)}", error);
         }
     }
 }

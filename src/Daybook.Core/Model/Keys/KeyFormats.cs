@@ -44,7 +44,7 @@ internal static class KeyFormats
     /// <summary>For types that others wrote, with nothing to check their text against.</summary>
     public static KeyFormat<T> Unchecked<T>()
         where T : IFormattable =>
-        new(Invariant) { Doubt = "it does not implement IParsable of itself, so nothing shows that its text holds all of it" };
+        new(Invariant) { Doubt = "it does not implement IParsable<TSelf>, so its text cannot be checked for completeness" };
 
     /// <summary>For types that others wrote: a text that parses to a different value is refused.</summary>
     public static KeyFormat<T> Checked<T>()
@@ -52,8 +52,8 @@ internal static class KeyFormats
         new(static value => Invariant(value) is var text && !ParsesToAnother(text, value)
             ? text
             : throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The key '{text}' of type '{typeof(T)}' does not parse to an equal value, so its text could name another " +
-                "aggregate's stream. Normalize the value in the constructor of the key, so that its text holds all of it."));
+                $"The key '{text}' of type '{typeof(T)}' does not parse to an equal value, so its text could name another aggregate's " +
+                "stream. Normalize the value in the constructor of the key, so that its text represents the whole value."));
 
     /// <summary>The second parse rules out types that compare by reference, whose values never equal a parsed one.</summary>
     private static bool ParsesToAnother<T>(string text, T value)

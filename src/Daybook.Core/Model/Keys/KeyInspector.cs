@@ -81,7 +81,7 @@ internal static class KeyInspector
         }
         if (PlainGetter.FieldOf(property) is not { } field || !field.HasSameMetadataDefinitionAs(only))
             return $"its property '{property.Name}' computes a value, so different keys may have one text";
-        return EqualsOf(type) is { } equals ? $"'{equals.DeclaringType}' has an Equals of its own, so equal keys may have two texts" : null;
+        return EqualsOf(type) is { } equals ? $"'{equals.DeclaringType}' overrides Equals, so equal keys may have different texts" : null;
     }
 
     /// <summary>The Equals that a type or a base of it was given in its source; null when the compiler or the runtime compares all
@@ -98,5 +98,5 @@ internal static class KeyInspector
 
     private static DaybookException Unusable(Type type, string why) => KeyText.Bad(
         $"'{type}' cannot be the key of an aggregate: {why}. Use a string, a Guid, a number, an enum, a date or time, or a record with " +
-        "one such property. Or implement IFormattable and IParsable of itself, with one text for equal values.");
+        "one such property. Or implement IFormattable and IParsable<TSelf>, with one text for equal values.");
 }

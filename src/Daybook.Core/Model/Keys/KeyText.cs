@@ -72,7 +72,7 @@ internal static class KeyText
         {
             Func<TKey, string> text = key => read(key) is { } value
                 ? inner.TextOf(value, naming)
-                : throw Bad($"The key of an aggregate must not be null; '{typeof(TKey).Name}.{property}' is.");
+                : throw Bad($"The key of an aggregate must not be null; '{typeof(TKey).Name}.{property}' is null.");
             return typeof(TKey).IsValueType || typeof(TKey).IsSealed ? text
                 : key => key.GetType() == typeof(TKey) ? text(key) : Of(key, naming);
         }

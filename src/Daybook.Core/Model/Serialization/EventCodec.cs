@@ -79,12 +79,12 @@ internal sealed class EventCodec(
         if (raw.ContentType is { } contentType)
             throw new DaybookException(ErrorCode.HandlerFailed,
                 $"An event of type '{raw.Type}' has the content type '{contentType}', but the book's serializer reads the events of " +
-                "aggregates; leave the content type out, or append it to a stream of no aggregate.");
+                "aggregates; leave the content type out, or append it to a stream that does not belong to an aggregate.");
         return TypeOf(raw) is { } type
             ? new(raw, Upcast(Open(raw)), _byType[type].ChangesState)
             : throw new DaybookException(ErrorCode.HandlerFailed,
-                $"No event type is registered under the name '{raw.Type}', so no aggregate can read such an event; " +
-                "register its type, or append it to a stream of no aggregate.");
+                $"No event type is registered under the name '{raw.Type}', so no aggregate can read such an event; register its type, or " +
+                "append it to a stream that does not belong to an aggregate.");
     }
 
     /// <summary>The type of an event that was given in bytes; null for one that is not registered.</summary>
@@ -229,7 +229,7 @@ internal sealed class EventCodec(
         for (var rounds = 0; _upcasts.TryGetValue(@event.GetType(), out var upcast); rounds++)
         {
             if (rounds > _upcasts.Count)
-                throw new DaybookException(ErrorCode.InvalidArgument, $"The upcasts from '{@event.GetType()}' go round in a circle.");
+                throw new DaybookException(ErrorCode.InvalidArgument, $"The upcasts from '{@event.GetType()}' form a cycle.");
             var next = upcast(@event)
                 ?? throw new DaybookException(ErrorCode.HandlerFailed, $"The upcast from '{@event.GetType()}' returned null.");
             if (next.GetType() == @event.GetType())

@@ -87,7 +87,7 @@ public sealed class JsonEventSerializer : IEventSerializer
         }
         catch (Exception e) when (e is not DaybookException) // the value's own code runs here too
         {
-            throw new DaybookException(ErrorCode.Corrupted, $"The body is not a JSON '{type}': {ExceptionText.Of(e)}", e);
+            throw new DaybookException(ErrorCode.Corrupted, $"The body is not valid JSON for '{type}': {ExceptionText.Of(e)}", e);
         }
     }
 

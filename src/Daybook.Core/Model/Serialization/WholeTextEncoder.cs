@@ -44,7 +44,7 @@ internal sealed unsafe class WholeTextEncoder : JavaScriptEncoder
         for (var rest = text; rest.IndexOfAnyInRange('\uD800', '\uDFFF') is var at and >= 0; rest = rest[(at + 2)..])
         {
             if (Rune.DecodeFromUtf16(rest[at..], out _, out _) != OperationStatus.Done)
-                throw new ArgumentException("a text holds half of a surrogate pair, which cannot be stored as UTF-8.");
+                throw new ArgumentException("a string contains half of a surrogate pair, which cannot be stored as UTF-8.");
         }
     }
 }

@@ -143,5 +143,6 @@ internal sealed class TrailSearch(BookClient book, TimeProvider time)
     private Position PositionOf(string text) =>
         Position.TryParse(text, out var position) && position.Partition.Value < book.Partitions.Map.Count
         ? position
-        : throw new DaybookException(ErrorCode.InvalidArgument, $"'{text}' is no position; write partition and offset, as in 2@57.");
+        : throw new DaybookException(ErrorCode.InvalidArgument,
+            $"'{text}' is not a valid position. Specify the partition and offset, as in 2@57.");
 }

@@ -60,7 +60,7 @@ internal sealed class NodeClient : IDisposable
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             throw new DaybookException(ErrorCode.Unavailable,
-                $"No node answers at {Host}: {ReasonOf(e).TrimEnd('.')}. Check the address, and that the process runs.", e);
+                $"No node answers at {Host}: {ReasonOf(e).TrimEnd('.')}. Check the address, and that the process is running.", e);
         }
         if (answer.IsSuccessStatusCode && IsJson(answer))
             return answer;
@@ -79,12 +79,13 @@ internal sealed class NodeClient : IDisposable
         return new DaybookException(ErrorCode.InvalidArgument, answer.StatusCode switch
         {
             HttpStatusCode.Unauthorized or (>= HttpStatusCode.MultipleChoices and < HttpStatusCode.BadRequest) =>
-                $"{Host} answers only those whom it knows. Pass a bearer token by --token or the variable {BookOperations.TokenVariable}.",
-            HttpStatusCode.Forbidden => $"{Host} does not allow this to the user of the token.",
+                $"{Host} requires authentication. Pass a bearer token with --token or the "
+                    + $"environment variable {BookOperations.TokenVariable}.",
+            HttpStatusCode.Forbidden => $"{Host} does not allow this for the token's user.",
             HttpStatusCode.NotFound when request.Method == HttpMethod.Post =>
-                $"{Host} lets nobody change its book. Set ActionPolicy where its application calls MapDaybookDashboard.",
-            _ => $"There is no dashboard at {_http.BaseAddress}. Have the application call MapDaybookDashboard; if it has another path " +
-                "there, name that too.",
+                $"{Host} does not allow changes to its book. Set ActionPolicy where its application calls MapDaybookDashboard.",
+            _ => $"There is no dashboard at {_http.BaseAddress}. Call MapDaybookDashboard in the application. If it uses a different " +
+                "path, include that path in the address.",
         });
     }
 

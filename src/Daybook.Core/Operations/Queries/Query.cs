@@ -25,7 +25,7 @@ internal abstract class Query(string address)
         new(address, json, (source, arguments, cancellationToken) => source is RunningBook book
             ? run(book, arguments, cancellationToken)
             : throw new DaybookException(ErrorCode.InvalidArgument,
-                "The ledgers of a book do not show this. Name a node that runs it as http://HOST:PORT."));
+                "This information is not stored in the book's ledgers. Specify a running node as http://HOST:PORT."));
 
     /// <summary>Runs the query and returns its report as UTF-8 JSON.</summary>
     public abstract Task<byte[]> RespondAsync(IBookSource book, QueryArguments arguments, CancellationToken cancellationToken);

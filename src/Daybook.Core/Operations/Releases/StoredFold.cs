@@ -98,8 +98,8 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
         foreach (var stream in tags.Where(tag => !IsThere(tag)).Select(tag => tag.Stream.Value))
         {
             _failures.Add(new ReleaseFailure(recorded.Type, recorded.Stream, recorded.Version,
-                $"It was recorded before its type had the tag that makes it an event of '{stream}' too, and is not there. " +
-                "Leave the type as it was, and give the tag to a new one."));
+                $"It was recorded before its type had the tag that makes it an event of '{stream}' too, so it is missing from that " +
+                "stream. Leave the type unchanged, and put the tag on a new event type."));
         }
     }
 
@@ -154,8 +154,8 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
         _states[recorded.Stream] = (state, recorded.Version.Value);
         if (!isFolded && model.Codec.ChangesState(recorded.Type))
             throw new DaybookException(ErrorCode.UnknownType,
-                $"'{aggregate.StateType}' has no method {(state is null ? "Create" : "Apply")} for it, so a state without this event " +
-                "would be made.");
+                $"'{aggregate.StateType}' has no method {(state is null ? "Create" : "Apply")} for it, so the state would be built " +
+                "without this event.");
     }
 
     private void Read(RecordedEvent recorded)

@@ -91,5 +91,5 @@ internal sealed class BookSurvey(IPartitionClient partitions, TimeProvider time)
             .Take(Together)];
 
     private static PartitionStatus NoAnswer(PartitionId partition) =>
-        new(partition, null, null, TimeSpan.Zero, "No process answers for it.");
+        new(partition, null, null, TimeSpan.Zero, "No process is responding for it.");
 }

@@ -29,8 +29,8 @@ internal sealed class ApplicationModel(string path, BookModel code)
         catch (Exception e) when (e is FileNotFoundException or FileLoadException or BadImageFormatException or ReflectionTypeLoadException)
         {
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The assembly '{path}' cannot be loaded: {e.Message} Name the assembly that holds the handlers, in the folder that it " +
-                "was published to.", e);
+                $"The assembly '{path}' cannot be loaded: {e.Message} Specify the assembly that contains the handlers, in the folder " +
+                "that it was published to.", e);
         }
     }
 
@@ -41,7 +41,7 @@ internal sealed class ApplicationModel(string path, BookModel code)
     {
         var model = code.AggregateOf(stream)
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
-                $"'{path}' has no aggregate for the stream '{stream}'. Name the assembly that holds its handlers.");
+                $"'{path}' has no aggregate for the stream '{stream}'. Specify the assembly that contains its handlers.");
         if (partition?.ViewOf(stream) is not { } view)
             throw StateHistory.NoStream(stream);
         var shapes = await CompareAsync(book, model, cancellationToken).ConfigureAwait(false);

@@ -50,7 +50,7 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
         StreamId stream, string? application, Func<string, Assembly> load, CancellationToken cancellationToken)
     {
         var path = Path.GetFullPath(application ?? throw new DaybookException(ErrorCode.InvalidArgument,
-            "Name the assembly that holds the state and events of the aggregate, by --app DLL. Only a node has them itself."));
+            "Use --app DLL to specify the assembly that contains the aggregate's state and events. Only a running node does not need it."));
         var partition = await _source.ReplayAsync(stream, cancellationToken).ConfigureAwait(false);
         var code = ApplicationModel.Load(path, load, new StoredKeys(book, partition, keys));
         return await code.FoldAsync(book, partition, stream, cancellationToken).ConfigureAwait(false);
@@ -58,7 +58,7 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
 
     public override Task SettleAsync(IEnumerable<int> partitions, CancellationToken cancellationToken) => throw new DaybookException(
         ErrorCode.InvalidArgument,
-        "Only the owners of the partitions can resolve a transaction. Name a node of the book as http://HOST:PORT. A book in a folder " +
+        "Only the owners of the partitions can resolve a transaction. Specify a node of the book as http://HOST:PORT. A book in a folder " +
         "resolves its transactions when it is opened.");
 
     public override ValueTask DisposeAsync() => book.DisposeAsync();

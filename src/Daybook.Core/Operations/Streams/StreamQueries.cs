@@ -53,7 +53,7 @@ internal static class StreamQueries
         var client = await book.ConnectedAsync(cancellationToken).ConfigureAwait(false);
         var model = client.Models.Now;
         var aggregate = model.AggregateOf(stream)
-            ?? throw arguments.NotFound($"'{stream}' is the stream of no aggregate, so it has no state.");
+            ?? throw arguments.NotFound($"'{stream}' does not belong to an aggregate, so it has no state.");
         return new StateAt(version, await ReadAsync(version).ConfigureAwait(false), before, await ReadAsync(before).ConfigureAwait(false));
 
         async Task<string?> ReadAsync(long at)

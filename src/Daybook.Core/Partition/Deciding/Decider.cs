@@ -131,8 +131,8 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
             if (targets.Length + _plan.Missing.Count - _plan.Consulted > context.Limits.MaxStreams)
                 throw new DaybookException(ErrorCode.HandlerFailed,
                     $"its events belong to {targets.Length + _plan.Missing.Count} aggregates by their tags; at most " +
-                    $"{context.Limits.MaxStreams} are allowed (option {nameof(DaybookOptions.MaxStreamsPerTransaction)}). " +
-                    "If there should be few, the handler names others at each call: take new ids from the command.");
+                    $"{context.Limits.MaxStreams} are allowed (option {nameof(DaybookOptions.MaxStreamsPerTransaction)}). If you expect " +
+                    "fewer, the handler may be generating different ids on each call. Take new ids from the command.");
             request.Extend(_plan.Missing);
             return verdict;
         }

@@ -30,7 +30,7 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
             ReadRequest read => TryRead(read, head),
             SnapshotRequest snapshot => TryWriteSnapshot(snapshot, head),
             ResolutionRequest resolution => ReplyResolved(resolution),
-            _ => throw new InvalidOperationException($"A {request.GetType().Name} concerns no single stream."),
+            _ => throw new InvalidOperationException($"A {request.GetType().Name} does not apply to a single stream."),
         };
         if (isDone)
             context.Leave(head, request);

@@ -18,9 +18,9 @@ internal sealed class AdmissionLimit(int limit, Scheduler scheduler, TimeProvide
             return;
         Leave();
         throw _closed
-            ? new DaybookException(ErrorCode.Closed, "The book is being closed; nothing was written.")
+            ? new DaybookException(ErrorCode.Closed, "The book is closing; nothing was written.")
             : new DaybookException(ErrorCode.Overloaded,
-                $"More than {limit} requests are under way (option {nameof(DaybookOptions.MaxRequestsInFlight)}); nothing was written.");
+                $"More than {limit} requests are in flight (option {nameof(DaybookOptions.MaxRequestsInFlight)}); nothing was written.");
     }
 
     public void Leave()

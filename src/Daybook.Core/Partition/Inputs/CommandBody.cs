@@ -28,7 +28,7 @@ internal sealed record CommandBody(ReadOnlyMemory<byte> Body, IEventSerializer S
         {
             var cause = e is DaybookException { InnerException: { } inner } ? inner : e;
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The body is not a command '{CommandFingerprint.NameOf(typeof(TCommand))}': {ExceptionText.Of(cause)}", e);
+                $"The body is not a valid command '{CommandFingerprint.NameOf(typeof(TCommand))}': {ExceptionText.Of(cause)}", e);
         }
     }
 }

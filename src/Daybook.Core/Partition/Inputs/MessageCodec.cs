@@ -59,7 +59,7 @@ internal sealed class MessageCodec(CurrentModel models, Func<Guid> book)
     public TransactionMessage Read(ReadOnlySpan<byte> frame)
     {
         if (frame.Length < CheckedFrom || frame[0] != Magic || frame[1] == 0 || frame[2] != 0 || frame[3] != 0)
-            throw Damaged("it is no message between partitions");
+            throw Damaged("it is not a message between partitions");
         if (frame[1] != Version)
             throw new DaybookException(ErrorCode.NewerFormat,
                 $"A message between partitions has format {frame[1]}; this version reads only {Version}.");

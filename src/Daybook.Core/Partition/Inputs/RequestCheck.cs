@@ -14,7 +14,7 @@ internal static class RequestCheck
     public static CommandOptions Command(CommandId id, CommandOptions? options)
     {
         if (id.IsEmpty)
-            throw Bad("The command id is empty; give each intention an id of its own.");
+            throw Bad("The command id is empty; give each command a unique id.");
         if (options is not null && !ReferenceEquals(options, CommandOptions.None))
         {
             Text(nameof(CommandOptions.CausationId), options.CausationId);
@@ -30,20 +30,20 @@ internal static class RequestCheck
     public static void Stream(StreamId stream)
     {
         if (stream.Value.Length == 0)
-            throw Bad("The stream id is the default value, which names no stream.");
+            throw Bad("The stream id is the default value, which does not identify a stream.");
     }
 
     public static void Partition(PartitionId partition, int count)
     {
         if (partition.Value < 0 || partition.Value >= count)
-            throw Bad($"There is no partition {partition}; the book has {count} partitions, from 0.");
+            throw Bad($"There is no partition {partition}; the book has {count} partitions, numbered from 0.");
     }
 
     public static void Position(Position position, int count)
     {
         if (position.Partition.Value < 0 || position.Partition.Value >= count || position.Offset.Value < 0)
-            throw Bad($"The position {position} is not one of this book, which has {count} partitions, from 0, and offsets from 0; it " +
-                "may be from another book.");
+            throw Bad($"The position {position} is not valid for this book, which has {count} partitions (partitions and offsets start " +
+                "at 0). It may be from another book.");
     }
 
     public static void Targets(WriteRequest request, int maxStreams)
@@ -108,9 +108,9 @@ internal static class RequestCheck
                     $"it {(value is null ? "is null" : $"has {value.Length}")}.");
             WellFormed.Check(value, $"The value of '{name}' in {Option}");
             if (name == CommandChain.Header && CommandChain.IsEndless(value))
-                throw Bad($"Reactions and timers have sent {CommandChain.Longest} commands in a row, each because of the one before. A " +
-                    "process that sends to itself without end is stopped here. If this one has an end, let it pause by a timer, " +
-                    "or send with options of its own. A retry allows as many commands again.");
+                throw Bad($"Reactions and timers have sent {CommandChain.Longest} commands in a row, each caused by the previous one. " +
+                    "The chain was stopped because it may be an endless loop. If it is not, pause it with a timer, or send with separate " +
+                    "options. A retry allows the same number of commands again.");
         }
     }
 

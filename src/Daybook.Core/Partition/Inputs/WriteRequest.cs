@@ -78,7 +78,8 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
     public virtual Target[] TargetsUnder(KeyNaming naming) => [First];
 
     /// <summary>Replaces the aggregates that it names by other spellings of them. A partition must not have taken it yet.</summary>
-    public virtual void Respell(Target[] targets) => throw new InvalidOperationException($"'{Name}' names its stream by no key.");
+    public virtual void Respell(Target[] targets) => throw new InvalidOperationException(
+        $"'{Name}' does not identify its stream by a key.");
 
     /// <summary>Has more aggregates locked for it, when it is decided again.</summary>
     public void Extend(IEnumerable<Target> tags) =>
@@ -103,7 +104,7 @@ internal abstract class WriteRequest(CommandId id, CommandOptions options) : Req
 
     /// <summary>The error for events that cannot be recorded.</summary>
     public virtual DaybookException Unrecordable(DaybookException why) =>
-        new(ErrorCode.HandlerFailed, $"What the handler of '{Name}' decided cannot be recorded: {why.Message}", why);
+        new(ErrorCode.HandlerFailed, $"The decision of the handler of '{Name}' cannot be recorded: {why.Message}", why);
 
     /// <summary>Writes what another process makes the same request of. A partition must not have taken it yet.</summary>
     /// <exception cref="DaybookException">It has no stored form (<see cref="ErrorCode.InvalidArgument"/>).</exception>

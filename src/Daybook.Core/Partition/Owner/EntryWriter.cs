@@ -50,7 +50,7 @@ internal sealed class EntryWriter(Journal journal, PartitionFeed feed, AppendedC
         catch (Exception e)
         {
             return new OwnershipEnding(e as DaybookException ?? new DaybookException(ErrorCode.StoreFailed,
-                $"The journal of partition {feed.Partition} could not go on in a new ledger: {e.Message}", e));
+                $"The journal of partition {feed.Partition} could not continue in a new ledger: {e.Message}", e));
         }
     }
 

@@ -88,8 +88,8 @@ internal sealed class OwnerReads(PartitionId partition, Journal journal, OpenRun
         catch (Exception e)
         {
             // The command is recorded. An error that is not transient would tell its sender that nothing was written.
-            var why = $"Partition {partition} has recorded the command, but cannot read its outcome; ask again with the same id. " +
-                $"If this persists, run 'daybook doctor'. The read failed with: {ExceptionText.Of(e)}";
+            var why = $"Partition {partition} has recorded the command, but cannot read its outcome; retry with the same id. If this " +
+                $"persists, run 'daybook doctor'. The read failed with: {ExceptionText.Of(e)}";
             return lookup.Request is WriteRequest retry
                 ? retry.ReplyWith(new Outcome.InDoubt(retry.Id, why))
                 : new Reply(lookup.Request, new DaybookException(ErrorCode.Unavailable, why, e));

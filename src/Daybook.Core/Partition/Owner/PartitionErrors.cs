@@ -20,7 +20,8 @@ internal static class PartitionErrors
 
     /// <summary>For a question that only a sure owner may answer.</summary>
     public static DaybookException Unsure(PartitionId partition) => new(ErrorCode.NotOwner,
-        $"Partition {partition} cannot be sure to be owned here: its lease is not valid at the moment. Ask again; nothing was written.");
+        $"Partition {partition} may no longer be owned by this process: its lease is not valid at the moment. Try again; "
+            + "nothing was written.");
 
     /// <summary>
     /// For work that nothing was written of and never will be. The cause may be an append of unknown outcome, but that was somebody else's:
@@ -34,12 +35,12 @@ internal static class PartitionErrors
     /// <param name="work">The command.</param>
     /// <param name="recorded">The name of the command that was recorded under the id.</param>
     public static DaybookException Reused(WriteRequest work, string recorded) => new(ErrorCode.CommandIdReused,
-        $"The id {work.Id} belongs to the command '{recorded}' that was sent before; now '{work.Name}' came under it" +
-        $"{(recorded == work.Name ? ", with other content" : "")}. Give each intention an id of its own; nothing was written.");
+        $"The id {work.Id} belongs to the command '{recorded}' that was sent earlier, and was reused for " +
+        $"'{work.Name}'{(recorded == work.Name ? ", with other content" : "")}. Give each command a unique id; nothing was written.");
 
     /// <summary>For a new command while no id can leave the window.</summary>
     public static DaybookException IndexLags(PartitionId partition) => new(ErrorCode.Overloaded,
-        $"The command index of partition {partition} has fallen behind, so no further id can be remembered. {SendAgain}");
+        $"The command index of partition {partition} has fallen behind, so it cannot record more command ids. {SendAgain}");
 
     /// <summary>For a request whose id may be in a part of the index that cannot be read.</summary>
     public static DaybookException IndexUnreadable(PartitionId partition, Exception why) => new(ErrorCode.Unavailable,
@@ -48,8 +49,8 @@ internal static class PartitionErrors
 
     /// <summary>For a takeover that cannot reach the ledgers whose commands it must index.</summary>
     public static DaybookException NotIndexed(PartitionId partition, DaybookException why) => new(why.Code,
-        $"Partition {partition} must index the ids of earlier commands before it serves, which needs their ledgers, including offloaded " +
-        $"ones. Nothing is lost; the next takeover continues where this one stopped. {why.Message}", why);
+        $"Partition {partition} must index the ids of earlier commands before it accepts commands, which requires their ledgers, " +
+        $"including offloaded ones. Nothing is lost; the next takeover continues where this one stopped. {why.Message}", why);
 
     /// <summary>For a request that finds no owner, while one is being sought.</summary>
     public static DaybookException NoOwner(PartitionId partition, DaybookException? why) => new(ErrorCode.NotOwner,

@@ -224,7 +224,7 @@ internal sealed class PartitionMachine
     {
         var holder = _context.Locks.HolderOf(loaded.Head);
         if (holder.IsNobody)
-            throw new InvalidOperationException($"Nobody waits for the state of '{loaded.Head.Name}'.");
+            throw new InvalidOperationException($"No request is waiting for the state of '{loaded.Head.Name}'.");
         if (loaded.Error is null)
             _context.Cache.Put(loaded.Head, loaded.Model, loaded.State, isKnown: true);
         if (holder.Branch is { } branch)

@@ -15,7 +15,8 @@ internal static class RecordAnswers
                 return probe.ReplyWith(probe.Matches(recorded) ? outcome : probe.NotRecorded);
             case WriteRequest other when RetryProbe.TenantsDiffer(recorded.Options.Tenant, other.Options.Tenant):
                 return new Reply(other, new DaybookException(ErrorCode.CommandIdReused,
-                    $"The id {other.Id} belongs to a command of another tenant. Derive ids from the tenant, too; nothing was written."));
+                    $"The id {other.Id} belongs to a command of another tenant. Include the tenant when you derive ids; "
+                        + "nothing was written."));
             case WriteRequest other when CommandFingerprint.Differ(recorded.Fingerprint, other.Fingerprint):
                 return new Reply(other, PartitionErrors.Reused(other, model.NameOf(recorded.Fingerprint)));
             case WriteRequest retry:

@@ -21,8 +21,8 @@ public static class UnderStoreErrors
     /// <param name="name">The object.</param>
     public static DaybookException Damaged(string place, string name) => new(
         ErrorCode.Corrupted,
-        $"Object '{name}' in {place} has other bytes than were put there, or it is encrypted. Restore it from a copy, or read it with " +
-        "its keys.");
+        $"Object '{name}' in {place} has other bytes than were written, or it is encrypted. Restore it from a copy, or read it " +
+        "with its keys.");
 
     /// <summary>The service did not do what it was asked for.</summary>
     /// <param name="place"><see cref="IUnderStore.Place"/>.</param>

@@ -88,7 +88,7 @@ internal sealed class LocalPartitionClient(
     {
         var (owner, view) = await LookAsync(new ReadRequest(stream, null) { SkipsLock = true }, cancellationToken).ConfigureAwait(false);
         if (view.Version < to)
-            throw new DaybookException(ErrorCode.NotOwner, $"This owner of partition {owner.Id} lacks version {to} of '{stream}'.");
+            throw new DaybookException(ErrorCode.NotOwner, $"This owner of partition {owner.Id} does not have version {to} of '{stream}'.");
         var (page, bytes) = (new List<RecordedEvent>(), 0L);
         await foreach (var recorded in owner.Reads.Streams.ForwardsAsync(stream.Value, view, from, cancellationToken).ConfigureAwait(false))
         {

@@ -18,7 +18,7 @@ internal static class PartitionReads
                 page = await partitions.ListStreamsAsync(partition, prefix, page?.Next ?? 0, cancellationToken).ConfigureAwait(false);
                 if (owner is not null && page.Epoch != owner)
                     throw new DaybookException(ErrorCode.NotOwner,
-                        $"Partition {partition} got another owner while its streams were listed; list them again.");
+                        $"Partition {partition} changed owner while its streams were being listed; list them again.");
                 foreach (var stream in page.Streams)
                     yield return stream;
             }

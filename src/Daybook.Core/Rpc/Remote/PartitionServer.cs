@@ -67,9 +67,9 @@ internal sealed class PartitionServer(
     private DaybookException Unexpected(Exception failure, CancellationToken abandoned)
     {
         if (abandoned.IsCancellationRequested)
-            return new DaybookException(ErrorCode.Unavailable, "The request was cancelled because its sender stopped asking; try again.");
+            return new DaybookException(ErrorCode.Unavailable, "The request was cancelled because its sender stopped waiting; try again.");
         var error = new DaybookException(ErrorCode.StoreFailed,
-            $"A question from another process could not be answered: {ExceptionText.Of(failure)}", failure);
+            $"A request from another process failed: {ExceptionText.Of(failure)}", failure);
         log.Refused(error);
         return error;
     }
@@ -84,7 +84,7 @@ internal sealed class PartitionServer(
         catch (OperationCanceledException e) when (late.IsCancellationRequested)
         {
             throw new DaybookException(ErrorCode.Unavailable,
-                $"What was waited for did not happen within {s_longestWait.TotalSeconds} s; ask again.", e);
+                $"The wait timed out after {s_longestWait.TotalSeconds} s; try again.", e);
         }
     }
 
@@ -108,13 +108,12 @@ internal sealed class PartitionServer(
         var decoder = new RecordDecoder(frame);
         if (decoder.ReadByte() is var format && format is not (RpcFrame.Format or RpcFrame.TicketFormat))
             throw new DaybookException(ErrorCode.NewerFormat,
-                $"A question from another process has format {format}; this version reads {RpcFrame.Format} and " +
-                $"{RpcFrame.TicketFormat}.");
+                $"A request from another process has format {format}; this version reads {RpcFrame.Format} and {RpcFrame.TicketFormat}.");
         if (format == RpcFrame.TicketFormat)
             decoder.ReadGuid();
         if (decoder.ReadGuid() is var other && other != book())
             throw new DaybookException(ErrorCode.OtherBook,
-                $"A question from another process belongs to book {other}; this process has book {book()}.");
+                $"A request from another process belongs to book {other}; this process has book {book()}.");
         var request = Read((RpcKind)decoder.ReadByte(), ref decoder, model);
         RequestCheck.Partition(request.Partition, owners.Map.Count);
         return decoder.AtEnd ? request : throw Damaged("it is longer than its content");
@@ -146,5 +145,5 @@ internal sealed class PartitionServer(
     };
 
     private static DaybookException Damaged(string what) =>
-        new(ErrorCode.Corrupted, $"A question from another process cannot be read: {what}.");
+        new(ErrorCode.Corrupted, $"A request from another process cannot be read: {what}.");
 }

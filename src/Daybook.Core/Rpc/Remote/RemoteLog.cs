@@ -61,13 +61,14 @@ internal sealed partial class RemoteLog(ILogger logger, TimeProvider time)
         }
     }
 
-    [LoggerMessage(3001, LogLevel.Warning, "A message from another process was refused ({Count} so far): {Reason}")]
+    [LoggerMessage(3001, LogLevel.Warning, "A message from another process was rejected ({Count} so far): {Reason}")]
     private static partial void LogRefused(ILogger logger, long count, string reason);
 
-    [LoggerMessage(1020, LogLevel.Information, "A message from another process was refused for now ({Count} so far): {Reason}")]
+    [LoggerMessage(1020, LogLevel.Information, "A message from another process was temporarily rejected ({Count} so far): {Reason}")]
     private static partial void LogRefusedForNow(ILogger logger, long count, string reason);
 
-    [LoggerMessage(1021, LogLevel.Information, "Messages from other processes are no longer refused as {Code}; {Count} were")]
+    [LoggerMessage(1021, LogLevel.Information,
+        "Messages from other processes are no longer rejected with {Code}; {Count} were rejected in total")]
     private static partial void LogEnded(ILogger logger, ErrorCode code, long count);
 
     [LoggerMessage(1022, LogLevel.Information,

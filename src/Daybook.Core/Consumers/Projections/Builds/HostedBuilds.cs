@@ -33,7 +33,7 @@ internal sealed class HostedBuilds
         Require(projection.Name);
         if (builds.Any(b => b.Writer.Projection != projection) || builds.Count(b => b.IsCurrent) > 1)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The builds given for projection {projection} are of another one, or more than one is current.");
+                $"The builds given for projection {projection} belong to another projection, or more than one is current.");
         _all = [.. _all.Where(b => b.Writer.Projection != projection), .. builds];
     }
 

@@ -14,7 +14,7 @@ public sealed partial class ProjectionPace(double share, TimeProvider time, Sche
     private readonly AsyncLock _turn = new(scheduler ?? Scheduler.ThreadPool);
     private readonly double _pauses = share is > 0 and <= 1
         ? (1 - share) / share
-        : throw new DaybookException(ErrorCode.InvalidArgument, $"The share of a pace is {share}; it must be more than 0 and at most 1.");
+        : throw new DaybookException(ErrorCode.InvalidArgument, $"The pace share is {share}; it must be greater than 0 and at most 1.");
 
     /// <summary>Does a piece of work when its turn has come, and then pauses.</summary>
     internal async ValueTask<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)

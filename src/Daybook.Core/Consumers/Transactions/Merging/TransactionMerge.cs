@@ -108,8 +108,8 @@ internal sealed class TransactionMerge
         NeedsCensus = isUnsure;
         if (!isUnsure && !isFed)
             throw new DaybookException(ErrorCode.Corrupted,
-                $"Transaction {blocked.Head!.Transaction} at {blocked.Head.Position} cannot be read whole: the journals wait for each " +
-                "other. Run 'daybook doctor'. The events can still be read one by one.");
+                $"Transaction {blocked.Head!.Transaction} at {blocked.Head.Position} cannot be read as a whole: the journals are waiting " +
+                "for each other. Run 'daybook doctor'. The events can still be read one by one.");
     }
 }
 

@@ -17,8 +17,8 @@ internal sealed partial class ExposedKeyCheck(CheckedBook book, ILogger logger) 
             if (!await streams.AnyAsync(cancellationToken).ConfigureAwait(false))
                 Refusal = new DaybookException(ErrorCode.InvalidArgument,
                     $"[PersonalData] cannot protect '{exposed.Member}': it is the key of an aggregate, and stream names are not " +
-                    "encrypted. Name the aggregate by an id that reveals nothing about the person, and use [Unique] to keep the value " +
-                    "unique. Or remove the mark.");
+                    "encrypted. Use an id that reveals nothing about the person, and use [Unique] to keep the value unique. Or " +
+                    "remove the attribute.");
         }
         return true;
     }

@@ -183,10 +183,10 @@ internal sealed partial class KeyStoreCheck(
     }
 
     private static DaybookException Foreign(HashSet<string> lost) => new(ErrorCode.Corrupted,
-        $"The key store has none of this book's keys. Keys are missing for {lost.Count} data subjects: " +
-        $"{MissingKeys.Describe(lost)}. Backups contain no keys, and a book takes them along only into PostgreSQL: copy them with " +
-        "'daybook keys copy', or choose the right store with UseSubjectKeys. If they are lost for good, open the book with " +
-        "AllowMissingSubjectKeys and forget the subjects that FindMissingSubjectKeysAsync returns.");
+        $"The key store has none of this book's keys. Keys are missing for {lost.Count} data subjects: {MissingKeys.Describe(lost)}. " +
+        "Backups contain no keys, and keys move with a book only into PostgreSQL: copy them with 'daybook keys copy', or choose the " +
+        "right store with UseSubjectKeys. If they are permanently lost, open the book with AllowMissingSubjectKeys and forget the " +
+        "subjects that FindMissingSubjectKeysAsync returns.");
 
     [LoggerMessage(1220, LogLevel.Error,
         "The key store lacks the keys of {Count} data subjects: {Subjects}. FindMissingSubjectKeysAsync lists them all")]
@@ -195,6 +195,6 @@ internal sealed partial class KeyStoreCheck(
     [LoggerMessage(1221, LogLevel.Warning, "The key store is older than the book; {Count} forgotten data subjects were erased again")]
     private static partial void LogErasedAgain(ILogger logger, int count);
 
-    [LoggerMessage(1222, LogLevel.Warning, "A change of the key store could not be noted in the book: {Reason}")]
+    [LoggerMessage(1222, LogLevel.Warning, "A change to the key store could not be recorded in the book: {Reason}")]
     private static partial void LogNotNoted(ILogger logger, string reason);
 }

@@ -18,7 +18,7 @@ internal sealed class PersonalMarks(IEventSerializer serializer)
         new NullabilityInfoContext().Create(property).ReadState != NullabilityState.NotNull;
 
     public void CheckState(Type state) => NestedMarks.Check(state, state, _json,
-        "of a state: it protects nothing there. Mark the member of the event that the state has it from");
+        "of a state: the attribute has no effect there. Mark the event member that the value comes from");
 
     /// <returns>Whether the event has marked members.</returns>
     public bool CheckEvent(Type type)
@@ -26,7 +26,7 @@ internal sealed class PersonalMarks(IEventSerializer serializer)
         var marked = PropertyMarks.In<PersonalDataAttribute>(type).ToArray();
         foreach (var other in type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Except(marked.Select(mark => mark.Property)))
             NestedMarks.Check(type, other.PropertyType, _json,
-                "inside of a member of an event; only members of the event itself are encrypted. Mark the whole member");
+                "inside a member of an event; only members of the event itself are encrypted. Mark the whole member");
         if (marked.Length == 0)
             return false;
         if (_json is null)
@@ -40,7 +40,7 @@ internal sealed class PersonalMarks(IEventSerializer serializer)
         {
             if (subjects.Contains(property))
                 throw Wrong(property,
-                    "is the [DataSubject], too, which must stay readable; let an id that reveals nothing about the person name it");
+                    "is also the [DataSubject], which must stay readable; use an id that reveals nothing about the person as the subject");
             if (PersonalCompiler.NameOf(property, _json.GetTypeInfo(type)) is null)
                 continue;
             CheckSubject(property, marks[0].Subject, subjects);
@@ -52,10 +52,11 @@ internal sealed class PersonalMarks(IEventSerializer serializer)
     private static void CheckSubject(PropertyInfo property, string? name, PropertyInfo[] subjects)
     {
         if (name is not null && !Array.Exists(subjects, subject => subject.Name == name))
-            throw Wrong(property, $"names the subject '{name}', which is no property with [DataSubject]");
+            throw Wrong(property, $"names the subject '{name}', which is not a property marked with [DataSubject]");
         if (name is null && subjects.Length > 1)
             throw Wrong(property,
-                $"is about one of {subjects.Length} people; write [PersonalData(Subject = nameof({subjects[0].Name}))], or the other");
+                $"could belong to any of {subjects.Length} people; write [PersonalData(Subject = nameof({subjects[0].Name}))], or "
+                    + "name another subject");
     }
 
     private void CheckReplacement(PropertyInfo property, object? replacement)
@@ -72,7 +73,7 @@ internal sealed class PersonalMarks(IEventSerializer serializer)
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
-            throw Wrong(property, $"has a replacement that is no '{property.PropertyType}': {json}");
+            throw Wrong(property, $"has a replacement that is not a valid '{property.PropertyType}': {json}");
         }
     }
 

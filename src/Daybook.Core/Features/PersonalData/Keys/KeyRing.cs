@@ -30,5 +30,5 @@ public sealed class KeyRing : IKeyProvider
     public ValueTask<EncryptionKey> FindAsync(int id, CancellationToken cancellationToken = default) => _keys.TryGetValue(id, out var key)
         ? ValueTask.FromResult(key)
         : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The key ring has no key {id}. Add it again: something is encrypted with it.");
+            $"The key ring has no key {id}. Add it back, because data is encrypted with it.");
 }

@@ -6,8 +6,8 @@ namespace Daybook.Core.Features;
 internal static class SubjectErrors
 {
     public static DaybookException Lost(string subject) => new(ErrorCode.Corrupted,
-        $"The key store has no key of the data subject '{subject}', and no note that it was erased: the book was opened with another " +
-        "key store, or with an old copy. Open it with the right one. If the key is lost for good, forget the subject.");
+        $"The key store has no key for the data subject '{subject}', and no record that it was erased: the book was opened with another " +
+        "key store, or with an old copy. Open it with the right one. If the key is permanently lost, forget the subject.");
 }
 
 /// <summary>Keys were not loaded when an event was written or read. A caller that can wait loads them and tries again.</summary>

@@ -45,8 +45,8 @@ public static class SubjectKeyCopies
         {
             if (kept[key.Subject] is { ForgottenAt: null } other && !other.Key.Span.SequenceEqual(key.Key.Span))
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"The data subject '{key.Subject}' has another key in the store that is written. That store belongs to another book; " +
-                    "copy the keys to one of their own.");
+                    $"The data subject '{key.Subject}' has another key in the target store. That store belongs to another book; copy the " +
+                    "keys to a separate store.");
         }
     }
 }

@@ -101,7 +101,7 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
         var kept = await store.AddAsync(Array.ConvertAll(missing, NewKey), cancellationToken).ConfigureAwait(false);
         if (missing.Except(kept.Select(key => key.Subject)).FirstOrDefault() is { } lost)
             throw new DaybookException(ErrorCode.StoreFailed,
-                $"The key store '{store.GetType()}' has not kept the key of the data subject '{lost}'.");
+                $"The key store '{store.GetType()}' did not store the key of the data subject '{lost}'.");
         await (guard?.NoteAsync(kept) ?? Task.CompletedTask).ConfigureAwait(false);
         if (!TryKeep([.. kept.Select(key => guard?.ErasureOf(key.Subject) ?? key)], changes))
             await LoadAsync(missing, cancellationToken).ConfigureAwait(false);
@@ -111,7 +111,7 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
     public async ValueTask<SubjectKey> EraseAsync(string subject, DateTimeOffset at, CancellationToken cancellationToken)
     {
         if (IsOwn(subject))
-            throw new DaybookException(ErrorCode.InvalidArgument, $"'{subject}' is not a data subject; the book needs this key itself.");
+            throw new DaybookException(ErrorCode.InvalidArgument, $"'{subject}' is not a data subject; this key is reserved for the book.");
         var forgotten = await store.EraseAsync(subject, at, cancellationToken).ConfigureAwait(false);
         await (_guard?.NoteAsync([forgotten]) ?? Task.CompletedTask).ConfigureAwait(false);
         return forgotten;

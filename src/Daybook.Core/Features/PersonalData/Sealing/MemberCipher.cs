@@ -43,7 +43,7 @@ internal sealed class MemberCipher(SubjectKeyRing? keys)
             var key = KeyOf(subject);
             if (key.ForgottenAt is null)
                 Add(opened, SealedData.Decrypt(key.Key.Span, SealedPart.ContextOf(eventType, subject), data,
-                    $"What an event has about the data subject '{subject}'"));
+                    $"An event's personal data about the data subject '{subject}'"));
             hasErased |= key.ForgottenAt is not null;
         }
         if (hasErased && personal is not null)
@@ -106,8 +106,8 @@ internal sealed class MemberCipher(SubjectKeyRing? keys)
         catch (DaybookException e)
         {
             throw new DaybookException(ErrorCode.HandlerFailed,
-                $"An event of type '{type.Type}' has personal data, but its [DataSubject] names nobody. {e.Message} Name the person, or " +
-                "leave the data out.", e);
+                $"An event of type '{type.Type}' has personal data, but its [DataSubject] does not identify a person. {e.Message} Set " +
+                "the subject, or omit the data.", e);
         }
     }
 

@@ -47,7 +47,8 @@ internal sealed class TimerQueue(IReadModel<TimerRow> table, PartitionId partiti
             var rows = await table.GetManyAsync(keys, cancellationToken).ConfigureAwait(false);
             foreach (var key in keys)
                 yield return rows.GetValueOrDefault(key)
-                    ?? throw new DaybookException(ErrorCode.Unavailable, $"The row '{key}' left the timer table while it was read.");
+                    ?? throw new DaybookException(ErrorCode.Unavailable,
+                        $"The row '{key}' was removed from the timer table while it was read.");
         }
     }
 }

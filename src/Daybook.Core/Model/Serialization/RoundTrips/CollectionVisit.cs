@@ -37,7 +37,7 @@ internal static class CollectionVisit
         var converter = options.GetTypeInfo(key).Converter.GetType();
         if (converter.Assembly == typeof(JsonSerializer).Assembly && !KnownTypes.CanBeKey(key))
             visit.CannotWrite($"'{where}' is a dictionary with keys of type '{key}', which JSON cannot store as names; use a list of " +
-                "records, or text as key.");
+                "records, or string keys.");
     }
 
     private static void CheckReads(RoundTripVisit visit, JsonTypeInfo info, string where)

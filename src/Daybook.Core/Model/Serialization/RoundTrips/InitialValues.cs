@@ -24,11 +24,10 @@ internal static class InitialValues
             var name = $"{info.Type}.{member.ClrName()}";
             var (value, none) = (member.Get!(made), NoneOf(member.PropertyType));
             if (member.ShouldSerialize is { } isWritten && !Equals(value, none) && !isWritten(made, none))
-                yield return $"JSON leaves out '{name}' when it is {none ?? "null"}, and a new object holds {value} there; remove " +
+                yield return $"JSON omits '{name}' when it is {none ?? "null"}, and a new object holds {value} there; remove " +
                     "[JsonIgnore] or the initial value.";
             else if (info.Populates(member) && value is IEnumerable elements && elements.Cast<object?>().Any())
-                yield return $"JSON adds the elements of '{name}' to those that a new object holds; let it begin empty, or give it a " +
-                    "setter.";
+                yield return $"JSON adds the elements of '{name}' to its initial elements; initialize it as empty, or give it a setter.";
         }
     }
 

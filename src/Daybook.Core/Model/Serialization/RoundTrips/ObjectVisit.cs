@@ -44,8 +44,8 @@ internal sealed class ObjectVisit(RoundTripVisit visit, JsonTypeInfo info, strin
         foreach (var parameter in _constructor.GetParameters())
         {
             if (!info.Properties.Any(p => p.AssociatedParameter?.Position == parameter.Position))
-                visit.Lose($"The parameter '{parameter.Name}' of the constructor of '{info.Type}' has the name of no property, so JSON " +
-                    "cannot read a value back; rename it.");
+                visit.Lose($"The parameter '{parameter.Name}' of the constructor of '{info.Type}' does not match any property name, so " +
+                    "JSON cannot read a value back; rename it.");
         }
     }
 
@@ -62,7 +62,7 @@ internal sealed class ObjectVisit(RoundTripVisit visit, JsonTypeInfo info, strin
         }
         else
         {
-            visit.Lose($"JSON does not bring back '{field.DeclaringType}.{StoredMembers.NameOf(field)}': {Cure(field)}.");
+            visit.Lose($"JSON does not restore '{field.DeclaringType}.{StoredMembers.NameOf(field)}': {Cure(field)}.");
         }
     }
 
@@ -99,11 +99,12 @@ internal sealed class ObjectVisit(RoundTripVisit visit, JsonTypeInfo info, strin
             return $"a property of '{info.Type}' hides it; rename one of them";
         if (StoredMembers.PropertyOf(field) is { } property)
             return property.SetMethod is { IsPublic: false }
-                ? "its setter is not public; make it init, mark it with [JsonInclude], or let a constructor with a parameter of its name set it"
-                : "it is set by no public setter and no constructor parameter of its name; add one, or mark it with [JsonIgnore] if it " +
-                    "may be forgotten";
+                ? "its setter is not public; make it init, mark it with [JsonInclude], or set it from a constructor parameter of "
+                    + "the same name"
+                : "it has no public setter and no constructor parameter of the same name; add one, or mark it with [JsonIgnore] if it " +
+                    "need not be stored";
         return field.IsPublic
             ? "it is a field; make it a property, or mark it with [JsonInclude]"
-            : "it is a private field; make it a property, or mark it with [JsonIgnore] if it is derived from others or may be forgotten";
+            : "it is a private field; make it a property, or mark it with [JsonIgnore] if it is derived from others or need not be stored";
     }
 }

@@ -98,7 +98,7 @@ internal sealed class RoundTripVisit(JsonSerializerOptions options, bool keepsSi
         {
             if (polymorphism.UnknownDerivedTypeHandling != JsonUnknownDerivedTypeHandling.FailSerialization)
             {
-                Lose($"'{where}' may be of a type that '{info.Type}' does not name and is then stored without what it adds " +
+                Lose($"'{where}' may be of a type that '{info.Type}' does not name and is then stored without its additional members " +
                     $"({polymorphism.UnknownDerivedTypeHandling}); remove UnknownDerivedTypeHandling, and mark the type with " +
                     "[JsonDerivedType] for each type derived from it.");
             }
@@ -121,7 +121,7 @@ internal sealed class RoundTripVisit(JsonSerializerOptions options, bool keepsSi
     private void Derived(Type type, JsonDerivedType derived, string where)
     {
         if (derived.TypeDiscriminator is null && derived.DerivedType != type)
-            Lose($"'{where}' may be a '{derived.DerivedType}', which the [JsonDerivedType] of '{type}' gives no discriminator, so it is " +
+            Lose($"'{where}' may be a '{derived.DerivedType}', which has no discriminator in the [JsonDerivedType] of '{type}', so it is " +
                 "not read back as one.");
         Value(derived.DerivedType, where, isExact: true);
     }

@@ -119,7 +119,7 @@ internal sealed class ValueComparison
             _ when KnownTypes.IsOfFramework(field.DeclaringType) => null,
             { SetMethod.IsPublic: true } => null,
             not null => $"Make {name} an init property, or mark it with [JsonInclude]",
-            null => $"Make the field {name} a property, or mark it with [JsonIgnore] if it may be forgotten",
+            null => $"Make the field {name} a property, or mark it with [JsonIgnore] if it need not be stored",
         };
     }
 

@@ -22,7 +22,8 @@ internal sealed class MomentRpc(PartitionId partition, Target[] targets) : RpcRe
             targets[i] = new Target(stream, model.KnownAggregateOf(stream), Required: false);
         }
         return targets is [] || RequestCheck.Doubled(targets) is not null // a repeated stream would wait for its own lock
-            ? throw new DaybookException(ErrorCode.Corrupted, "A read from another process names no aggregate, or one twice.")
+            ? throw new DaybookException(ErrorCode.Corrupted,
+                "A read from another process names no aggregate, or names the same one twice.")
             : new MomentRpc(partition, targets);
     }
 

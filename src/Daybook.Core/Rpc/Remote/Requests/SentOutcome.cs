@@ -58,7 +58,7 @@ internal static class SentOutcome
         Kind.Conflict => new Outcome.Conflict(id, decoder.ReadStream(), new StreamVersion(decoder.ReadVarint())),
         Kind.InDoubt => new Outcome.InDoubt(id, decoder.ReadText()),
         var other => throw new DaybookException(ErrorCode.Corrupted,
-            $"An answer from another process holds an outcome of kind {(byte)other}."),
+            $"A response from another process contains an outcome of unexpected kind {(byte)other}."),
     };
 
     public static Position ReadPosition(ref RecordDecoder decoder) =>

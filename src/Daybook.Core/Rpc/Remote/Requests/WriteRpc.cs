@@ -45,7 +45,7 @@ internal sealed class WriteRpc(PartitionId partition, WriteRequest request, Book
     public override Outcome ReadResponse(ref RecordDecoder decoder)
     {
         var outcome = SentOutcome.Read(ref decoder, request.Id)
-            ?? throw new DaybookException(ErrorCode.Corrupted, "The answer to a command from another process holds no outcome.");
+            ?? throw new DaybookException(ErrorCode.Corrupted, "The command response from another process contains no outcome.");
         request.IsRetry = !decoder.AtEnd && decoder.ReadByte() == 1;
         return outcome;
     }
