@@ -13,48 +13,49 @@ internal static class Rules
 
     /// <summary>The arguments of the rules about purity: the handler or fold, what it uses, and what to do instead.</summary>
     public static readonly DiagnosticDescriptor Clock = Warning(
-        "DAYBOOK001", "Handlers and folds do not read the clock", "'{1}' reads the clock in {0}; {2}");
+        "DAYBOOK001", "Handlers and folds must not read the clock", "'{1}' reads the clock in {0}; {2}");
 
     public static readonly DiagnosticDescriptor Random = Warning(
-        "DAYBOOK002", "Handlers and folds make no random values", "'{1}' gives {0} another value each time; {2}");
+        "DAYBOOK002", "Handlers and folds must not generate random values", "'{1}' gives {0} a different value on each call; {2}");
 
     public static readonly DiagnosticDescriptor Outside = Warning(
-        "DAYBOOK003", "Handlers and folds use nothing outside of their arguments", "'{1}' has {0} depend on more than its arguments; {2}");
+        "DAYBOOK003", "Handlers and folds must depend only on their arguments",
+            "'{1}' makes {0} depend on more than its arguments; {2}");
 
     public static readonly DiagnosticDescriptor StaticState = Warning(
-        "DAYBOOK004", "Handlers and folds use no static state that changes", "'{1}' can change between two calls of {0}; {2}");
+        "DAYBOOK004", "Handlers and folds must not use mutable static state", "'{1}' can change between two calls of {0}; {2}");
 
     public static readonly DiagnosticDescriptor Reached = Warning(
-        "DAYBOOK005", "What handlers and folds call is pure, too", "'{1}' is not pure, and {0} reaches it through '{3}'; {2}",
+        "DAYBOOK005", "Code that handlers and folds call must be pure", "'{1}' is not pure, and {0} reaches it through '{3}'; {2}",
         WellKnownDiagnosticTags.CompilationEnd);
 
     public static readonly DiagnosticDescriptor Unnamed = Warning(
-        "DAYBOOK006", "Events have a stable name",
+        "DAYBOOK006", "Events must have a stable name",
         "The event '{0}' has no stable name and cannot be stored; mark it with [EventType(\"{1}\")]");
 
     public static readonly DiagnosticDescriptor Copied = new(
-        "DAYBOOK007", "States that can be changed are copied for each command",
-        "'{0}' can be changed, so the book writes and reads the whole state '{1}' for each command; {2}",
+        "DAYBOOK007", "Mutable states are copied for each command",
+        "'{0}' is mutable, so the book serializes and deserializes the whole state '{1}' for each command; {2}",
         "Daybook", DiagnosticSeverity.Info, isEnabledByDefault: true, helpLinkUri: Page("DAYBOOK007"));
 
     public static readonly DiagnosticDescriptor Changed = Error(
-        "DAYBOOK008", "Stored events keep their meaning",
+        "DAYBOOK008", "Changes to stored events must be compatible",
         "Stored events named '{0}' would be misread. {1} Or keep this type, and add a new version under another name with an upcast.");
 
     public static readonly DiagnosticDescriptor Unlocked = Warning(
-        "DAYBOOK009", "The lock file holds all events",
+        "DAYBOOK009", "The lock file must list all events",
         "The shape of the event '{0}' is not locked; add this line to daybook.events.lock: {1}");
 
     public static readonly DiagnosticDescriptor Unusable = Error(
-        "DAYBOOK010", "A model has only what can be registered when it is built", "'{0}' cannot be registered: {1}");
+        "DAYBOOK010", "A model can contain only what can be registered at compile time", "'{0}' cannot be registered: {1}");
 
     public static readonly DiagnosticDescriptor Unwritten = Error(
-        "DAYBOOK011", "A model names all that is written as JSON",
-        "'{0}' does not know how to write '{1}'; mark it with [JsonSerializable(typeof({1}))]");
+        "DAYBOOK011", "A model must list every type that is serialized as JSON",
+        "'{0}' cannot serialize '{1}'; mark it with [JsonSerializable(typeof({1}))]");
 
     public static readonly DiagnosticDescriptor NoModel = Error(
-        "DAYBOOK012", "A model is a partial JsonSerializerContext",
-        "'{0}' is marked with [BookModel]; make it a partial class that derives from JsonSerializerContext and stands in no other");
+        "DAYBOOK012", "A model must be a partial JsonSerializerContext",
+        "'{0}' is marked with [BookModel]; make it a non-nested partial class that derives from JsonSerializerContext");
 
     private static DiagnosticDescriptor Error(string id, string title, string message) =>
         new(id, title, message, "Daybook", DiagnosticSeverity.Error, isEnabledByDefault: true, helpLinkUri: Page(id));

@@ -71,5 +71,5 @@ internal sealed class AggregateEndpoints(AggregateInfo aggregate, GatewayJson js
     private static StreamVersion? VersionOf(string? version) => version is null ? null
         : long.TryParse(version, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? new StreamVersion(number)
         : throw new HttpProblemException(StatusCodes.Status400BadRequest, "Bad query",
-            $"'version' must be a version of the aggregate, a number from 0 on; it was '{version}'.", "version");
+            $"'version' must be an aggregate version (0 or greater); it was '{version}'.", "version");
 }

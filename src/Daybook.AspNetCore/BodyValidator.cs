@@ -82,7 +82,7 @@ internal sealed class BodyValidator(JsonSerializerOptions json)
         }
         _hasUnboundMember |= bound < value.GetPropertyCount();
         if (missing.Count > 0)
-            throw JsonBody.Malformed(JsonProblem.Of(path, $"The body lacks '{string.Join("', '", missing)}'"), $"{path}.{missing[0]}");
+            throw JsonBody.Malformed(JsonProblem.Of(path, $"The body is missing '{string.Join("', '", missing)}'"), $"{path}.{missing[0]}");
 
         object Owner() => owner ??= value.Deserialize(declared)!;
     }

@@ -66,5 +66,5 @@ public static class CommandHeaders
         : null;
 
     internal static HttpProblemException Malformed(string header, string expected, string actual) =>
-        new(StatusCodes.Status400BadRequest, "Header malformed", $"The header '{header}' must hold {expected}; it was '{actual}'.");
+        new(StatusCodes.Status400BadRequest, "Header malformed", $"The header '{header}' must contain {expected}; it was '{actual}'.");
 }

@@ -132,11 +132,11 @@ public sealed class DaybookHttpOptions
         if (_exposed.Concat(_creating).Concat(_policies.Select(required => required.Type))
             .FirstOrDefault(type => !known.Contains(type)) is { } unknown)
             throw new DaybookException(ErrorCode.UnknownType,
-                $"'{unknown}' cannot be exposed, authorized or created: it is neither a command nor the state of an aggregate of the " +
-                "book. Register its handlers with the book.");
+                $"'{unknown}' cannot be exposed, authorized or created: it is neither a command nor an aggregate state in this book. " +
+                "Register its handlers with the book.");
         if (_exposed.FirstOrDefault(IsInternal) is { } hidden)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"'{hidden}' cannot be exposed: it is marked [InternalCommand]. Remove the attribute, or the call of {nameof(Expose)}.");
+                $"'{hidden}' cannot be exposed: it is marked [InternalCommand]. Remove the attribute, or the call to {nameof(Expose)}.");
         if (EventHeartbeat <= TimeSpan.Zero || EventHeartbeat > TimeSpan.FromDays(1))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The option {nameof(EventHeartbeat)} must be positive and at most a day; it was {EventHeartbeat}.");

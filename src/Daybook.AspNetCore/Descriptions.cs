@@ -67,7 +67,7 @@ internal static class Descriptions
     private static void Command<TBody>(
         [FromBody] TBody body,
         [FromHeader(Name = CommandHeaders.IdempotencyKey), Required,
-            Description("A GUID or another text, the same for every retry of one command.")] string key,
+            Description("A GUID or other string. Use the same value for every retry of a command.")] string key,
         [FromHeader(Name = "If-Match"), Description("The ETag or version that the aggregate must have, such as \"3\".")] string? version)
         where TBody : notnull => throw new NotSupportedException($"{body}{key}{version}");
 

@@ -75,10 +75,10 @@ public static class JsonBody
             throw Unsupported("content type", $"The content type must be application/json; it was '{request.ContentType}'.");
         var encoding = request.Headers.ContentEncoding.ToString();
         if (encoding.Length > 0 && !encoding.Equals("identity", StringComparison.OrdinalIgnoreCase))
-            throw Unsupported("content encoding", $"A body is sent as it is, without a content encoding; it was '{encoding}'.");
+            throw Unsupported("content encoding", $"The body must not have a content encoding; it was '{encoding}'.");
         var charset = request.GetTypedHeaders().ContentType?.Charset.Value?.Trim('"');
         if (charset is not null && !charset.Equals("utf-8", StringComparison.OrdinalIgnoreCase))
-            throw Unsupported("charset", $"A body is in UTF-8; its charset was '{charset}'.");
+            throw Unsupported("charset", $"The body must be UTF-8; its charset was '{charset}'.");
     }
 
     private static HttpProblemException Unsupported(string what, string detail) =>

@@ -11,9 +11,9 @@ internal static class JsonProblem
     private static readonly (string Phrase, string Problem)[] s_known =
     [
         ("could not be mapped", "there is no such field"),
-        ("Duplicate property", "the field is there twice"),
+        ("Duplicate property", "the field appears twice"),
         ("allow null", "it must not be null"),
-        ("could not be converted", "the value has the wrong type or form"),
+        ("could not be converted", "the value has the wrong type or format"),
     ];
 
     /// <summary>The problem as a sentence that begins with the path of the field.</summary>
@@ -32,7 +32,7 @@ internal static class JsonProblem
         message = (end < 0 ? message : message[..end]).Replace(" Change the reader options.", "", StringComparison.Ordinal).TrimEnd('.');
         var missing = message.IndexOf(Missing, StringComparison.Ordinal);
         return missing >= 0
-            ? $"The body lacks {message[(missing + Missing.Length)..]}"
+            ? $"The body is missing {message[(missing + Missing.Length)..]}"
             : s_known.FirstOrDefault(known => message.Contains(known.Phrase, StringComparison.Ordinal)).Problem ?? message;
     }
 }

@@ -32,7 +32,7 @@ internal static partial class OpenGatewayWarning
         endpoint.Metadata.GetMetadata<DaybookHttpOptions>() == options && !HasAuthorization(endpoint.Metadata);
 
     [LoggerMessage(2111, LogLevel.Warning,
-        "MapDaybook exposes every command and aggregate at {Prefix} to everyone. Choose what it serves with Expose, or who may use it " +
-        "with RequireAuthorization")]
+        "MapDaybook exposes every command and aggregate at {Prefix} to everyone. Call Expose to limit what it serves, or " +
+        "RequireAuthorization to limit who can use it")]
     private static partial void LogOpen(ILogger logger, string prefix);
 }

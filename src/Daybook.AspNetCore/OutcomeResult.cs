@@ -99,8 +99,8 @@ public sealed class OutcomeResult(Outcome outcome, string? created = null) : IRe
     {
         response.Headers.RetryAfter = ProblemResult.RetryAfter;
         return Problem(StatusCodes.Status504GatewayTimeout, "in-doubt", "The outcome is not known yet",
-            $"It is not known yet whether the command took effect. Send it again with the same '{CommandHeaders.IdempotencyKey}': it " +
-            "takes effect once.");
+            $"It is not known yet whether the command took effect. Retry with the same '{CommandHeaders.IdempotencyKey}'; it takes " +
+            "effect only once.");
     }
 
     private ProblemHttpResult Problem(int status, string name, string title, string detail,

@@ -56,11 +56,11 @@ public static class ProblemResult
     {
         InDoubtException => "It is not known yet whether the request took effect.",
         { Code: ErrorCode.NotOwner } =>
-            "The book is being opened, or another process owns it. Nothing was written. Send the request again later, a command with the " +
-            "same key.",
-        { IsTransient: true } => "The book cannot answer at the moment, and nothing was written. Send the request again later, a command " +
-            "with the same key.",
-        _ => "The request failed. The log of the server has the reason.",
+            "The book is being opened, or another process owns it. Nothing was written. Retry later. For a command, use the same " +
+            "idempotency key.",
+        { IsTransient: true } => "The book is temporarily unavailable. Nothing was written. Retry later. For a command, use the same " +
+            "idempotency key.",
+        _ => "The request failed. See the server log for details.",
     };
 
     /// <summary>A problem with further members. Those that are null are left out.</summary>

@@ -24,7 +24,7 @@ internal sealed class ReadTogetherEndpoint
     {
         var served = _served ??= new Served(context); // the options are those of the endpoint's group
         if (id.Length == 0)
-            throw BadId("Name the aggregates in the query, as in '?id=account/alice&id=account/bob'.");
+            throw BadId("Specify the aggregates in the query string, as in '?id=account/alice&id=account/bob'.");
         var named = Array.ConvertAll(id, served.Find);
         var policies = named.Select(each => each.State).Distinct().SelectMany(served.Options.PoliciesOf).Cast<IAuthorizeData>();
         if (!await AuthorizeAsync(context, [.. policies]).ConfigureAwait(false))

@@ -24,13 +24,13 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
         var values = request.Headers[Header];
         if (values.Count == 0)
             throw new HttpProblemException(StatusCodes.Status400BadRequest, "Header missing",
-                $"The header '{Header}' is required: a GUID or another text, the same for every retry of one command.");
+                $"The header '{Header}' is required. Send a GUID or other string, and use the same value for every retry of a command.");
         var key = values.Count != 1 ? "" : values[0] is ['"', .. var quoted, '"'] ? quoted : values[0]!;
         if (key.Length is 0 or > MaxLength)
-            throw CommandHeaders.Malformed(Header, $"one text of 1 to {MaxLength} characters", values.ToString());
+            throw CommandHeaders.Malformed(Header, $"a single value of 1 to {MaxLength} characters", values.ToString());
         if (Guid.TryParse(key, out var id))
             return id != Guid.Empty ? new(new CommandId(id), null) { IsGuid = true }
-                : throw CommandHeaders.Malformed(Header, "another GUID than the empty one", key);
+                : throw CommandHeaders.Malformed(Header, "a non-empty GUID", key);
         var sender = SenderOf(request.HttpContext.User);
         return string.IsNullOrEmpty(tenant) ? new(CommandId.From(sender, key), null) : new(
             CommandId.From(string.Create(CultureInfo.InvariantCulture, $"tenant/{tenant.Length}/{tenant}/{sender}"), key),

@@ -50,7 +50,7 @@ internal static class BookieProgram
 
     internal static RootCommand Commands(TextWriter output, TextWriter error)
     {
-        var program = new RootCommand("A bookie for development and tests; production runs Apache BookKeeper's.")
+        var program = new RootCommand("A bookie for development and tests; use Apache BookKeeper in production.")
         {
             ReplicateArguments.Command(arguments => ReplicateAsync(arguments, output)),
         };

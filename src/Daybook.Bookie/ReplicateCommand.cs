@@ -46,14 +46,14 @@ internal static class ReplicateCommand
     {
         yield return string.Create(
             CultureInfo.InvariantCulture,
-            $"{report.Ledgers} ledgers named {report.Lost}: {report.Entries} entries in {report.Fragments} fragments were copied");
+            $"{report.Ledgers} ledgers referred to {report.Lost}: {report.Entries} entries in {report.Fragments} fragments were copied");
         foreach (var ledger in report.LeftToWriters)
             yield return $"ledger {ledger} is open on it: its writer replaces it with its next append; if the writer is gone too, use " +
                 "--recover-open";
         foreach (var failure in report.Failures)
             yield return Line(failure);
         yield return report.IsComplete
-            ? $"no ledger names {report.Lost} any more"
-            : $"{report.Lost} is still named; run this again";
+            ? $"no ledger refers to {report.Lost} any more"
+            : $"{report.Lost} is still referenced; run this again";
     }
 }

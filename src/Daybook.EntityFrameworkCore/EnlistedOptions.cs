@@ -20,8 +20,8 @@ internal static class EnlistedOptions
         var provider = RelationalOptionsExtension.Extract(options);
         if (!IsDriverOf(provider, connection))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"{typeof(TContext).Name} is set up for {provider.GetType().Assembly.GetName().Name}, but the book's read models are " +
-                $"reached by {connection.GetType().Name}. Choose the same database for both.");
+                $"{typeof(TContext).Name} is set up for {provider.GetType().Assembly.GetName().Name}, but the book's read models use " +
+                $"{connection.GetType().Name}. Choose the same database for both.");
         // A statement that is repeated alone, after a conflict, would be in a transaction that has failed: the sink repeats the whole
         // batch.
         var enlisted = provider.WithConnection(connection)
@@ -57,9 +57,10 @@ internal static class EnlistedOptions
             CancellationToken cancellationToken = default) => throw Lost();
 
         private static DaybookException Another() => new(ErrorCode.InvalidArgument,
-            "A projection works in the transaction that moves its checkpoint, and cannot begin another one. Leave out BeginTransaction.");
+            "A projection runs in the transaction that advances its checkpoint and cannot begin another one. Remove the call to " +
+            "BeginTransaction.");
 
         private static DaybookException Lost() =>
-            new(ErrorCode.Unavailable, "The connection to the database was lost, and the transaction of the projection with it.");
+            new(ErrorCode.Unavailable, "The connection to the database was lost, along with the projection's transaction.");
     }
 }

@@ -58,8 +58,8 @@ public abstract class EntityProjection<TContext>(DbContextOptions<TContext> opti
         typeof(TContext).GetConstructor([typeof(DbContextOptions<TContext>)]) is { } constructor
         ? (TContext)constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [options], null)
         : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"{typeof(TContext).Name} has no public constructor that takes DbContextOptions<{typeof(TContext).Name}> alone; " +
-            $"override {nameof(CreateContext)} in {GetType().Name}.");
+            $"{typeof(TContext).Name} has no public constructor that takes only DbContextOptions<{typeof(TContext).Name}>; override " +
+            $"{nameof(CreateContext)} in {GetType().Name}.");
 
     async ValueTask IRelationalProjection.CreateAsync(DbConnection connection, CancellationToken cancellationToken)
     {

@@ -70,13 +70,13 @@ internal sealed partial class CopyWatch(TimeProvider time, ILogger logger)
         var findings = string.Join(" ", audit.Findings.Select(each => $"{each.Subject} {each.Problem}"));
         if (_missing.Observe(out _))
             LogMissing(logger, findings);
-        return HealthCheckResult.Degraded($"Copies of entries are missing: {findings}",
+        return HealthCheckResult.Degraded($"Some entries have too few copies: {findings}",
             data: audit.Findings.ToDictionary(each => each.Subject, each => (object)each.Problem));
     }
 
-    [LoggerMessage(7030, LogLevel.Warning, "Copies of entries are missing: {Findings}")]
+    [LoggerMessage(7030, LogLevel.Warning, "Some entries have too few copies: {Findings}")]
     private static partial void LogMissing(ILogger logger, string findings);
 
-    [LoggerMessage(7031, LogLevel.Information, "All entries have their copies again, after {Duration}")]
+    [LoggerMessage(7031, LogLevel.Information, "All entries are fully replicated again after {Duration}")]
     private static partial void LogComplete(ILogger logger, TimeSpan duration);
 }

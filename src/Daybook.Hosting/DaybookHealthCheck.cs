@@ -23,8 +23,8 @@ internal sealed class DaybookHealthCheck(IBookHost host) : BookHealthCheck(host)
             sick["owner"] = owner;
         if (sick.Count > 0)
             return HealthCheckResult.Unhealthy(
-                $"{sick.Count(s => s.Key != "owner")} of {partitions.Count} partitions are not owned here or make no " +
-                $"progress. {Reason(partitions)}", data: sick);
+                $"{sick.Count(s => s.Key != "owner")} of {partitions.Count} partitions are not owned here or are not making progress. " +
+                $"{Reason(partitions)}", data: sick);
         return ProgressWatch.WhyCallsWait(book) is { } opening
             ? HealthCheckResult.Unhealthy(opening)
             : HealthCheckResult.Healthy("This node serves commands.");
@@ -66,7 +66,7 @@ internal sealed class DaybookProgressCheck(IBookHost host, ProgressWatch watch, 
 internal sealed class DaybookLiveCheck(IBookHost host) : BookHealthCheck(host)
 {
     protected override Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken) => Task.FromResult(
-        HealthCheckResult.Healthy(book.Partitions.All(p => p.Error is null) ? "The book is owned here." : "The book stands by."));
+        HealthCheckResult.Healthy(book.Partitions.All(p => p.Error is null) ? "The book is owned here." : "The book is on standby."));
 }
 
 /// <summary>A check that is unhealthy while the book is not open.</summary>

@@ -52,8 +52,7 @@ public static class DaybookHostingExtensions
         if (services.Any(service => service.ServiceType == typeof(CopyWatch) && Equals(service.ServiceKey, key)))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{nameof(AddDaybook)} was called twice {(key is null ? "without a key" : $"with the key '{key}'")}. Put all handlers " +
-                $"and projections of a book into one call, or give a second book a key of its own: " +
-                $"builder.{nameof(AddDaybook)}(\"stock\", …).");
+                $"and projections of a book into one call, or give a second book its own key: builder.{nameof(AddDaybook)}(\"stock\", …).");
         var book = new DaybookBuilder();
         configure(book);
         services.AddSingleton<IHostedService>(provider => new HostedBook(provider.GetRequiredKeyedService<BookHost>(key)));

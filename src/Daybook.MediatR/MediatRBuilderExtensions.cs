@@ -40,7 +40,7 @@ public static class MediatRBuilderExtensions
         services.TryAddSingleton<RecordedDecisions>();
         services.TryAddTransient(scope => new CommandSender(scope.GetRequiredService<IDaybook>(), book.Scheduler, scope));
         services.TryAddScoped<ReactionContext>(scope => Delivery.Of(scope)?.Context
-            ?? throw new InvalidOperationException("A ReactionContext is there only while a committed event is delivered."));
+            ?? throw new InvalidOperationException("A ReactionContext is available only while a committed event is being delivered."));
         return book.AddReaction<NotificationReaction>();
     }
 
@@ -76,6 +76,6 @@ public static class MediatRBuilderExtensions
 
     private static Type ClassOf(ServiceDescriptor handler) => handler.ImplementationType
         ?? throw new DaybookException(ErrorCode.InvalidArgument,
-        $"The handler of {handler.ServiceType.GetGenericArguments()[0].Name} is registered as an object or a factory; register its " +
-        "class, since a new one decides each command.");
+        $"The handler of {handler.ServiceType.GetGenericArguments()[0].Name} is registered as an instance or a factory. Register it by " +
+        "type, because a new instance is created for each command.");
 }

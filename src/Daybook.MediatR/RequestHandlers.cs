@@ -29,6 +29,6 @@ internal static class RequestHandlers
 
     private static TDecision Decided<TDecision>(Task<TDecision> decision) => decision.IsCompleted ? decision.GetAwaiter().GetResult()
         : throw new InvalidOperationException(
-        "it waited for something, and a decision is made from command and states alone. Wait in an IPipelineBehavior or an " +
-        "IPrepare<TCommand, TResult>");
+        "it did not complete synchronously, but a decision may use only the command and states. Do asynchronous work in an " +
+        "IPipelineBehavior or an IPrepare<TCommand, TResult>");
 }

@@ -23,7 +23,7 @@ internal static class KafkaErrors
                 $"Kafka denied a producer for {where}: {reason}. Allow this user IdempotentWrite on the cluster.",
             _ when IsLoginFailure(error.Error) =>
                 $"The login to Kafka for {where} failed: {reason}. Check the security protocol, the credentials and the certificates.",
-            _ => $"Kafka did not take events for {where}: {reason}.",
+            _ => $"Kafka did not accept events for {where}: {reason}.",
         }, error);
     }
 
@@ -31,7 +31,7 @@ internal static class KafkaErrors
         error.Code is KafkaCode.Local_Authentication or KafkaCode.SaslAuthenticationFailed or KafkaCode.Local_Ssl;
 
     internal static MessageRefusedException TooLarge(OutgoingMessage message, KafkaException error) => new(message,
-        $"The message has {message.Content.Body.Length:N0} bytes beside its headers, more than the client (message.max.bytes) or the " +
+        $"The message has {message.Content.Body.Length:N0} bytes excluding headers, more than the client (message.max.bytes) or the " +
         "topic (max.message.bytes) allows: " +
         error.Error.Reason, error);
 }

@@ -39,7 +39,7 @@ internal sealed class TopicLog : IDisposable
         if (found < count)
             throw new DaybookException(ErrorCode.InvalidArgument, found == 0
                 ? $"There is no topic '{_place.Topic}'. Create it with {count} partitions, as many as the book has."
-                : $"The topic '{_place.Topic}' has {found} partitions and the book {count}. Add partitions to the topic, then retry.");
+                : $"The topic '{_place.Topic}' has {found} partitions but the book has {count}. Add partitions to the topic, then retry.");
     }
 
     /// <summary>The last committed message; null when there is none. Some records at the end are marks of transactions, or of aborted

@@ -36,7 +36,8 @@ public sealed class NatsBroker : IBroker
         ArgumentNullException.ThrowIfNull(options);
         ArgumentException.ThrowIfNullOrEmpty(subject);
         if (subject.Any(c => c is '*' or '>' || char.IsWhiteSpace(c)))
-            throw new ArgumentException($"'{subject}' is no subject to publish to: it has a wildcard or a space.", nameof(subject));
+            throw new ArgumentException(
+                $"'{subject}' is not a valid subject to publish to: it contains a wildcard or a space.", nameof(subject));
         _options = options with { HeaderEncoding = Encoding.UTF8 };
         _subject = subject;
         Stream = subject.Replace('.', '_');

@@ -25,11 +25,11 @@ internal static class NatsErrors
     internal static DaybookException? Meaning(Exception error, string place) => error switch
     {
         NatsJSApiException { Error.ErrCode: WrongLastSequence or WrongLastSequenceInCluster } => new DaybookException(ErrorCode.Unavailable,
-            $"{place} has a message that this outlet did not publish: another owner of the partition has, or old messages were " +
+            $"{place} has a message that this outlet did not publish: another owner of the partition published it, or old messages were " +
             $"deleted. {error.Message}", error),
         NatsJSApiException { Error.ErrCode: SubjectsOverlap } => new DaybookException(ErrorCode.InvalidArgument,
-            $"{place} cannot be made, since another stream has its subjects. Set {nameof(NatsBroker)}.{nameof(NatsBroker.Stream)} to " +
-            $"that stream: {error.Message}", error),
+            $"{place} cannot be created, because another stream has its subjects. Set {nameof(NatsBroker)}.{nameof(NatsBroker.Stream)} " +
+            $"to that stream: {error.Message}", error),
         NatsException => new DaybookException(ErrorCode.Unavailable, $"{place} {Describe(error)}", error),
         _ => null,
     };
@@ -41,7 +41,7 @@ internal static class NatsErrors
             "that were consumed; the outlet then continues.",
         NatsJSApiException => $"was refused by the server: {error.Message}",
         NatsNoRespondersException or NatsJSPublishNoResponseException =>
-            $"does not answer: {error.Message}. Check that JetStream is enabled, that the stream includes the outlet's subjects, and " +
+            $"does not respond: {error.Message}. Check that JetStream is enabled, that the stream includes the outlet's subjects, and " +
             "that this user may publish to them.",
         _ when error.GetBaseException() is NatsServerException refused => $"was refused by the server: {refused.Message}",
         _ => $"does not answer: {error.Message}",
@@ -53,7 +53,7 @@ internal static class NatsErrors
         || (refused.Error.ErrCode == StoreFailed && refused.Message.Contains("maximum", StringComparison.Ordinal));
 
     internal static MessageRefusedException TooLarge(OutgoingMessage message, Exception error) => new(message,
-        $"The message has {message.Content.Body.Length:N0} bytes beside its headers, more than the server (max_payload) or the stream " +
+        $"The message has {message.Content.Body.Length:N0} bytes excluding headers, more than the server (max_payload) or the stream " +
         "(max_msg_size) allows: " +
         error.Message, error);
 }

@@ -19,9 +19,9 @@ internal static class PulsarErrors
             $"Pulsar denied access to topic '{topic}': {error.Message.TrimEnd('.')}. Check the credentials, and allow this role to " +
             "produce and consume.", error),
         DotPulsarException => new DaybookException(ErrorCode.Unavailable,
-            $"Pulsar did not take events for topic '{topic}': {error.Message}", error),
+            $"Pulsar did not accept events for topic '{topic}': {error.Message}", error),
         OperationCanceledException or TimeoutException => new DaybookException(ErrorCode.Unavailable,
-            $"Pulsar did not answer in time for topic '{topic}'.", error),
+            $"Pulsar did not respond in time for topic '{topic}'.", error),
         _ => null,
     };
 }

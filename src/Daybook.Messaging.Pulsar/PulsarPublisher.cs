@@ -24,8 +24,8 @@ internal sealed class PulsarPublisher(
     {
         if (messages.FirstOrDefault(IsTooLarge) is { } large)
             throw new MessageRefusedException(
-                large, $"The message has {large.Content.Body.Length:N0} bytes beside its headers; Pulsar takes {maxBytes:N0} with them " +
-                    "(maxMessageSize).");
+                large, $"The message has {large.Content.Body.Length:N0} bytes excluding headers; Pulsar allows {maxBytes:N0} including " +
+                    "headers (maxMessageSize).");
         try
         {
             var skipped = _isChecked ? 0 : 1;

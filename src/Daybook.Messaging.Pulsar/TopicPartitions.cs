@@ -22,6 +22,6 @@ internal static class TopicPartitions
                 "has created an empty topic of that name on demand, delete that first.");
         if (ends.Length < count)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The topic '{topic}' has {ends.Length} partitions and the book {count}. Add partitions to the topic, then retry.");
+                $"The topic '{topic}' has {ends.Length} partitions but the book has {count}. Add partitions to the topic, then retry.");
     }
 }

@@ -26,8 +26,8 @@ public sealed record LastMessage(Guid Id, Guid Book, string Outlet, PartitionId 
             && long.TryParse(header(MessageHeaders.Offset), CultureInfo.InvariantCulture, out var offset)
             ? new LastMessage(id, book, outlet, new PartitionId(partition), new Epoch(epoch), new JournalOffset(offset))
             : throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The last message in {place} was not published by an outlet. An outlet must be the only one that writes there: give it " +
-                "a place of its own.");
+                $"The last message in {place} was not published by an outlet. An outlet must be the only writer there. Give it a " +
+                "dedicated topic or subject.");
     }
 
     /// <summary>Checks that a producer may go on after this message.</summary>
@@ -38,7 +38,8 @@ public sealed record LastMessage(Guid Id, Guid Book, string Outlet, PartitionId 
         if ((Book, Outlet, Partition) != (producer.Book, producer.Outlet, producer.Partition))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"Outlet '{producer.Outlet}' of book {producer.Book} publishes partition {producer.Partition} where outlet '{Outlet}' of " +
-                $"book {Book} has published partition {Partition}. Give it a place of its own, or delete the messages that are there.");
+                $"book {Book} has published partition {Partition}. Give it a dedicated topic or subject, or delete the messages that are " +
+                "there.");
         if (Epoch > producer.Epoch)
             throw new DaybookException(ErrorCode.StaleEpoch,
                 $"Epoch {Epoch} has published events of partition {producer.Partition} to outlet '{producer.Outlet}'; " +
@@ -49,7 +50,7 @@ public sealed record LastMessage(Guid Id, Guid Book, string Outlet, PartitionId 
 
     /// <summary>The journal has another event, or none, where this one was.</summary>
     internal DaybookException Diverged(string outlet) => new(ErrorCode.Corrupted,
-        $"Outlet '{outlet}' has published an event of partition {Partition} at offset {Offset} that the journal lacks: the journal was " +
-        "restored from a backup, or lost its end. What was published stays with its consumers. To go on, give the outlet another name " +
-        "and another place at the broker.");
+        $"Outlet '{outlet}' has published an event of partition {Partition} at offset {Offset} that is not in the journal: the journal " +
+        "was restored from a backup, or lost its end. Consumers keep what was already published. To continue, give the outlet a new name " +
+        "and a new topic or subject.");
 }

@@ -87,8 +87,8 @@ public static class MessageHeaders
         {
             if (name.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase) || name.Length == 0
                 || name.Any(c => c is <= ' ' or ':' or >= '\x7f'))
-                throw new ArgumentException($"'{name}' cannot be the name of a header: visible ASCII without colons is allowed, and " +
-                    $"'{Prefix}' is reserved.", nameof(others));
+                throw new ArgumentException($"'{name}' is not a valid header name. Use visible ASCII characters without colons; the " +
+                    $"prefix '{Prefix}' is reserved.", nameof(others));
             Add(name, value);
         }
         return headers;

@@ -32,13 +32,14 @@ public static class ClientExtensions
         var services = builder.Services;
         if (services.Any(service => service.ServiceType == typeof(IDaybook)))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The host has a book already. A silo has it by {nameof(DaybookHostingExtensions.AddDaybook)}; " +
-                $"{nameof(AddDaybookClient)} is for hosts that own no partitions.");
+                $"The host already has a book. Silos add it with {nameof(DaybookHostingExtensions.AddDaybook)}; use " +
+                $"{nameof(AddDaybookClient)} only in hosts that own no partitions.");
         var book = new DaybookBuilder().Configure(options => options.MaxRequestsInFlight = RequestsInFlight);
         configure(book);
         if (book.DocumentTypes.Count > 0 && !book.Setup.HasProjectionSink)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                "A client reads the documents of projections where the silos write them: call UsePostgresProjections(…) as they do.");
+                "A client must read projections from the database that the silos write to. Call UsePostgresProjections(…) with the same " +
+                "settings as the silos.");
         services.AddSingleton<SendLog>();
         services.AddSingleton(provider => new GrainNetwork(
             provider.GetRequiredService<IGrainFactory>(), book.Scheduler, provider.GetRequiredService<TimeProvider>(),

@@ -36,7 +36,7 @@ public static class ReplicaExtensions
         {
             if (key is not null || services.Any(service => service.ServiceType == typeof(ReplicaOptions)))
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"{nameof(OnReplicas)} can be called once in a host, for the book that is added without a key.");
+                    $"{nameof(OnReplicas)} can be called only once per host, and only for the book that is added without a key.");
             SiloExtensions.StartBookFirst(services);
             AddSilo(services, options);
             AddMembership(services, book);

@@ -107,7 +107,7 @@ public static class SiloExtensions
         services?.GetService<IGrainFactory>() is not null ? services.GetRequiredService<T>()
             : throw new DaybookException(ErrorCode.InvalidArgument,
             $"{nameof(OnSilos)} needs a host that is a silo: call builder.UseOrleans(…), and add the book with builder.AddDaybook(…). " +
-            $"{nameof(ReplicaExtensions.OnReplicas)} needs only the latter.");
+            $"{nameof(ReplicaExtensions.OnReplicas)} needs only AddDaybook.");
 
     /// <summary>Marks a container in which the book has been moved to the front.</summary>
     private sealed class BookStartsFirst;

@@ -51,7 +51,8 @@ internal sealed record AgreedPlugins(IReadOnlyList<AgreedPlugin> Serving, Agreed
                 && there.Value.Span.SequenceEqual(bytes))
                 return there.Version;
             throw new DaybookException(
-                ErrorCode.VersionMismatch, "Another process has changed the plugins of this book meanwhile. Look at them, and try again.",
+                ErrorCode.VersionMismatch,
+                    "Another process changed this book's plugins at the same time. Check the current plugins and try again.",
                 e);
         }
     }

@@ -10,7 +10,7 @@ internal static class HostVersion
     /// <summary>Checks the version that a manifest asks for.</summary>
     /// <returns>Null if the host is recent enough.</returns>
     public static string? ReasonToRefuse(Version needed) => needed > s_contracts.Version
-        ? $"it works with Daybook {needed} or later, and this is {s_contracts.Version!.ToString(3)}; upgrade the host"
+        ? $"it requires Daybook {needed} or later, and this is {s_contracts.Version!.ToString(3)}; upgrade the host"
         : null;
 
     /// <summary>Checks an assembly that a plugin was compiled against, in case its manifest understates what it needs.</summary>

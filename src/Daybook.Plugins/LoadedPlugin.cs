@@ -49,7 +49,7 @@ internal sealed class LoadedPlugin : BookModule
 
     protected override string Describe(Exception failure) => failure switch
     {
-        BadImageFormatException => $"'{Package.Manifest.Assembly}' is no .NET assembly that can be loaded here",
+        BadImageFormatException => $"'{Package.Manifest.Assembly}' is not a .NET assembly that can be loaded here",
         DaybookException or TypeLoadException => failure.Message,
         TargetInvocationException { InnerException: { } inner } => $"'{Package.Manifest.EntryType}' threw {ExceptionText.Of(inner)}",
         _ => $"'{Package.Manifest.EntryType}' threw {ExceptionText.Of(failure)}",
@@ -62,6 +62,6 @@ internal sealed class LoadedPlugin : BookModule
             ?? throw new TypeLoadException($"its assembly has no type '{manifest.EntryType}'");
         return type.IsAssignableTo(typeof(IPlugin)) && type.GetConstructor(Type.EmptyTypes) is not null
             ? (IPlugin)Activator.CreateInstance(type)!
-            : throw new TypeLoadException($"'{type}' does not implement {nameof(IPlugin)}, or has no constructor without parameters");
+            : throw new TypeLoadException($"'{type}' does not implement {nameof(IPlugin)}, or has no parameterless constructor");
     }
 }

@@ -70,7 +70,7 @@ internal sealed partial class PluginAgreement(string folder, PluginHost host)
         await ProposeAsync(
             agreed => agreed[name].Previous is { } previous ? previous with { Previous = agreed[name] }
                 : throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The plugin '{name}' has served in one version only, so there is none to go back to."),
+                $"The plugin '{name}' has no previous version to roll back to."),
             cancellationToken).ConfigureAwait(false),
         cancellationToken).ConfigureAwait(false);
 

@@ -43,7 +43,7 @@ internal sealed class PluginContext(PluginPackage package, ISet<string> shared)
     {
         if (!shared.Contains(name) && !IsOwn(name) && !File.Exists(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), name + ".dll")))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"it lacks the assembly '{name}'; put it into its folder, or name it in " +
+                $"the assembly '{name}' is missing; add it to the plugin's folder, or list it in " +
                 $"{nameof(PluginOptions)}.{nameof(PluginOptions.SharedAssemblies)}");
     }
 

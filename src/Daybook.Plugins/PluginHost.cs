@@ -22,7 +22,7 @@ internal sealed class PluginHost(DaybookBuilder builder, string folder, PluginOp
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (Path.GetFileName(name) != name || name is "." or "..")
             throw new DaybookException(
-                ErrorCode.InvalidArgument, $"'{name}' is no name of a plugin: it leads out of the folder of plugins.");
+                ErrorCode.InvalidArgument, $"'{name}' is not a valid plugin name: it points outside the plugin folder.");
         var package = PluginPackage.Read(Path.Combine(folder, name), options);
         if (_agreement is not null)
             await _agreement.LoadAsync(package, cancellationToken).ConfigureAwait(false);
@@ -54,7 +54,7 @@ internal sealed class PluginHost(DaybookBuilder builder, string folder, PluginOp
             return [];
         return Directory.Exists(folder)
             ? [.. PluginPackage.AllIn(folder, options).Select(package => new LoadedPlugin(package, this))]
-            : throw new DaybookException(ErrorCode.InvalidArgument, $"The folder of plugins '{folder}' does not exist.");
+            : throw new DaybookException(ErrorCode.InvalidArgument, $"The plugin folder '{folder}' does not exist.");
     }
 
     protected override void Validate(IReadOnlyList<LoadedPlugin> modules)
@@ -64,7 +64,7 @@ internal sealed class PluginHost(DaybookBuilder builder, string folder, PluginOp
     }
 
     private static PluginPackage PreviousOf(LoadedPlugin plugin) => plugin.Previous ?? throw new DaybookException(ErrorCode.InvalidArgument,
-        $"The plugin '{plugin.Name}' has served in one version only since the book was opened, so there is none to go back to.");
+        $"The plugin '{plugin.Name}' has no previous version to roll back to: only one was loaded since the book was opened.");
 
     private PluginStatus StatusOf(LoadedPlugin plugin) => new(
         plugin.Name, plugin.Package.Manifest.Version, [.. plugin.Commands.Order(StringComparer.Ordinal)], plugin.Quarantined,

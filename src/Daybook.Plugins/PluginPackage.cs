@@ -53,7 +53,7 @@ internal sealed record PluginPackage(string Folder, PluginManifest Manifest, IRe
             var package = new PluginPackage(folder, manifest, files);
             return package.Files.ContainsKey(manifest.Assembly)
                 ? package
-                : throw Refused(folder, $"its assembly '{manifest.Assembly}' is not there");
+                : throw Refused(folder, $"its assembly '{manifest.Assembly}' does not exist");
         }
         catch (DaybookException e) when (e.InnerException is not null)
         {
@@ -69,15 +69,15 @@ internal sealed record PluginPackage(string Folder, PluginManifest Manifest, IRe
 
     /// <summary>The error for a plugin that cannot be used.</summary>
     public static DaybookException Refused(string folder, string why, Exception? cause = null) =>
-        new(ErrorCode.InvalidArgument, $"The plugin in '{folder}' is refused: {why.TrimEnd('.')}.", cause);
+        new(ErrorCode.InvalidArgument, $"The plugin in '{folder}' cannot be loaded: {why.TrimEnd('.')}.", cause);
 
     private static void Check(PluginManifest manifest, string folder)
     {
         if (manifest.Name != Path.GetFileName(folder))
-            throw Refused(folder, $"its manifest calls it '{manifest.Name}'; name the folder so");
+            throw Refused(folder, $"its manifest calls it '{manifest.Name}'; give the folder the same name");
         if (Path.GetFileName(manifest.Assembly) != manifest.Assembly
             || !manifest.Assembly.EndsWith(".dll", StringComparison.OrdinalIgnoreCase))
-            throw Refused(folder, $"its assembly '{manifest.Assembly}' is no .dll in its folder");
+            throw Refused(folder, $"its assembly '{manifest.Assembly}' is not a .dll in its folder");
         if (HostVersion.ReasonToRefuse(manifest.Daybook.Value) is { } reason)
             throw Refused(folder, reason);
     }

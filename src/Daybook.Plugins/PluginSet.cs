@@ -30,7 +30,7 @@ internal static class PluginSet
         foreach (var name in plugin.Package.Manifest.Requires ?? [])
         {
             if (path.Contains(name))
-                throw plugin.Refusal($"plugins require each other in a circle: {string.Join(" → ", path)} → {name}");
+                throw plugin.Refusal($"the plugins have a circular dependency: {string.Join(" → ", path)} → {name}");
             var required = plugins.Find(name) ?? throw plugin.Refusal($"it requires the plugin '{name}', which is not loaded");
             plugins.CheckRequired(required, [.. path, name]);
         }

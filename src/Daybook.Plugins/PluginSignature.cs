@@ -29,7 +29,8 @@ public static class PluginSignature
             var files = PluginPackage.FilesIn(folder);
             if (!files.ContainsKey(PluginManifest.FileName))
                 throw new DaybookException(
-                    ErrorCode.InvalidArgument, $"The folder '{folder}' has no {PluginManifest.FileName}, so it is no plugin to sign.");
+                    ErrorCode.InvalidArgument,
+                        $"The folder '{folder}' has no {PluginManifest.FileName}, so it is not a plugin and cannot be signed.");
             var list = Encoding.UTF8.GetBytes(string.Concat(files.Where(IsListed).Select(file => $"{LineOf(file)}\n")));
             var signature = key.SignData(list, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
             File.WriteAllBytes(Path.Combine(folder, ListName), list);
@@ -50,7 +51,7 @@ public static class PluginSignature
     {
         if (!files.TryGetValue(ListName, out var list) || !files.TryGetValue(SignatureName, out var signature))
             throw PluginPackage.Refused(folder,
-                $"it is not signed, and this host demands it; '{ListName}' or '{SignatureName}' is missing");
+                $"it is not signed, and this host requires signed plugins; '{ListName}' or '{SignatureName}' is missing");
         if (!keys.Any(key => IsSignedBy(key, list, signature)))
             throw PluginPackage.Refused(
                 folder, $"it is signed by a key that this host does not know, or its '{ListName}' was changed after it was signed");
@@ -81,7 +82,7 @@ public static class PluginSignature
         {
             key.Dispose();
             throw new DaybookException(
-                ErrorCode.InvalidArgument, "The key for signatures of plugins is no EC key as PEM, or it is encrypted.", e);
+                ErrorCode.InvalidArgument, "The plugin signing key must be an unencrypted EC key in PEM format.", e);
         }
     }
 

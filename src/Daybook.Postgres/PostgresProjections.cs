@@ -167,7 +167,7 @@ public sealed class PostgresProjections
         var writer = _writers.GetOrAdd(id, key => new PostgresProjectionWriter(Database, target(key), ProjectionAttribute.IsAtomic(type)));
         var code = _codes.GetOrAdd(id, (type, stored));
         return code == (type, stored) ? writer : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The class {type.Name}, which keeps {stored.Name}, and the class {code.Projection.Name}, which keeps {code.Stored.Name}, " +
+            $"The class {type.Name}, which stores {stored.Name}, and the class {code.Projection.Name}, which stores {code.Stored.Name}, " +
             $"are both projection {id}; give each class and each kind of read model a different name.");
     }
 }

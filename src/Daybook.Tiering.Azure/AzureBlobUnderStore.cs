@@ -73,10 +73,10 @@ public sealed class AzureBlobUnderStore(BlobContainerClient container) : Service
         return (message, (failure as RequestFailedException)?.ErrorCode switch
         {
             "ContainerNotFound" => "Create the container, or correct its name.",
-            "AuthenticationFailed" or "InvalidAuthenticationInfo" => "Renew or correct the credentials, or set the clock of this machine.",
-            "AuthorizationFailure" or "AuthorizationPermissionMismatch" => "Let these credentials read, write, delete and list the blobs " +
-                "of the container.",
-            "BlobArchived" => "Restore the object from the archive, and let no rule move others there.",
+            "AuthenticationFailed" or "InvalidAuthenticationInfo" => "Renew or correct the credentials, or correct this machine's clock.",
+            "AuthorizationFailure" or "AuthorizationPermissionMismatch" => "Grant these credentials permission to read, write, delete " +
+                "and list blobs in the container.",
+            "BlobArchived" => "Restore the object from the archive, and make sure that no lifecycle rule archives others.",
             "ServerBusy" => "Try again later.",
             _ => null,
         });

@@ -88,12 +88,13 @@ public sealed class S3UnderStore(IAmazonS3 client, string bucket) : ServiceUnder
         {
             "NoSuchBucket" => "Create the bucket, or correct its name or the region.",
             "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "ExpiredToken" or "InvalidToken" => "Renew or correct the credentials.",
-            "AccessDenied" => "Let these credentials get, put, delete and list the objects of the bucket.",
-            "RequestTimeTooSkewed" => "Set the clock of this machine.",
-            "InvalidObjectState" => "Restore the object from the archive, and let no rule move others there.",
+            "AccessDenied" => "Grant these credentials permission to get, put, delete and list objects in the bucket.",
+            "RequestTimeTooSkewed" => "Correct this machine's clock.",
+            "InvalidObjectState" => "Restore the object from the archive, and make sure that no lifecycle rule archives others.",
             "SlowDown" or "ConditionalRequestConflict" or "OperationAborted" => "Try again later.",
             "NotImplemented" =>
-                "The service lacks a feature of S3. If it is checksums, set AWS_REQUEST_CHECKSUM_CALCULATION=when_required.",
+                "The service does not support a required S3 feature. If that feature is checksums, set " +
+                "AWS_REQUEST_CHECKSUM_CALCULATION=when_required.",
             _ => null,
         });
     }

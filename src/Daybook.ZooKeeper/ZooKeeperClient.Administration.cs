@@ -35,7 +35,7 @@ public sealed partial class ZooKeeperClient
         ArgumentException.ThrowIfNullOrEmpty(credentials.Scheme);
         if (credentials.IsSasl)
             throw ZooKeeperException.BadArgument(
-                "A SASL login comes before everything else: put it into " +
+                "A SASL login must happen when the client connects. Add it to " +
                 $"{nameof(ZooKeeperOptions)}.{nameof(ZooKeeperOptions.Credentials)}.");
         _session.Authenticate(credentials);
     }

@@ -73,7 +73,7 @@ public sealed partial class ZooKeeperClient
                 OpCode.Delete or OpCode.Check => new ZooKeeperResult(ZooKeeperError.None),
                 OpCode.GetData => new ZooKeeperResult(ZooKeeperError.None) { Data = new NodeData(reader.Buffer(), reader.Stat()) },
                 OpCode.GetChildren => new ZooKeeperResult(ZooKeeperError.None) { Children = reader.Texts() },
-                _ => throw new MalformedFrameException($"A multi was answered with an operation {(int)code}."),
+                _ => throw new MalformedFrameException($"A multi response contains the unexpected operation {(int)code}."),
             });
         }
     }

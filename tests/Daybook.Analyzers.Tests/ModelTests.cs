@@ -79,8 +79,8 @@ public sealed class ModelTests
         "[EventType(\"other.v1\")] public sealed record Other; " +
         "public sealed record Find(string Lost); public static class H { public static Decision Handle(Find c, Lost lost) => " +
         "Decision.Nothing; }", "not public")]
-    [InlineData("[EventType(\"e.v1\")] public sealed record E { public int Amount { get; private set; } }", "does not bring it back")]
-    [InlineData("[EventType(\"e.v1\")] public sealed record E(Stack<int> Amounts);", "may not bring back")]
+    [InlineData("[EventType(\"e.v1\")] public sealed record E { public int Amount { get; private set; } }", "is not restored from JSON")]
+    [InlineData("[EventType(\"e.v1\")] public sealed record E(Stack<int> Amounts);", "may not round-trip")]
     [InlineData("public abstract record Shape; [EventType(\"e.v1\")] public sealed record E(Shape Shape);", "[JsonDerivedType]")]
     [InlineData("[EventType(\"e.v1\")] public sealed record E([PersonalData] string? Name);", "AddHandlersFrom<T>")]
     public async Task What_cannot_be_registered_is_an_error_with_its_reason(string types, string reason) =>

@@ -30,7 +30,7 @@ public sealed class PluginCommandsTests : IDisposable
 
     [Theory]
     [InlineData("stock", "public.pem", "cannot be signed")]
-    [InlineData("stock", "stock/plugin.json", "no EC key")]
+    [InlineData("stock", "stock/plugin.json", "must be an unencrypted EC key")]
     [InlineData("stock", "other.pem", "other.pem")]
     [InlineData(".", "key.pem", "no plugin.json")]
     [InlineData("other", "key.pem", "other")]

@@ -39,7 +39,7 @@ public sealed class RefusalTests : IDisposable
     }
 
     [Fact]
-    public Task Lacking_assembly() => IsRefusedAsync("lacks the assembly 'Shelf'", () =>
+    public Task Lacking_assembly() => IsRefusedAsync("the assembly 'Shelf' is missing", () =>
     {
         var shelf = MetadataReference.CreateFromImage(
             PluginFolder.Compile("Shelf", "namespace Shelf; public static class Board { public static int Length => 1; }"));
@@ -48,13 +48,13 @@ public sealed class RefusalTests : IDisposable
     });
 
     [Fact]
-    public Task Assembly_that_the_host_has_and_does_not_share() => IsRefusedAsync("lacks the assembly 'Daybook.Core'", () =>
+    public Task Assembly_that_the_host_has_and_does_not_share() => IsRefusedAsync("the assembly 'Daybook.Core' is missing", () =>
         _folder.Write(
             "other", "1", Code.Replace("{ } }", "{ } public object Later() => new DaybookBuilder(); }", StringComparison.Ordinal)));
 
     [Fact]
     public Task Other_version_of_the_framework() =>
-        IsRefusedAsync("works with Daybook 7.0 or later", () => _folder.Write("other", "1", Code, daybook: "[7.0,8.0)"));
+        IsRefusedAsync("requires Daybook 7.0 or later", () => _folder.Write("other", "1", Code, daybook: "[7.0,8.0)"));
 
     [Theory]
     [InlineData("latest")]
@@ -73,7 +73,7 @@ public sealed class RefusalTests : IDisposable
 
     [Fact]
     public Task File_that_is_no_assembly() =>
-        IsRefusedAsync("no .NET assembly", () => _folder.Write("other", PluginFolder.Manifest("other"), [1, 2, 3]));
+        IsRefusedAsync("not a .NET assembly", () => _folder.Write("other", PluginFolder.Manifest("other"), [1, 2, 3]));
 
     [Fact]
     public Task Path_outside_of_its_folder() =>
@@ -117,7 +117,7 @@ public sealed class RefusalTests : IDisposable
     public async Task Name_that_leads_out_of_the_folder()
     {
         await using var book = await new DaybookBuilder().UseMemory().AddPlugins(_folder.Root).OpenAsync();
-        Assert.Contains("leads out", (await Assert.ThrowsAsync<DaybookException>(
+        Assert.Contains("points outside", (await Assert.ThrowsAsync<DaybookException>(
             async () => await book.GetPlugins().LoadAsync("../other"))).Message, StringComparison.Ordinal);
     }
 

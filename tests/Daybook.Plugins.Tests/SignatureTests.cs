@@ -101,7 +101,7 @@ public sealed class SignatureTests : IDisposable
     [Theory]
     [InlineData("secret")]
     [InlineData("")]
-    public void Text_that_is_no_key_is_refused(string text) => Assert.Contains("no EC key", Assert.Throws<DaybookException>(
+    public void Text_that_is_no_key_is_refused(string text) => Assert.Contains("unencrypted EC key", Assert.Throws<DaybookException>(
         () => new PluginOptions().RequireSignature(text)).Message, StringComparison.Ordinal);
 
     private string PathOf(string file) => Path.Combine(_folder.Root, "stock", file);

@@ -41,8 +41,8 @@ public sealed class TiersTests
     public void Tiers_that_cannot_be_are_refused_when_the_book_is_configured()
     {
         Expect("No under-store was chosen", t => t.Memory("64 MiB"));
-        Expect("MemoryBytes is 1024; the least is 1048576", t => t.Memory("1 KiB").Offload(Under.Folder("under")));
-        Expect("DiskBytes is 1048576; the least is 67108864", t => t.Disk("cache", "1 MiB").Offload(Under.Folder("under")));
+        Expect("MemoryBytes is 1024; the minimum is 1048576", t => t.Memory("1 KiB").Offload(Under.Folder("under")));
+        Expect("DiskBytes is 1048576; the minimum is 67108864", t => t.Disk("cache", "1 MiB").Offload(Under.Folder("under")));
         Expect("OffloadAfter is -", t => t.Offload(Under.Folder("under"), TimeSpan.FromSeconds(-1)));
     }
 

@@ -53,6 +53,6 @@ internal sealed class EventLockAnalyzer : DiagnosticAnalyzer
 
     private static string ChangesOf(IEnumerable<string> locked, Shape shape) =>
         locked.FirstOrDefault(text => ShapeParser.TryParse(text) is null) is { } damaged
-            ? $"'{damaged}' in {LockFile.Name} is not a shape. Restore that line from version control."
+            ? $"'{damaged}' in {LockFile.Name} is not a valid shape. Restore that line from version control."
             : ShapeChange.Join(ShapeComparison.Of(locked.Select(text => ShapeParser.TryParse(text)!), shape));
 }

@@ -30,8 +30,8 @@ internal sealed class ContentWriter(Findings findings)
             || Symbols.ItemOf(type) is not null)
         {
             findings.Refuse(where,
-                $"a command cannot hold a '{Symbols.NameOf(type)}' here, whose content is known only when the program runs; use a " +
-                "record, a list or a plain value");
+                $"a command cannot hold a '{Symbols.NameOf(type)}' here, because its content is known only at run time; use a record, a " +
+                "list or a plain value");
         }
         else if (type.IsAbstract)
         {
@@ -71,7 +71,7 @@ internal sealed class ContentWriter(Findings findings)
                 .Select(field => (field.Name, field.Type, Symbol: (ISymbol)field)))
             .Where(member => !member.Symbol.Has("JsonIgnoreAttribute")).ToArray();
         if (members.Length == 0 && Symbols.FieldsOf(type).Any())
-            findings.Refuse(type, "a command holds it, and it has no public property that holds a value; give it one");
+            findings.Refuse(type, "it is used in a command but has no public property that holds a value; add one");
         foreach (var (_, member, symbol) in members)
             Add(member, symbol);
         findings.Write($"{Adder}.Add<{code}>({string.Join(", ", members.Select(member =>

@@ -33,7 +33,7 @@ internal sealed class EventWriter(Findings findings, StoredTypes stored, KeyWrit
             return;
         if (Symbols.PropertiesOf(type).FirstOrDefault(property => Symbols.MarksOf(property, "PersonalDataAttribute").Any()) is { } personal)
             findings.Refuse(personal,
-                "how personal data are encrypted is found out by reflection alone; register this project with AddHandlersFrom<T>");
+                "encrypting personal data requires reflection; register this project with AddHandlersFrom<T>");
         var mark = type.Marks("EventTypeAttribute").First();
         var changesState = mark.NamedArguments.All(argument => argument.Key != "ChangesState" || argument.Value.Value is true);
         var name = SymbolDisplay.FormatLiteral(mark.ConstructorArguments[0].Value as string ?? "", quote: true);

@@ -7,8 +7,7 @@ namespace Daybook.Analyzers.Models;
 internal sealed class HandlerWriter(Findings findings, ContentWriter contents, KeyWriter keys, StateWriter states, StoredTypes stored)
 {
     private const string Preparing =
-        "have a class that implements IPrepare<TCommand, TResult> read or wait for what it needs, and take the result as a [Prepared] " +
-        "parameter";
+        "load the data it needs in a class that implements IPrepare<TCommand, TResult>, and take the result as a [Prepared] parameter";
 
     /// <summary>The types that must be known to JSON: commands, results and what is prepared.</summary>
     public List<ITypeSymbol> Written { get; } = [];
@@ -40,7 +39,7 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
         if (slots.Any(slot => slot is null))
             return;
         if (!slots.Any(slot => slot!.StartsWith(".State<", StringComparison.Ordinal)))
-            findings.Refuse(method, "it asks for no aggregate");
+            findings.Refuse(method, "it has no aggregate parameter");
         var arguments = string.Concat(
             method.Parameters.Skip(1).Select((parameter, i) => IsContext(parameter) ? ", context"
                 : $", ({Symbols.CodeOf(parameter.Type)})given[{i}]"));
@@ -102,7 +101,7 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
             return properties[0];
         findings.Refuse(parameter, properties.Length == 0
             ? $"'{command.Name}' has no property '{name}' to hold its key; rename the parameter, or name the property with [KeyedBy]"
-            : $"it may mean '{string.Join("' or '", properties.Select(property => property.Name))}'; choose with [KeyedBy]");
+            : $"it could refer to '{string.Join("' or '", properties.Select(property => property.Name))}'; choose with [KeyedBy]");
         return null;
     }
 
@@ -111,11 +110,11 @@ internal sealed class HandlerWriter(Findings findings, ContentWriter contents, K
         if (!IsDecision(method.ReturnType))
             return $"it is asynchronous; a handler decides from its command and states alone, so return Decision, and {Preparing}";
         if (method.Name != "Handle")
-            return "it waits for nothing; call it Handle";
+            return "it is not asynchronous; rename it to Handle";
         if (!method.IsStatic)
             return $"it is an instance method; make it static, and {Preparing}";
         if (method.DeclaredAccessibility != Accessibility.Public)
-            return "it is not public; make it public, or rename it if it is no handler";
+            return "it is not public; make it public, or rename it if it is not a handler";
         if (method.IsGenericMethod || method.ContainingType.IsGenericType)
             return "it is generic; write one handler for each command type";
         if (method.Parameters.Length < 2)

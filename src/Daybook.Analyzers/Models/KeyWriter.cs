@@ -48,12 +48,12 @@ internal sealed class KeyWriter(Findings findings, bool needsProof)
             else if (!needsProof && !type.IsAbstract)
                 findings.Write($"model.AddFormattableKey<{Symbols.CodeOf(type)}>();");
             else
-                findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' does not implement IParsable of itself; {Cure}");
+                findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' does not implement IParsable<TSelf>; {Cure}");
             return;
         }
         if (depth == MaxNesting || OnlyProperty(type) is not { } only)
         {
-            findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' is no record with one property and nothing else; {Cure}");
+            findings.Refuse(where, $"the key type '{Symbols.NameOf(type)}' is not a record with exactly one property; {Cure}");
             return;
         }
         Examine(where, Symbols.UnderlyingOf(only.Type) ?? only.Type, depth + 1);

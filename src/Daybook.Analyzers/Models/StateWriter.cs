@@ -26,7 +26,7 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
         var creates = Folds(state, "Create", state.GetMembers("Create"));
         var applies = Folds(state, "Apply", Symbols.Inherited(state).SelectMany(type => type.GetMembers("Apply")));
         if (creates.Length == 0)
-            findings.Refuse(state, $"it has no 'public static {state.Name} Create(TEvent)', so no first event could make one");
+            findings.Refuse(state, $"it has no 'public static {state.Name} Create(TEvent)', so no event can create it");
         foreach (var fold in creates.Concat(applies))
             events.AddFolded(fold.Parameters[0].Type);
         foreach (var shape in ShapeOf(state, new(SymbolEqualityComparer.Default)))
@@ -77,7 +77,7 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
     {
         if (method.IsStatic != (method.Name == "Create"))
             return method.IsStatic ? "it must not be static, since it changes a state"
-                : "it must be static, since it makes the first state";
+                : "it must be static, since it creates the initial state";
         if (method.DeclaredAccessibility != Accessibility.Public)
             return "it is not public; make it public";
         if (method.IsGenericMethod)
@@ -86,8 +86,8 @@ internal sealed class StateWriter(Findings findings, StoredTypes stored, KeyWrit
             return "it must take one event by value, and nothing else";
         return Symbols.Inherited(method.ReturnType).Any(type => SymbolEqualityComparer.Default.Equals(type, state))
             ? null
-            : $"it must return the new {state.Name}, not {Symbols.NameOf(method.ReturnType)}; states are values, never changed in place, " +
-                "and made without waiting";
+            : $"it must return the new {state.Name}, not {Symbols.NameOf(method.ReturnType)}; states are immutable values and are " +
+                "created synchronously";
     }
 
     /// <summary>The types of the application that a state is made of, beside itself.</summary>

@@ -45,7 +45,7 @@ internal sealed class StoredTypes(Findings findings, Compilation compilation)
             Collection(type, item, where);
         else if (type is not INamedTypeSymbol named || type.SpecialType == SpecialType.System_Object || PlainTypes.IsOfFramework(type))
             findings.Refuse(where,
-                $"nothing is known of how JSON stores a '{Symbols.NameOf(type)}'; use a record, or mark the property with [JsonConverter]");
+                $"the JSON format of '{Symbols.NameOf(type)}' is unknown; use a record, or mark the property with [JsonConverter]");
         else if (isExact || !MayBeDerived(named, where))
             Members(named);
     }
@@ -56,14 +56,14 @@ internal sealed class StoredTypes(Findings findings, Compilation compilation)
         if (type is IArrayTypeSymbol { Rank: > 1 }
             || (type is not IArrayTypeSymbol && !(PlainTypes.IsOfFramework(type) && s_collections.Contains(type.Name))))
             findings.Refuse(where,
-                $"JSON may not bring back a '{Symbols.NameOf(type)}'; use an immutable or plain collection of the framework");
+                $"a '{Symbols.NameOf(type)}' may not round-trip through JSON; use a standard or immutable .NET collection");
         if (item is not INamedTypeSymbol { Name: "KeyValuePair", TypeArguments: [var key, var value] })
             Visit(item, where);
         else if (PlainTypes.AreStored(key))
             Visit(value, where);
         else
             findings.Refuse(where,
-                $"JSON cannot store keys of type '{Symbols.NameOf(key)}' as names; use a list of records, or text as key");
+                $"JSON cannot store keys of type '{Symbols.NameOf(key)}' as property names; use a list of records, or string keys");
     }
 
     /// <summary>Visits what a value may be instead; false when there is nothing.</summary>
@@ -75,14 +75,14 @@ internal sealed class StoredTypes(Findings findings, Compilation compilation)
         {
             if (mark.ConstructorArguments.Length < 2)
                 findings.Refuse(where,
-                    $"a [JsonDerivedType] of '{Symbols.NameOf(type)}' has no discriminator, so its values are not read back as what they " +
-                    "are");
+                    $"a [JsonDerivedType] of '{Symbols.NameOf(type)}' has no discriminator, so its values are not deserialized as the " +
+                    "derived type");
             if (mark.ConstructorArguments[0].Value is ITypeSymbol derived)
                 Visit(derived, where, isExact: true);
         }
         if (known.Length == 0 && (type.IsAbstract || (!type.IsSealed && !type.IsValueType && HasDerived(type))))
             findings.Refuse(where,
-                $"JSON loses what types derived from '{Symbols.NameOf(type)}' add; mark it with [JsonDerivedType] for each");
+                $"JSON loses the members of types derived from '{Symbols.NameOf(type)}'; mark it with [JsonDerivedType] for each");
         return type.IsAbstract;
     }
 
@@ -109,8 +109,8 @@ internal sealed class StoredTypes(Findings findings, Compilation compilation)
                 _isIdentity = false;
             else if (!Contains(restored.Select(stored => stored.Name), name) && !field.Has("JsonIncludeAttribute"))
                 findings.Refuse((ISymbol?)property ?? field,
-                    "JSON does not bring it back; make it a property with an init accessor, let a constructor with a parameter of its " +
-                    "name set it, or mark it with [JsonIgnore]");
+                    "it is not restored from JSON; make it a property with an init accessor, set it from a constructor parameter with " +
+                    "the same name, or mark it with [JsonIgnore]");
             else
                 _isIdentity &= property is not null && (field.IsReadOnly || type.IsValueType) && IsPlain(property, parameters);
         }

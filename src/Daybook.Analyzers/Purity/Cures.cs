@@ -17,7 +17,7 @@ internal static class Cures
         "DAYBOOK001" => "take CommandContext.Time",
         "DAYBOOK002" => "take ids and random numbers from the command, or CommandContext.CommandId",
         "DAYBOOK004" => "keep it in the state of an aggregate, or make it read-only",
-        _ => "have an IPrepare class ask for it, and take the result as a [Prepared] parameter",
+        _ => "fetch it in an IPrepare class, and take the result as a [Prepared] parameter",
     };
 
     private static string OfFold(DiagnosticDescriptor rule) => rule.Id == "DAYBOOK004"

@@ -50,7 +50,7 @@ internal sealed partial class ClientConditions(ILogger log, TimeProvider time)
             LogEnded(log, what, episode.Duration, episode.Count);
     }
 
-    [LoggerMessage(7011, LogLevel.Warning, "The metadata of ledger {Ledger} could not be read again; what is known of it goes on to hold.")]
+    [LoggerMessage(7011, LogLevel.Warning, "The metadata of ledger {Ledger} could not be refreshed; the cached metadata is still used.")]
     private static partial void LogMetadataFailed(ILogger logger, long ledger, Exception failure);
 
     [LoggerMessage(7014, LogLevel.Warning, "Ledger {Ledger} could not be recovered and stays in recovery: {Reason}")]

@@ -248,7 +248,7 @@ internal sealed class BookieConnection
                 _context.Fail(_bookie, request, BookieStatus.TimedOut);
             if (withoutAnswer > MostExpired
                 || (_expired.Count > 0 && now - Volatile.Read(ref _heard) > _context.Timestamps(LongestSilence)))
-                End(new IOException($"{withoutAnswer} requests have no answer"));
+                End(new IOException($"{withoutAnswer} requests are unanswered"));
             _expired.Clear();
         }
     }

@@ -43,17 +43,17 @@ internal sealed partial class BookieLog(BookieId bookie, ILogger log, TimeProvid
             LogLost(log, bookie, pending, text);
     }
 
-    [LoggerMessage(7004, LogLevel.Critical, "The caller of {Operation} on bookie {Bookie} failed to process the answer; this is a bug")]
+    [LoggerMessage(7004, LogLevel.Critical, "The caller of {Operation} on bookie {Bookie} failed to process the response; this is a bug")]
     public static partial void ReceiverFailed(ILogger logger, BookieId bookie, BookieOperation operation, Exception failure);
 
     [LoggerMessage(7001, LogLevel.Information, "Connected to bookie {Bookie} at {Host}:{Port}")]
     private static partial void LogConnected(ILogger logger, BookieId bookie, string host, int port);
 
-    [LoggerMessage(7002, LogLevel.Warning, "Lost the connection to bookie {Bookie}, with {Pending} requests under way: {Reason}")]
+    [LoggerMessage(7002, LogLevel.Warning, "Lost the connection to bookie {Bookie}, with {Pending} requests in flight: {Reason}")]
     private static partial void LogLost(ILogger logger, BookieId bookie, int pending, string reason);
 
     [LoggerMessage(7003, LogLevel.Error,
-        "Bookie {Bookie} sent a malformed answer; its connection is closed, with {Pending} requests under way: {Reason}")]
+        "Bookie {Bookie} sent a malformed response; its connection is closed, with {Pending} requests in flight: {Reason}")]
     private static partial void LogMalformed(ILogger logger, BookieId bookie, int pending, string reason);
 
     [LoggerMessage(7020, LogLevel.Warning, "Bookie {Bookie} has been unavailable for {Duration}, over {Attempts} attempts: {Reason}")]

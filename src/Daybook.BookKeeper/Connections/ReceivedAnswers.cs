@@ -42,7 +42,7 @@ internal sealed class ReceivedAnswers(BookieId bookie, ConnectionContext context
                     break;
                 case var match:
                     _malformed = new MalformedFrameException(
-                        $"The answer {_answers[i].Key} is {match}: it speaks of {_answers[i].Ledger}, {_answers[i].Entry}.");
+                        $"The response {_answers[i].Key} is {match}: it refers to {_answers[i].Ledger}, {_answers[i].Entry}.");
                     return;
             }
         }

@@ -49,9 +49,9 @@ internal static class Transport
         await plain.ReadExactlyAsync(frame, cancellationToken).ConfigureAwait(false);
         var response = V3Response.Decode(frame);
         if (response.Header.Operation != OperationType.StartTls)
-            throw new MalformedFrameException($"The bookie answers START_TLS with {response.Header.Operation} {response.Status}.");
+            throw new MalformedFrameException($"The bookie responded to START_TLS with {response.Header.Operation} {response.Status}.");
         if (response.Status != BookieStatus.Ok)
-            throw new TlsFailedException(BookieStatus.TlsNotOffered, $"It answers START_TLS with {response.Status}.");
+            throw new TlsFailedException(BookieStatus.TlsNotOffered, $"It responded to START_TLS with {response.Status}.");
         return await HandshakeAsync(plain, host, tls, cancellationToken).ConfigureAwait(false);
     }
 

@@ -45,14 +45,14 @@ internal sealed class V2Dialect : IDialect
                 Read = read with { Body = read.Status == BookieStatus.Ok ? Bodies.Kept(read.Body, isOwned) : default },
             },
             { BatchRead: { } batch } => OfBatch(batch),
-            _ => throw new MalformedFrameException("An answer to AUTH comes unasked."),
+            _ => throw new MalformedFrameException("Received an unsolicited AUTH response."),
         };
     }
 
     private static Answer OfBatch(BatchReadResponse batch)
     {
         if (batch.Status == BookieStatus.Ok && batch.Entries.Count == 0)
-            throw new MalformedFrameException("A good answer to a batch read is empty.");
+            throw new MalformedFrameException("A successful response to a batch read is empty.");
         return new Answer(new RequestKey(BookieOperation.BatchRead, batch.Request, 0), batch.Status, batch.Ledger, batch.First)
         {
             Content = batch.Status == BookieStatus.Ok ? batch : null,

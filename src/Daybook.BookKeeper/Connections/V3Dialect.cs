@@ -43,7 +43,7 @@ internal sealed class V3Dialect : IDialect
         var status = Known(response.Status);
         // Apache's bookie answers START_TLS a second time, with an error, when it does not authorize the client's certificate.
         if (response.Header.Operation == OperationType.StartTls && status != BookieStatus.Ok)
-            throw new TlsFailedException(BookieStatus.TlsRejected, $"It answered {status} after the handshake.");
+            throw new TlsFailedException(BookieStatus.TlsRejected, $"It responded with {status} after the handshake.");
         var key = new RequestKey(OfWire(response.Header.Operation), (long)response.Header.Transaction, 0);
         return key.Operation switch
         {
@@ -81,7 +81,7 @@ internal sealed class V3Dialect : IDialect
     /// <summary>A status of bookies that are newer than this means at least that it did not work; one below zero is ours to give.</summary>
     private static BookieStatus Known(BookieStatus status) => status switch
     {
-        < 0 => throw new MalformedFrameException($"An answer has the status {(int)status}."),
+        < 0 => throw new MalformedFrameException($"A response has the unknown status {(int)status}."),
         BookieStatus.Ok or BookieStatus.NoLedger or BookieStatus.NoEntry or BookieStatus.BadRequest or BookieStatus.IoError
             or BookieStatus.Unauthorized
             or BookieStatus.BadVersion or BookieStatus.Fenced or BookieStatus.ReadOnly or BookieStatus.TooManyRequests
@@ -96,7 +96,7 @@ internal sealed class V3Dialect : IDialect
         BookieOperation.Force => OperationType.ForceLedger,
         BookieOperation.List => OperationType.GetListOfEntriesOfLedger,
         BookieOperation.Info => OperationType.GetBookieInfo,
-        _ => throw new InvalidOperationException($"{operation} is no request of v3."),
+        _ => throw new InvalidOperationException($"{operation} is not a v3 request."),
     };
 
     private static BookieOperation OfWire(OperationType operation) => operation switch
@@ -108,6 +108,6 @@ internal sealed class V3Dialect : IDialect
         OperationType.ForceLedger => BookieOperation.Force,
         OperationType.GetListOfEntriesOfLedger => BookieOperation.List,
         OperationType.GetBookieInfo => BookieOperation.Info,
-        _ => throw new MalformedFrameException($"An answer to {operation} comes unasked."),
+        _ => throw new MalformedFrameException($"Received an unsolicited response to {operation}."),
     };
 }

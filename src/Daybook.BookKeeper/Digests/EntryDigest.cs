@@ -31,7 +31,7 @@ internal abstract class EntryDigest
         DigestType.Hmac => new HmacDigest(LedgerKeys.MacKey(password)),
         DigestType.Crc32C => Crc32CDigest.Instance,
         DigestType.Dummy => NoDigest.Instance,
-        _ => throw new BookKeeperException(BookKeeperError.IncorrectParameter, $"{(int)type} is no digest type"),
+        _ => throw new BookKeeperException(BookKeeperError.IncorrectParameter, $"{(int)type} is not a valid digest type"),
     };
 
     private sealed class Crc32Digest : EntryDigest

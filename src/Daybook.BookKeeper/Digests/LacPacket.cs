@@ -27,7 +27,7 @@ internal static class LacPacket
         var served = BinaryPrimitives.ReadInt64BigEndian(packet);
         return served == ledger.Value
             ? new EntryId(BinaryPrimitives.ReadInt64BigEndian(packet[8..]))
-            : throw new BookKeeperException(BookKeeperError.ProtocolViolation, $"the last-add-confirmed is that of ledger {served}", ledger,
+            : throw new BookKeeperException(BookKeeperError.ProtocolViolation, $"the last-add-confirmed belongs to ledger {served}", ledger,
                 bookie: bookie);
     }
 }

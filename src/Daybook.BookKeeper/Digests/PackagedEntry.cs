@@ -38,7 +38,7 @@ internal readonly record struct PackagedEntry(ReadOnlyMemory<byte> Head, ReadOnl
         var head = EntryHeader.Size + digest.Size;
         if (packaged.Length < head)
             throw new BookKeeperException(BookKeeperError.DigestMismatch,
-                $"{packaged.Length} bytes are shorter than the {head} of a header", ledger, entry, bookie);
+                $"the entry has {packaged.Length} bytes, fewer than its {head}-byte header", ledger, entry, bookie);
         var span = packaged.Span;
         if (!digest.Matches(span[..EntryHeader.Size], span[head..], span[EntryHeader.Size..head]))
             throw new BookKeeperException(BookKeeperError.DigestMismatch, "the digest does not match the bytes", ledger, entry, bookie);
@@ -46,7 +46,7 @@ internal readonly record struct PackagedEntry(ReadOnlyMemory<byte> Head, ReadOnl
         if (header.Ledger != ledger || (entry != EntryId.None && header.Entry != entry) || header.Entry < new EntryId(0)
             || header.Entry.Value == long.MaxValue || header.Length < 0 || header.LastAddConfirmed < EntryId.None)
         {
-            var served = $"the bytes are those of ledger {header.Ledger}, entry {header.Entry}";
+            var served = $"the data belongs to ledger {header.Ledger}, entry {header.Entry}";
             throw new BookKeeperException(BookKeeperError.ProtocolViolation, served, ledger, entry, bookie);
         }
         return new OpenedEntry(header, packaged[head..]);

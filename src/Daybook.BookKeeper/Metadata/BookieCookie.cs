@@ -16,7 +16,8 @@ internal sealed record BookieCookie(string Host, string JournalFolders, string L
     public static BookieCookie Decode(BookieId bookie, ReadOnlySpan<byte> value)
     {
         if (!value.StartsWith(Encoding.UTF8.GetBytes(Version)))
-            throw new BookKeeperException(BookKeeperError.BadMetadata, "its cookie is of a version unknown to Daybook", bookie: bookie);
+            throw new BookKeeperException(BookKeeperError.BadMetadata,
+                "its cookie has a version that Daybook does not support", bookie: bookie);
         try
         {
             var fields = TextMessage.Parse(value[Version.Length..]).Fields;
@@ -26,7 +27,7 @@ internal sealed record BookieCookie(string Host, string JournalFolders, string L
         }
         catch (FormatException e)
         {
-            throw new BookKeeperException(BookKeeperError.BadMetadata, $"its cookie makes no sense: {e.Message}", bookie: bookie, inner: e);
+            throw new BookKeeperException(BookKeeperError.BadMetadata, $"its cookie is invalid: {e.Message}", bookie: bookie, inner: e);
         }
     }
 

@@ -9,7 +9,7 @@ internal sealed class LedgerIds(MetadataCalls calls, LedgerPaths paths, LedgerId
     /// <summary>The next id. One whose answer was lost is used by nobody.</summary>
     public Task<LedgerId> NextAsync(CancellationToken cancellationToken) => paths.Layout == LedgerLayoutKind.Flat
         ? throw new BookKeeperException(BookKeeperError.IncorrectParameter,
-            "ids are not made up in the flat layout, which Daybook only reads; give one")
+            "ledger ids cannot be generated in the flat layout, which Daybook only reads; specify an id")
         : calls.AskAsync(null, NextAsync, cancellationToken);
 
     private async Task<LedgerId> NextAsync(ZooKeeperClient client, CancellationToken stop)

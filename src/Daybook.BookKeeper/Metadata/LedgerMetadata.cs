@@ -104,5 +104,5 @@ internal sealed record LedgerMetadata
 
     private LedgerMetadata NotClosed() => State != LedgerState.Closed
         ? this
-        : throw new BookKeeperException(BookKeeperError.LedgerClosed, $"it was closed at entry {LastEntry} and stays so", Ledger);
+        : throw new BookKeeperException(BookKeeperError.LedgerClosed, $"it was closed at entry {LastEntry} and cannot be changed", Ledger);
 }

@@ -20,7 +20,7 @@ internal static class LedgerMetadataCodec
         var span = value.Span;
         var end = span.IndexOf((byte)'\n');
         if (end < 0 || !span.StartsWith(Magic))
-            throw LedgerMetadataErrors.Bad(ledger, "they do not start with the format's name");
+            throw LedgerMetadataErrors.Bad(ledger, "the format header is missing");
         var digits = span[Magic.Length..end];
         if (!Utf8Parser.TryParse(digits, out int version, out var used) || used != digits.Length || version is < 1 or > 3)
             throw LedgerMetadataErrors.Bad(ledger,
@@ -60,7 +60,7 @@ internal static class LedgerMetadataCodec
         for (var shift = 0; ; shift += 7)
         {
             if (at == body.Length || shift > 28)
-                throw new FormatException("the length of the message is broken");
+                throw new FormatException("the message length is invalid");
             var part = body.Span[at++];
             length |= (long)(part & 0x7F) << shift;
             if (part < 0x80)
@@ -68,6 +68,6 @@ internal static class LedgerMetadataCodec
         }
         return length == body.Length - at
             ? Generated.Parse(LedgerMetadataFormat.Parser, body[at..])
-            : throw new FormatException($"a message of {length} bytes is announced and {body.Length - at} follow");
+            : throw new FormatException($"the message declares {length} bytes, but {body.Length - at} follow");
     }
 }

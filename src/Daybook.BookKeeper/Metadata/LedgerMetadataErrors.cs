@@ -4,7 +4,7 @@ namespace Daybook.BookKeeper.Metadata;
 internal static class LedgerMetadataErrors
 {
     public static BookKeeperException Bad(LedgerId ledger, string problem, Exception? inner = null) =>
-        new(BookKeeperError.BadMetadata, $"its metadata make no sense: {problem}", ledger, inner: inner);
+        new(BookKeeperError.BadMetadata, $"its metadata is invalid: {problem}", ledger, inner: inner);
 
     public static BookKeeperException Missing(LedgerId ledger, Exception? inner = null) =>
         new(BookKeeperError.NoSuchLedgerMetadata, "there is no such ledger; it never existed, or was deleted", ledger, inner: inner);
@@ -14,7 +14,7 @@ internal static class LedgerMetadataErrors
         metadata.Sizes.Problem
         ?? ProblemOfState(metadata)
         ?? ProblemOfSegments(metadata)
-        ?? (metadata.Digest is { } digest && !Enum.IsDefined(digest) ? $"{(int)digest} is no digest type" : null);
+        ?? (metadata.Digest is { } digest && !Enum.IsDefined(digest) ? $"{(int)digest} is not a valid digest type" : null);
 
     private static string? ProblemOfState(LedgerMetadata metadata) => metadata switch
     {
@@ -40,7 +40,7 @@ internal static class LedgerMetadataErrors
                 return $"the segment of entry {segments[i].First} names {bookies.Length} bookies of an ensemble " +
                     $"of {metadata.Sizes.Ensemble}";
             if (bookies.Any(bookie => string.IsNullOrEmpty(bookie.Value)) || bookies.Distinct().Count() != bookies.Length)
-                return $"the segment of entry {segments[i].First} names a bookie twice, or none";
+                return $"the segment of entry {segments[i].First} names a bookie twice, or has an empty bookie id";
         }
         return null;
     }

@@ -28,7 +28,7 @@ internal sealed record LedgerPaths(string Root, LedgerLayoutKind Layout)
     public string PathOf(LedgerId ledger)
     {
         if (ledger.Value < 0)
-            throw new BookKeeperException(BookKeeperError.IncorrectParameter, "ledger ids are not negative", ledger);
+            throw new BookKeeperException(BookKeeperError.IncorrectParameter, "ledger ids must not be negative", ledger);
         if (Layout == LedgerLayoutKind.Flat)
             return string.Create(CultureInfo.InvariantCulture, $"{Root}/L{ledger.Value:d10}");
         var isShort = Layout == LedgerLayoutKind.Hierarchical && ledger.Value < int.MaxValue;

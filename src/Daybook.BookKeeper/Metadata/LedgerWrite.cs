@@ -51,6 +51,6 @@ internal sealed class LedgerWrite(LedgerId ledger, string path, byte[] value, in
     }
 
     private BookKeeperException Changed(Exception? inner) => new(
-        BookKeeperError.MetadataVersion, $"somebody else has changed its metadata since version {expectedVersion} was read", ledger,
+        BookKeeperError.MetadataVersion, $"another client has changed its metadata since version {expectedVersion} was read", ledger,
         inner: inner);
 }

@@ -63,12 +63,12 @@ internal sealed class MetadataCalls(SessionKeeper sessions, BookKeeperOptions op
     /// <summary>The time is up.</summary>
     public BookKeeperException Late(LedgerId? ledger, Exception? last) => new(
         BookKeeperError.MetadataUnavailable,
-        $"ZooKeeper at {sessions.Options.ConnectString} did not answer within {options.MetadataTimeout.TotalSeconds} s (option " +
+        $"ZooKeeper at {sessions.Options.ConnectString} did not respond within {options.MetadataTimeout.TotalSeconds} s (option " +
         $"MetadataTimeout){(last is null ? "" : $". {last.Message.TrimEnd('.')}")}", ledger, inner: last);
 
     /// <summary>An error of ZooKeeper's that a repetition would not help.</summary>
     public static BookKeeperException Worded(ZooKeeperException error, LedgerId? ledger) =>
-        new(Meaning(error.Error), $"ZooKeeper does not do it: {error.Message.TrimEnd('.')}", ledger, inner: error);
+        new(Meaning(error.Error), $"ZooKeeper rejected the request: {error.Message.TrimEnd('.')}", ledger, inner: error);
 
     private static BookKeeperError Meaning(ZooKeeperError error) => error switch
     {

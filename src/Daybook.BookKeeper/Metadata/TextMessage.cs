@@ -40,7 +40,7 @@ internal sealed record TextField(string Name, string? Word, byte[]? Bytes, TextM
     public int Int => Number is >= int.MinValue and <= int.MaxValue and var value ? (int)value
         : throw new FormatException($"{Name} is too large");
 
-    public byte[] Quoted => Bytes ?? throw new FormatException($"{Name} does not stand in quotes");
+    public byte[] Quoted => Bytes ?? throw new FormatException($"{Name} is not quoted");
 
     public string Text => Encoding.UTF8.GetString(Quoted);
 

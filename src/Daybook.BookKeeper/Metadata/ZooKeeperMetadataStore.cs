@@ -52,7 +52,7 @@ internal sealed class ZooKeeperMetadataStore : ILedgerMetadataStore
     {
         metadata = metadata with { CreationToken = _options.NewRandom().NextInt64(1, long.MaxValue) };
         return await _creation.RunAsync(metadata, cancellationToken).ConfigureAwait(false)
-            ?? throw new BookKeeperException(BookKeeperError.LedgerExists, "somebody else has created it", metadata.Ledger);
+            ?? throw new BookKeeperException(BookKeeperError.LedgerExists, "another client has already created it", metadata.Ledger);
     }
 
     public async ValueTask<bool> PassAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>

@@ -83,7 +83,7 @@ public sealed partial record BookKeeperOptions(ZooKeeperOptions ZooKeeper)
         Given(nameof(Logging), Logging);
         if (!LedgersRoot.StartsWith('/') || LedgersRoot.Length < 2 || LedgersRoot.EndsWith('/')
             || LedgersRoot.Contains("//", StringComparison.Ordinal))
-            throw Bad(nameof(LedgersRoot), LedgersRoot, "an absolute path without a slash at its end");
+            throw Bad(nameof(LedgersRoot), LedgersRoot, "an absolute path without a trailing slash");
         Within(nameof(MaxFrameBytes), MaxFrameBytes, 1024, 1 << 30);
         Within(nameof(ConnectTimeout), ConnectTimeout, moment, hour);
         Within(nameof(AddTimeout), AddTimeout, moment, hour);

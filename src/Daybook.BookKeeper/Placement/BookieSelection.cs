@@ -80,7 +80,7 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
     /// <returns>Null when the policy finds not enough.</returns>
     private ImmutableArray<BookieId>? Ask(PlacementRequest request)
     {
-        var chosen = Call(() => _policy.ChooseEnsemble(request)) ?? throw Bad("gave null for an ensemble");
+        var chosen = Call(() => _policy.ChooseEnsemble(request)) ?? throw Bad("returned null for an ensemble");
         var strangers = chosen.Except(request.Candidates).ToList();
         if (strangers.Count > 0)
             throw Bad($"chose {Names(strangers)}, which is not among the candidates {Names(request.Candidates)}");
@@ -135,9 +135,9 @@ internal sealed class BookieSelection(IBookieDirectory directory, BookKeeperOpti
     {
         var count = good.Count + avoided.Count;
         var problem = count < sizes.Ensemble
-            ? $"an ensemble of {sizes.Ensemble} is needed, and {count} bookies take writes"
-            : $"{_policy.GetType().Name} finds no ensemble of {sizes.Ensemble} with a write quorum of {sizes.Write} among the {count} " +
-                "bookies that take writes";
+            ? $"an ensemble of {sizes.Ensemble} is needed, but {count} bookies are writable"
+            : $"{_policy.GetType().Name} found no ensemble of {sizes.Ensemble} with a write quorum of {sizes.Write} among the {count} " +
+                "writable bookies";
         return new BookKeeperException(
             BookKeeperError.NotEnoughBookies,
             $"{problem}: {Names(good)}; failed lately: {Names(avoided)}; read-only: " +

@@ -22,7 +22,7 @@ public sealed class RackAwarePlacement(Func<BookieId, string> rackOf) : IEnsembl
     {
         get;
         init => field = value >= 1 ? value
-            : throw new ArgumentOutOfRangeException(nameof(value), value, "A write set spans one rack at least.");
+            : throw new ArgumentOutOfRangeException(nameof(value), value, "A write set must span at least one rack.");
     } = 2;
 
     /// <summary>Whether to choose nobody rather than those that span too few racks. Default no: then as many as there are.</summary>

@@ -12,7 +12,7 @@ internal readonly record struct QuorumSizes(int Ensemble, int Write, int Ack)
     /// <summary>What is wrong with the sizes, or null.</summary>
     public string? Problem => this switch
     {
-        { Ack: < 1 } => $"an ack quorum of {Ack} acknowledges nothing",
+        { Ack: < 1 } => $"an ack quorum of {Ack} is too small; it must be at least 1",
         _ when Ack > Write => $"the ack quorum of {Ack} is larger than the write quorum of {Write}",
         _ when Write > Ensemble => $"the write quorum of {Write} is larger than the ensemble of {Ensemble}",
         { Write: > MaxWrite } => $"the write quorum of {Write} is larger than {MaxWrite}",

@@ -21,7 +21,7 @@ internal sealed class CopyReports(LedgerId ledger, EntryId entry)
         var isLost = _reports.TrueForAll(report => IsNegative(report.Error));
         return new BookKeeperException(
             ErrorOf(worst.Error),
-            isLost ? $"it was acknowledged, but every bookie of its write set lacks it ({reports})"
+            isLost ? $"it was acknowledged, but no bookie in its write set has it ({reports})"
                 : $"no bookie of its write set returned it ({reports})",
             ledger, entry, _reports.Count == 1 || Severity(worst.Error) < 2 ? worst.Bookie : null, worst);
     }

@@ -79,7 +79,7 @@ internal sealed class Follower(ReadContext context, CancellationToken closing)
     }
 
     private void Close() =>
-        _waiters.Fail(() => new BookKeeperException(BookKeeperError.Closed, "the client was closed while an entry was waited for",
+        _waiters.Fail(() => new BookKeeperException(BookKeeperError.Closed, "the client was closed while waiting for an entry",
             context.Ledger));
 
     private void Advance()
@@ -144,7 +144,7 @@ internal sealed class Follower(ReadContext context, CancellationToken closing)
         catch (BookKeeperException failure)
         {
             Post(() => _waiters.Fail(
-                () => new BookKeeperException(failure.Error, "its metadata could not be followed any more", context.Ledger,
+                () => new BookKeeperException(failure.Error, "its metadata can no longer be watched", context.Ledger,
                     inner: failure)));
         }
         Post(() => _isRefreshing = false);

@@ -89,7 +89,7 @@ internal sealed class LacMachine(LedgerMetadata metadata, LedgerCredentials cred
 
     private BookKeeperException TooFew()
     {
-        const string Problem = "too few bookies of the last ensemble answered to be sure that no ack quorum was missed";
+        const string Problem = "too few bookies of the last ensemble responded to cover every ack quorum";
         return new BookKeeperException(BookKeeperError.NotEnoughBookies, Problem, metadata.Ledger, bookie: _lastError?.Bookie,
             inner: _lastError);
     }

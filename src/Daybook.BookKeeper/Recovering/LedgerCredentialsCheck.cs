@@ -17,7 +17,8 @@ internal static class LedgerCredentialsCheck
         if (metadata.Digest is { } type && digest is { } expected && type != expected)
             throw new BookKeeperException(BookKeeperError.DigestMismatch, $"its digest type is {type}, not {expected}", metadata.Ledger);
         if (metadata.Password is { } kept && password is { } given && !kept.Span.SequenceEqual(given.Span))
-            throw new BookKeeperException(BookKeeperError.Unauthorized, "the password is not that of the ledger", metadata.Ledger);
+            throw new BookKeeperException(BookKeeperError.Unauthorized,
+                "the password does not match the ledger's password", metadata.Ledger);
         return new LedgerCredentials(
             digest ?? metadata.Digest ?? throw Unsaid(metadata, "digest type"),
             password ?? metadata.Password ?? throw Unsaid(metadata, "password"));
@@ -31,6 +32,6 @@ internal static class LedgerCredentialsCheck
     }
 
     private static BookKeeperException Unsaid(LedgerMetadata metadata, string what) =>
-        new(BookKeeperError.IncorrectParameter, $"its metadata are of version 1 and do not contain its {what}; the caller must",
+        new(BookKeeperError.IncorrectParameter, $"its metadata is version 1 and does not contain its {what}; the caller must supply it",
             metadata.Ledger);
 }

@@ -39,7 +39,7 @@ internal static class LedgerRecovery
             RecoveryLog.Overtaken(services.Log, ledger);
         }
         throw new BookKeeperException(BookKeeperError.MetadataVersion,
-            $"somebody else changed the metadata during each of {Tries} recoveries", ledger);
+            $"another client changed the metadata during each of {Tries} recovery attempts", ledger);
     }
 
     /// <summary>One recovery, from the metadata as found.</summary>

@@ -89,8 +89,8 @@ internal sealed class RecoveryAdds(
     {
         if (pending.Fail(answer.Position) <= Metadata.Sizes.Write - Metadata.Sizes.Ack)
             return;
-        const string Problem = "too few bookies took an entry that is to be recovered, and nobody is left to replace them; the ledger " +
-            "stays in recovery";
+        const string Problem = "too few bookies stored a recovered entry, and no replacement bookie is available; the ledger stays in " +
+            "recovery";
         var error = BookieErrors.Of(answer.Status, isWrite: true, Metadata.Ledger, answer.Entry, answer.Bookie);
         Failure = new BookKeeperException(BookKeeperError.NotEnoughBookies, Problem, Metadata.Ledger, answer.Entry, answer.Bookie, error);
     }

@@ -8,6 +8,6 @@ internal static partial class RecoveryLog
     public static partial void Recovered(ILogger logger, LedgerId ledger, EntryId lastEntry, long length);
 
     [LoggerMessage(7013, LogLevel.Information,
-        "The metadata of ledger {Ledger} were changed by somebody else during its recovery; looking again")]
+        "The metadata of ledger {Ledger} was changed by another client during recovery; reading it again")]
     public static partial void Overtaken(ILogger logger, LedgerId ledger);
 }

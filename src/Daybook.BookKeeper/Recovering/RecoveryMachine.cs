@@ -150,7 +150,7 @@ internal sealed class RecoveryMachine : BookieMachine
             Close(found.Header.Length);
         else if (lastEntry.IsExhausted)
             Fail(Undecided(lastEntry,
-                "no bookie gave the last acknowledged entry, which states the ledger's length; the ledger stays in recovery"));
+                "no bookie returned the last acknowledged entry, which states the ledger's length; the ledger stays in recovery"));
     }
 
     private void Close(long length)

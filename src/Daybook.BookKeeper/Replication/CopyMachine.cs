@@ -113,5 +113,5 @@ internal sealed class CopyMachine : BookieMachine
     }
 
     private BookKeeperException Unreadable(EntryId entry, BookKeeperException last) =>
-        new(last.Error, "no bookie gave the entry that is to be copied", _fragment.Metadata.Ledger, entry, last.Bookie, last);
+        new(last.Error, "no bookie returned the entry to copy", _fragment.Metadata.Ledger, entry, last.Bookie, last);
 }

@@ -64,7 +64,8 @@ internal sealed class LedgerRepair(ClientServices services, CopyAuditor auditor,
             if (!await BookieProbe.AnswersAsync(services, added, ledger).ConfigureAwait(false))
             {
                 services.Selection.Unanswered(added);
-                throw new BookKeeperException(BookKeeperError.BookieUnavailable, "it was chosen for a further copy, but does not answer",
+                throw new BookKeeperException(BookKeeperError.BookieUnavailable,
+                    "it was chosen for an additional copy, but does not respond",
                     ledger, bookie: added);
             }
             foreach (var fragment in Fragment.Of(wider, added).Where(each => each.Position == wider.Sizes.Ensemble - 1))

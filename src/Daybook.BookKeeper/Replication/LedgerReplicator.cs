@@ -64,7 +64,7 @@ internal sealed class LedgerReplicator(ClientServices services, ReplicationOptio
         {
             var target = services.Selection.ChooseReplacement(fragment.Metadata.Sizes, fragment.Segment.Bookies, fragment.Position)
                 ?? throw new BookKeeperException(BookKeeperError.NotEnoughBookies,
-                    "nobody is left to take the copies; start another bookie, or start this one again and repair it",
+                    "no other bookie can store the copies; start another bookie, or restart this one and repair it",
                     fragment.Metadata.Ledger);
             var copy = new CopyMachine(fragment, credentials, target);
             try
@@ -106,6 +106,6 @@ internal sealed class LedgerReplicator(ClientServices services, ReplicationOptio
             if (await _metadata.TryWriteAsync(changed, found.Version, cancellationToken).ConfigureAwait(false) is not null)
                 return true;
         }
-        throw new BookKeeperException(BookKeeperError.MetadataVersion, "somebody else changes the metadata all the time", ledger);
+        throw new BookKeeperException(BookKeeperError.MetadataVersion, "another client keeps changing the metadata", ledger);
     }
 }

@@ -27,6 +27,6 @@ internal sealed partial class ReplicationFailures(ILogger log)
         Failed(log, ledger, error.Message);
     }
 
-    [LoggerMessage(7015, LogLevel.Warning, "Copies of ledger {Ledger} could not be made again: {Reason}")]
+    [LoggerMessage(7015, LogLevel.Warning, "Ledger {Ledger} could not be re-replicated: {Reason}")]
     private static partial void Failed(ILogger logger, LedgerId ledger, string reason);
 }

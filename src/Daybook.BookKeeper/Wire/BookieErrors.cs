@@ -25,11 +25,11 @@ internal static class BookieErrors
 
     public static string ProblemOf(BookieStatus status) => TlsProblemOf(status) ?? status switch
     {
-        BookieStatus.Unreachable => "the bookie could not be reached, did not admit this client (option Tls), or the connection broke " +
-            "before it answered",
-        BookieStatus.TimedOut => "the bookie did not answer in time",
-        BookieStatus.Malformed => "the bookie sent what is no answer",
-        BookieStatus.Congested => "more bytes wait for the bookie than are allowed",
+        BookieStatus.Unreachable => "the bookie could not be reached, did not accept this client (option Tls), or the connection broke " +
+            "before it responded",
+        BookieStatus.TimedOut => "the bookie did not respond in time",
+        BookieStatus.Malformed => "the bookie sent a malformed response",
+        BookieStatus.Congested => "too many bytes are queued for the bookie",
         BookieStatus.Unauthorized => "the bookie answered Unauthorized: the ledger has another password, or the bookie requires " +
             "a client certificate (option Tls)",
         _ => $"the bookie answered {status}",

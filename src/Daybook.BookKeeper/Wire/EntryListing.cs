@@ -44,7 +44,7 @@ internal sealed class EntryListing
     public static EntryListing Decode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeaderSize)
-            throw new MalformedFrameException($"A list of entries has {bytes.Length} bytes.");
+            throw new MalformedFrameException($"An entry list has an invalid length of {bytes.Length} bytes.");
         var version = BinaryPrimitives.ReadInt32BigEndian(bytes);
         var count = BinaryPrimitives.ReadInt32BigEndian(bytes[4..]);
         if (version != 0)
@@ -56,7 +56,7 @@ internal sealed class EntryListing
             groups[i] = Group.Read(bytes.Slice(HeaderSize + i * GroupSize, GroupSize));
         return groups.Aggregate(Int128.Zero, (all, group) => all + group.Count) <= long.MaxValue
             ? new EntryListing(groups)
-            : throw new MalformedFrameException("A list of entries stands for more entries than there are ids.");
+            : throw new MalformedFrameException("A list of entries covers more entries than there are ids.");
     }
 
     /// <summary>Runs of ids at equal distances: <paramref name="Size"/> of them from each of first, first + period … last on.</summary>

@@ -31,6 +31,6 @@ internal static class Frames
         var length = BinaryPrimitives.ReadInt32BigEndian(prefix);
         return length > 0 && length <= maxFrameSize
             ? length
-            : throw new MalformedFrameException($"A frame of {length} bytes is announced; the limit is {maxFrameSize} bytes.");
+            : throw new MalformedFrameException($"A frame declares a length of {length} bytes; the limit is {maxFrameSize} bytes.");
     }
 }

@@ -28,7 +28,7 @@ internal static class NewLedger
         if (sizes.Problem is { } problem)
             throw new BookKeeperException(BookKeeperError.IncorrectParameter, problem, options.Ledger);
         if (options.Ledger is { Value: < 0 } negative)
-            throw new BookKeeperException(BookKeeperError.IncorrectParameter, "the id of a ledger is not negative", negative);
+            throw new BookKeeperException(BookKeeperError.IncorrectParameter, "a ledger id must not be negative", negative);
         return new LedgerMetadata
         {
             Ledger = options.Ledger ?? default,

@@ -6,7 +6,7 @@ namespace Daybook.BookKeeper.Writing;
 internal static class WriterErrors
 {
     public static BookKeeperException Closed(LedgerId ledger) =>
-        new(BookKeeperError.LedgerClosed, "it is closed and takes no more entries from this writer", ledger);
+        new(BookKeeperError.LedgerClosed, "it is closed and accepts no more entries from this writer", ledger);
 
     /// <summary>Somebody else has recovered the ledger, or is about to.</summary>
     public static BookKeeperException TakenOver(LedgerMetadata now, EntryId last, long length) => new(
@@ -19,20 +19,20 @@ internal static class WriterErrors
 
     /// <summary>An entry that was under way when its writer died.</summary>
     public static DaybookException InFlight(LedgerId ledger, EntryId entry, BookKeeperException failure) => IsEnd(failure)
-        ? new BookKeeperException(failure.Error, $"the entry was under way when its writer had to stop ({failure.Message})", ledger, entry,
+        ? new BookKeeperException(failure.Error, $"the entry was in flight when its writer had to stop ({failure.Message})", ledger, entry,
             failure.Bookie, failure)
         : new InDoubtException(ErrorCode.StoreFailed,
-            $"Entry {entry} of ledger {ledger} may have been written ({failure.Message}) Recover the ledger and read it again: that " +
-            "decides, for good.", failure);
+            $"Entry {entry} of ledger {ledger} may have been written ({failure.Message}) Recover the ledger and read it again to get the " +
+            "final result.", failure);
 
     /// <summary>An entry that still waited in its writer when that died: no bookie was sent it.</summary>
     public static BookKeeperException Unsent(LedgerId ledger, EntryId entry, BookKeeperException failure) => new(
-        Lasting(failure), $"the entry was not written: it still waited when its writer had to stop ({failure.Message})", ledger, entry,
+        Lasting(failure), $"the entry was not written: it was still queued when its writer had to stop ({failure.Message})", ledger, entry,
         failure.Bookie, failure);
 
     /// <summary>An entry that came after its writer had died, or had been closed; nothing was written.</summary>
     public static BookKeeperException Refused(LedgerId ledger, BookKeeperException failure) =>
-        new(Lasting(failure), $"this writer takes no more entries ({failure.Message})", ledger, bookie: failure.Bookie, inner: failure);
+        new(Lasting(failure), $"this writer accepts no more entries ({failure.Message})", ledger, bookie: failure.Bookie, inner: failure);
 
     /// <summary>A writer that died cannot close its ledger.</summary>
     public static BookKeeperException NotClosed(LedgerId ledger, BookKeeperException failure) => failure.IsTransient

@@ -174,6 +174,7 @@ internal sealed partial class WriterMachine
     {
         var failed = string.Join(", ", _ensemble.Failed.Select(position => _ensemble[position]));
         return new BookKeeperException(BookKeeperError.NotEnoughBookies,
-            $"fewer than {_sizes.Ack} bookies of its write set are left, nobody can replace {failed}", _ledger, entry, inner: _lastFailure);
+            $"fewer than {_sizes.Ack} bookies of its write set are left, and no bookie can replace " +
+            $"{failed}", _ledger, entry, inner: _lastFailure);
     }
 }

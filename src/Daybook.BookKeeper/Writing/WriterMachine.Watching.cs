@@ -61,7 +61,7 @@ internal sealed partial class WriterMachine
         if (now.Value.Current.First > LastAddConfirmed.Next || now.Value.Sizes != _sizes)
         {
             Die(new BookKeeperException(BookKeeperError.MetadataVersion,
-                $"somebody else writes it, from entry {now.Value.Current.First} on", _ledger));
+                $"another client is writing to it, starting at entry {now.Value.Current.First}", _ledger));
             return;
         }
         _changeWanted |= _change == ChangeState.Choosing && !now.Value.Current.Bookies.SequenceEqual(_ensemble.Bookies);

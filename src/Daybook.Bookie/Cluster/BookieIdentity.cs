@@ -50,7 +50,7 @@ internal sealed class BookieIdentity(string folder, BookieId bookie)
         if (isKnown && !replaceLostData)
             throw new StartException(
                 $"bookie {bookie} has served before (ZooKeeper has its cookie at {node}), but the folder {folder} is not the one it " +
-                "used: its data are missing. Name the right folder with --data. If the data are lost, start with --replace-lost-data: " +
+                "used: its data is missing. Specify the right folder with --data. If the data is lost, start with --replace-lost-data: " +
                 "the bookie then answers reads of missing entries with an error instead of \"no such entry\", until its ledgers are " +
                 "replicated again and it is started with --clear-limbo");
         if (isKnown)
@@ -62,9 +62,9 @@ internal sealed class BookieIdentity(string folder, BookieId bookie)
     {
         if (found.InstanceId != mine.InstanceId)
             throw new StartException(
-                $"{where} belongs to cluster {found.InstanceId ?? "without id"}, but ZooKeeper " +
-                $"to {mine.InstanceId ?? "a cluster without id"}. " +
-                "The data belong to another cluster, or the cluster was formatted again; use another folder or the right ZooKeeper");
+                $"{where} belongs to cluster {found.InstanceId ?? "without id"}, but ZooKeeper belongs to " +
+                $"{mine.InstanceId ?? "a cluster without id"}. The data belongs to another cluster, or the cluster was formatted again; " +
+                "use another folder or the right ZooKeeper");
         if (found.Host != mine.Host)
             throw new StartException($"{where} belongs to bookie {found.Host}, but this one is {mine.Host}; give each bookie its own " +
                 "folder, and do not change its host and port");

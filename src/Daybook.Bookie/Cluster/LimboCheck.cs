@@ -39,7 +39,7 @@ internal sealed class LimboCheck(ILedgerMetadataStore ledgers, LedgerService ser
             if (metadata.State != LedgerState.Closed && metadata.Current.Bookies.Contains(bookie))
                 return $"ledger {ledger} is open on it";
             return Lacking(metadata) is > 0 and var lacking
-                ? string.Create(CultureInfo.InvariantCulture, $"it lacks {lacking} entries of ledger {ledger}") : null;
+                ? string.Create(CultureInfo.InvariantCulture, $"it is missing {lacking} entries of ledger {ledger}") : null;
         }
         catch (BookKeeperException e) when (e.Error == BookKeeperError.NoSuchLedgerMetadata)
         {

@@ -41,7 +41,7 @@ internal sealed record BookieArguments
     {
         var zooKeeper = new Option<string?>("--zk") { HelpName = "HOST:PORT,…[/CHROOT]", Description = "The ZooKeeper of the cluster." };
         var alone = new Option<bool>("--no-zk") { Description = "Without ZooKeeper: no registration, no identity, no garbage collection." };
-        var data = new Option<string>("--data") { HelpName = "FOLDER", Description = "Where all its data are.", Required = true };
+        var data = new Option<string>("--data") { HelpName = "FOLDER", Description = "The folder for the bookie's data.", Required = true };
         var port = Validated.Number("--port", "N", "Where it listens.", 1, ushort.MaxValue);
         port.Required = true;
         var host = new Option<IPAddress>("--host")
@@ -51,15 +51,16 @@ internal sealed record BookieArguments
         };
         var root = Validated.LedgersRoot();
         var format = new Option<bool>("--format") { Description = "Create the cluster in ZooKeeper if it does not exist yet." };
-        var minFree = Validated.Number("--min-free", "BYTES", "Refuse writes with less free space: 1 GiB or 2 % by default, the lesser.", 0,
+        var minFree = Validated.Number("--min-free", "BYTES",
+            "Reject writes below this much free space. Default: 1 GiB or 2 %, whichever is less.", 0,
             long.MaxValue / 2);
         var garbage = Validated.Number("--gc-seconds", "N", "How often to look for deleted ledgers: 60 by default, 0 for never.", 0,
             86_400);
         var log = Validated.Number("--log-bytes", "N", "The size of a log ledger: 256 MiB by default.", 1, 1L << 40);
-        var frame = Validated.Number("--max-frame", "BYTES", "The longest frame of the protocol: 5 MiB by default.", 1024, 8 * 1024 * 1024);
+        var frame = Validated.Number("--max-frame", "BYTES", "The maximum protocol frame size: 5 MiB by default.", 1024, 8 * 1024 * 1024);
         var replace = new Option<bool>(
             "--replace-lost-data") { Description = "Start with an empty folder although this bookie once had data; see docs/bookie.md." };
-        var clear = new Option<bool>("--clear-limbo") { Description = "Leave limbo; refused while it still lacks entries." };
+        var clear = new Option<bool>("--clear-limbo") { Description = "Leave limbo; fails while entries are still missing." };
         foreach (var option in (Option[])[zooKeeper, alone, data, port, host, root, format, minFree, garbage, log, frame, replace, clear])
             command.Add(option);
         var security = new SecurityOptions();
@@ -67,11 +68,11 @@ internal sealed record BookieArguments
         command.Validators.Add(words =>
         {
             if (words.GetResult(zooKeeper) is null != words.GetValue(alone))
-                words.AddError("Name the ZooKeeper of its cluster with --zk, or start a single bookie with --no-zk.");
+                words.AddError("Specify the cluster's ZooKeeper with --zk, or start a single bookie with --no-zk.");
             if (words.GetValue(alone) && (words.GetValue(format) || words.GetValue(replace) || words.GetValue(clear)))
                 words.AddError("--format, --replace-lost-data and --clear-limbo need --zk.");
             if (words.GetValue(replace) && words.GetValue(clear))
-                words.AddError("--replace-lost-data and --clear-limbo contradict each other.");
+                words.AddError("--replace-lost-data and --clear-limbo cannot be used together.");
         });
         command.SetAction((words, _) => serve(new BookieArguments
         {

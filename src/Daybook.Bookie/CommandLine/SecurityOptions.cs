@@ -19,7 +19,7 @@ internal sealed class SecurityOptions
         file => SecurityFiles.Authority(TextFile.ReadPem(file)));
 
     private readonly Option<ZooKeeperCredentials?> _login = Validated.File(
-        "--zk-login", "Log in to ZooKeeper as the file says, user:password. Only that user has access to the nodes made.", Login);
+        "--zk-login", "A file with the ZooKeeper login, as user:password. Only that user can access the created nodes.", Login);
 
     public void AddTo(Command command)
     {
@@ -29,7 +29,7 @@ internal sealed class SecurityOptions
         command.Validators.Add(words =>
         {
             if (words.GetResult(_certificate) is null != words.GetResult(_authority) is null)
-                words.AddError("--certificate and --authority need each other.");
+                words.AddError("--certificate and --authority must be used together.");
         });
     }
 

@@ -59,7 +59,7 @@ internal sealed class TlsGate(SslServerAuthenticationOptions options, Action<str
         await plain.ReadExactlyAsync(frame, cancellationToken).ConfigureAwait(false);
         var header = V3Request.Decode(frame).Header;
         if (header.Operation != OperationType.StartTls)
-            throw new MalformedFrameException($"it asks for {header.Operation} without encrypting the connection");
+            throw new MalformedFrameException($"it requested {header.Operation} without encrypting the connection");
         var answer = new ArrayBufferWriter<byte>();
         V3Requests.Write(answer, new Response
         {

@@ -62,7 +62,7 @@ internal sealed class CoordinationStore : IAsyncDisposable
         if (!_folder.Files.Exists(_path))
             return _folder.Id is null ? Establish() : throw Missing("the file 'records'");
         var state = CoordinationFile.TryRead(SmallFiles.ReadAll(_folder.Files, _path))
-            ?? throw new DaybookException(ErrorCode.Corrupted, $"File '{_path}' is damaged: it does not verify.");
+            ?? throw new DaybookException(ErrorCode.Corrupted, $"File '{_path}' is damaged: it failed its integrity check.");
         if (_folder.Id is not null)
             return state;
         return state.LastVersion == 0 && state.Epochs.IsEmpty ? Establish() : throw Missing("the file FORMAT");
@@ -111,7 +111,7 @@ internal sealed class CoordinationStore : IAsyncDisposable
         try
         {
             var found = CoordinationFile.TryRead(SmallFiles.ReadAll(_folder.Files, _path))
-                ?? throw new IOException($"File '{_path}' is damaged: it does not verify.");
+                ?? throw new IOException($"File '{_path}' is damaged: it failed its integrity check.");
             SmallFiles.Replace(_folder.Files, _path, CoordinationFile.ToBytes(found));
             (_state, _refusal) = (found, null);
         }
@@ -128,12 +128,12 @@ internal sealed class CoordinationStore : IAsyncDisposable
     {
         _refusal = Stopped(failure);
         var inDoubt = new InDoubtException(
-            ErrorCode.StoreFailed, $"A write to '{_path}' failed; it may or may not have been carried out: {failure.Message}", failure);
+            ErrorCode.StoreFailed, $"A write to '{_path}' failed; it may or may not have taken effect: {failure.Message}", failure);
         changes.ForEach(change => change.Done.TrySetException(inDoubt));
     }
 
     private DaybookException Missing(string what) =>
-        new(ErrorCode.Corrupted, $"Folder '{_folder.Path}' lacks {what}; a file was removed from it.");
+        new(ErrorCode.Corrupted, $"Folder '{_folder.Path}' is missing {what}; a file was removed from it.");
 
     private sealed class Change(Func<CoordinationState, CoordinationState> apply, Scheduler scheduler)
     {

@@ -30,6 +30,6 @@ internal sealed class AwaitedFolder(string path)
 
     /// <summary>For a folder that held a book when this process last looked.</summary>
     public static DaybookException Gone(string path) => new(ErrorCode.Unavailable,
-        $"Folder '{path}' held a book while this process waited for it, and the book is gone. Mount or restore the folder. " +
-        "To begin an empty book there, start this process again.");
+        $"Folder '{path}' held a book while this process waited for it, and the book is gone. Mount or restore the folder. To create an " +
+        "empty book there, restart this process.");
 }

@@ -132,12 +132,12 @@ internal sealed class DataFolder : IDisposable
         var words = Encoding.ASCII.GetString(SmallFiles.ReadAll(Files, path)).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries);
         if (words.Length < 2 || words[0] != $"daybook-{_kind}"
             || !int.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out var version) || version < 1)
-            throw new DaybookException(ErrorCode.Corrupted, $"File '{path}' does not mark this as a folder of {_kind}.");
+            throw new DaybookException(ErrorCode.Corrupted, $"File '{path}' does not identify this as a folder that holds {_kind}.");
         if (version > _version)
             throw new DaybookException(
                 ErrorCode.NewerFormat, $"Folder '{Path}' holds {_kind} in format {version}; this program reads formats up to {_version}.");
         return words.Length >= 3 && Guid.TryParse(words[2], out var id)
             ? (id, version)
-            : throw new DaybookException(ErrorCode.Corrupted, $"File '{path}' does not give the id of the store.");
+            : throw new DaybookException(ErrorCode.Corrupted, $"File '{path}' does not contain the store id.");
     }
 }

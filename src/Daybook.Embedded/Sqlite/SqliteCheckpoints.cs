@@ -150,7 +150,7 @@ internal sealed class SqliteCheckpoints(ProjectionId projection, SqliteDatabase 
         return isSound
             ? found
             : throw SqliteErrors.Corrupted(database.Path,
-                $"holds a checkpoint of projection {projection} on partition {partition} that does not have its checksum");
+                $"holds a checkpoint of projection {projection} on partition {partition} that does not match its checksum");
     }
 
     private void Write(SqliteSession session, PartitionId partition, SqliteCheckpoint checkpoint)

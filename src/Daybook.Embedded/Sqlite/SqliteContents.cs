@@ -39,7 +39,7 @@ internal static class SqliteContents
         var holdsAny = session.Scalar($"SELECT EXISTS (SELECT 1 FROM {table})") == 1;
         if (holdsAny != noted > 0)
             throw SqliteErrors.Corrupted(path,
-                $"is damaged: table {table} was left with {noted} documents and now holds {(holdsAny ? "some" : "none")}");
+                $"is damaged: table {table} should hold {noted} documents but holds {(holdsAny ? "some" : "none")}");
         if (holdsAny && session.Scalar(
             $"SELECT count(*) FROM daybook_checkpoints WHERE projection = '{projection.Name}' AND version = {projection.Version}") == 0)
             throw SqliteErrors.Corrupted(path, $"is damaged: projection {projection} has documents and no checkpoint");
@@ -52,6 +52,6 @@ internal static class SqliteContents
             $"SELECT NOT EXISTS (SELECT 1 FROM daybook_contents WHERE name = '{table}' AND documents = (SELECT count(*) FROM {table}) " +
             $"AND sum = (SELECT coalesce(sum(checksum), 0) FROM {table})) AND EXISTS (SELECT 1 FROM {table} UNION ALL SELECT 1 FROM " +
             $"daybook_contents WHERE name = '{table}')");
-        return missing == 1 ? $"Table {table} does not hold the documents that it was left with." : null;
+        return missing == 1 ? $"Table {table} does not contain the documents that were last written to it." : null;
     }
 }

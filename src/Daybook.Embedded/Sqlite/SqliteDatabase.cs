@@ -226,7 +226,7 @@ internal sealed class SqliteDatabase : IAsyncDisposable
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new DaybookException(ErrorCode.StoreFailed,
-                $"The folder of the read model database '{Path}' cannot be made: {error.Message}", error);
+                $"The folder of the read model database '{Path}' cannot be created: {error.Message}", error);
         }
     }
 }

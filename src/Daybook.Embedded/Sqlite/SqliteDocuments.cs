@@ -83,7 +83,7 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
     internal TDocument Parse(ReadOnlySpan<byte> json, long checksum, string key)
     {
         if (checksum != SqliteChecksum.Of(key, json))
-            throw SqliteErrors.Corrupted(_options.Path, $"is damaged: the document '{key}' in table {_table} does not have its checksum");
+            throw SqliteErrors.Corrupted(_options.Path, $"is damaged: the document '{key}' in table {_table} does not match its checksum");
         try
         {
             return _form.Read(json) ?? throw BadDocument(key, null);

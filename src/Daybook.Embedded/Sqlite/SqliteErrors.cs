@@ -40,16 +40,15 @@ internal static class SqliteErrors
     };
 
     internal static DaybookException Corrupted(string path, string what, Exception? inner = null) => new(ErrorCode.Corrupted,
-        $"The read model database '{path}' {what}. Read models hold nothing that the journals do not: move the file away to have it " +
-        "rebuilt.", inner);
+        $"The read model database '{path}' {what}. Read models can be rebuilt from the journals: move the file away to rebuild it.", inner);
 
     internal static DaybookException Newer(string path, long format) => new(ErrorCode.NewerFormat,
-        $"The read model database '{path}' has format {format}; this version of Daybook knows up to {SqliteSchema.Format}.");
+        $"The read model database '{path}' has format {format}; this version of Daybook supports up to {SqliteSchema.Format}.");
 
     internal static DaybookException BadDocument(string path, string table, string key, Type type, Exception? error) =>
         new(ErrorCode.Corrupted,
-        $"The document '{key}' in table {table} of '{path}' cannot be read as {type.Name}: {error?.Message ?? "it is null"} " +
-        "When the document type has changed, its projection needs a higher version.", error);
+        $"The document '{key}' in table {table} of '{path}' cannot be read as {type.Name}: {error?.Message ?? "it is null"} If the " +
+        "document type has changed, give its projection a higher version.", error);
 
     internal static DaybookException NotMade(string path, ProjectionId projection, Exception error) =>
         new(ErrorCode.InvalidArgument, $"The tables of projection {projection} cannot be created in '{path}': {error.Message}", error);

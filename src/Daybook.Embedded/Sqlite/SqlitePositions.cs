@@ -46,7 +46,7 @@ internal sealed class SqlitePositions(ProjectionId projection, SqliteDatabase da
         read.Reset();
         return checksum == ChecksumOf(projection.Name, projection.Version, position)
             ? position
-            : throw SqliteErrors.Corrupted(database.Path, $"holds a position of projection {projection} that does not have its checksum");
+            : throw SqliteErrors.Corrupted(database.Path, $"holds a position of projection {projection} that does not match its checksum");
     }
 
     internal void Write(SqliteSession session, string position) =>

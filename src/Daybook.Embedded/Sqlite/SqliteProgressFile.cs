@@ -65,7 +65,7 @@ internal static class SqliteProgressFile
             var (checkpoint, isSound) = SqliteCheckpoint.Of(read, 2, name, 1, partition.Value);
             if (format > 1 && !isSound)
                 throw SqliteErrors.Corrupted(path,
-                    $"holds a checkpoint of {name} on partition {partition} that does not have its checksum");
+                    $"holds a checkpoint of {name} on partition {partition} that does not match its checksum");
             if (checkpoint.Book is null || checkpoint.Book == book?.ToString())
                 found.Add(new ReactionProgress(name, new Position(partition, checkpoint.Next)));
         }

@@ -30,7 +30,8 @@ public sealed record SqliteProjectionOptions
     public void Validate()
     {
         Require(!string.IsNullOrWhiteSpace(Path), nameof(Path), "must name a file");
-        Require(BusyTimeout >= TimeSpan.Zero && BusyTimeout <= TimeSpan.FromDays(1), nameof(BusyTimeout), "must be from zero to a day");
+        Require(BusyTimeout >= TimeSpan.Zero && BusyTimeout <= TimeSpan.FromDays(1), nameof(BusyTimeout),
+            "must be between zero and one day");
         Require(MaxGroup >= 1, nameof(MaxGroup), "must be at least 1");
     }
 

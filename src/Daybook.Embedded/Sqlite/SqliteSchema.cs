@@ -30,7 +30,7 @@ internal static class SqliteSchema
         if (application == 0 && format == 0 && isEmpty)
             Create(session);
         else if (application != ApplicationId)
-            throw SqliteErrors.Corrupted(path, "was not made by Daybook");
+            throw SqliteErrors.Corrupted(path, "was not created by Daybook");
         else if (format > Format)
             throw SqliteErrors.Newer(path, format);
         else if (format < 1)

@@ -23,7 +23,7 @@ internal sealed class SqliteVerification(SqliteSession session, CancellationToke
                 Collect(
                     $"SELECT key, document, checksum FROM {table}",
                     read => read.Int64(2) == SqliteChecksum.Of(read.Utf8(0), read.Utf8(1)) ? null
-                        : $"The document '{read.Text(0)}' in table {table} does not have its checksum.");
+                        : $"The document '{read.Text(0)}' in table {table} does not match its checksum.");
             }
         }
         catch (SqliteException error)
@@ -38,13 +38,13 @@ internal sealed class SqliteVerification(SqliteSession session, CancellationToke
         var (projection, version, partition) = (read.Text(0), read.Int64(1), read.Int64(2));
         return SqliteCheckpoint.Of(read, 3, projection, version, partition).IsSound
             ? null
-            : $"The checkpoint of projection {projection} v{version} on partition {partition} does not have its checksum.";
+            : $"The checkpoint of projection {projection} v{version} on partition {partition} does not match its checksum.";
     }
 
     private static string? PositionFinding(SqliteStatement read) =>
         read.Int64(3) == SqlitePositions.ChecksumOf(read.Text(0), read.Int64(1), read.Text(2))
             ? null
-            : $"The position of projection {read.Text(0)} v{read.Int64(1)} does not have its checksum.";
+            : $"The position of projection {read.Text(0)} v{read.Int64(1)} does not match its checksum.";
 
     private void Collect(string sql, Func<SqliteStatement, string?> findingOf)
     {

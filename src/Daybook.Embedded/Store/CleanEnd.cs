@@ -38,7 +38,7 @@ internal static class CleanEnd
             && line == LineOf(folder, new LogEnd(segment, offset))
             ? new LogEnd(segment, offset)
             : throw StoreErrors.Damaged(path, 0,
-                "it is not the mark of a clean end of this store; if everything else is as it was, delete this file");
+                "it is not a valid clean-shutdown marker for this store; if no other file was changed, delete this one");
     }
 
     /// <summary>Durable on return.</summary>

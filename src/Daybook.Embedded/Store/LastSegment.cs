@@ -25,7 +25,7 @@ internal sealed class LastSegment
         }
         End = scan.Offset;
         if (scan.IsDamaged())
-            throw StoreErrors.Damaged(path, End, "a record that had been durable does not verify");
+            throw StoreErrors.Damaged(path, End, "a record that was already flushed to disk failed its integrity check");
     }
 
     public long Number { get; }
@@ -60,7 +60,7 @@ internal sealed class LastSegment
             if (TryReadCatalogue(ref scan, content.Span, files.IdentityOf(number)) is { } catalogue)
                 return new LastSegment(number, file, content, scan, catalogue, path);
             if (new SegmentScan(content, files.IdentityOf(number)).IsDamaged())
-                throw StoreErrors.Damaged(path, 0, "the beginning of the segment had been durable and does not verify");
+                throw StoreErrors.Damaged(path, 0, "the start of the segment was already flushed to disk but failed its integrity check");
             file.Dispose();
             return null;
         }
@@ -89,7 +89,7 @@ internal sealed class LastSegment
             if (found != 0 && (at >= beginning.Length || found != beginning[at]))
                 throw StoreErrors.Damaged(
                     files.PathOf(number), at,
-                    "the file holds data but does not begin as this segment; it was damaged, or put in the place of another");
+                    "the file has data but not this segment's header; it was damaged, or replaced with another file");
         }
     }
 

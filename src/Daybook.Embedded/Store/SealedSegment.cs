@@ -25,7 +25,7 @@ internal sealed record SealedSegment(Segment Segment, IReadOnlyList<FooterExtent
     {
         Span<byte> header = stackalloc byte[SegmentHeader.Size];
         if (segment.File.Read(0, header) < header.Length || !SegmentHeader.Matches(header, segment.Identity))
-            throw StoreErrors.Damaged(segment.Path, 0, "the header of the segment does not verify");
+            throw StoreErrors.Damaged(segment.Path, 0, "the segment header failed its integrity check");
         var length = segment.File.Length;
         Span<byte> trailer = stackalloc byte[SegmentFooter.TrailerSize];
         if (length < SegmentHeader.Size + RecordHeader.Size + trailer.Length
@@ -49,6 +49,6 @@ internal sealed record SealedSegment(Segment Segment, IReadOnlyList<FooterExtent
             && header.PayloadCrc == Crc32C.Compute(payload)
             && SegmentFooter.TryRead(payload) is { } extents)
             return extents;
-        throw StoreErrors.Damaged(segment.Path, offset, "the footer does not verify");
+        throw StoreErrors.Damaged(segment.Path, offset, "the footer failed its integrity check");
     }
 }

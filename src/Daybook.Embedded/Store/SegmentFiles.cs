@@ -44,7 +44,7 @@ internal sealed class SegmentFiles
                 continue;
             if (!name.EndsWith(Ending, StringComparison.Ordinal)
                 || !long.TryParse(name.AsSpan()[..^Ending.Length], NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-                throw new DaybookException(ErrorCode.Corrupted, $"Folder '{Path}' holds '{name}', which is no segment file.");
+                throw new DaybookException(ErrorCode.Corrupted, $"Folder '{Path}' holds '{name}', which is not a segment file.");
             numbers.Add(number);
         }
         numbers.Sort();

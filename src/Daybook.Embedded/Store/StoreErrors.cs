@@ -7,7 +7,7 @@ internal static class StoreErrors
         new(ErrorCode.Corrupted, $"File '{path}' is damaged at offset {offset}: {what}.");
 
     public static DaybookException Missing(string folder, string what) =>
-        new(ErrorCode.Corrupted, $"Folder '{folder}' lacks {what}; a file was removed from it.");
+        new(ErrorCode.Corrupted, $"Folder '{folder}' is missing {what}; a file was removed from it.");
 
     public static DaybookException Stopped(Exception cause) =>
         new(ErrorCode.StoreFailed, $"The ledger store has stopped and must be opened again: {cause.Message}", cause);

@@ -115,7 +115,7 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
     private void CheckAfter(LastSegment last, List<long> later)
     {
         if (last.IsSealed && !later.Contains(last.Number + 1))
-            throw StoreErrors.Missing(_files.Path, $"the segment after {last.Number}, which was there when that one was sealed");
+            throw StoreErrors.Missing(_files.Path, $"the segment after {last.Number}, which existed when that segment was sealed");
         foreach (var number in later)
             LastSegment.ExpectUnused(
                 _files, number, last.IsSealed && number == last.Number + 1 ? BeginningOf(_files.IdentityOf(number), last.Catalogue)
@@ -129,9 +129,10 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
         if (last.Number < end.Segment || last.End < end.Offset)
             throw StoreErrors.Damaged(
                 _files.PathOf(end.Segment), last.Number < end.Segment ? 0 : last.End,
-                $"the store was closed with data up to offset {end.Offset} of this file; what follows is gone");
+                $"the store was closed with data up to offset {end.Offset} of this file; the data from here on is missing");
         if (last.HasTail)
-            throw StoreErrors.Damaged(_files.PathOf(end.Segment), last.End, "something follows the end at which the store was closed");
+            throw StoreErrors.Damaged(_files.PathOf(end.Segment), last.End,
+                "there is unexpected data after the offset at which the store was closed");
     }
 
     private void AddLedgers(LedgerCatalogue catalogue)
@@ -231,7 +232,7 @@ internal sealed class StoreRecovery(DataFolder folder, EmbeddedLedgerStoreOption
                 next += found.Count;
             if (next != ledger.LastAccepted + 1)
                 throw StoreErrors.Missing(_files.Path,
-                    $"entries from {next} on of ledger {ledger.Id}, which has entries up to {ledger.LastAccepted}");
+                    $"entries {next} and later of ledger {ledger.Id}, which has entries up to {ledger.LastAccepted}");
         }
     }
 }

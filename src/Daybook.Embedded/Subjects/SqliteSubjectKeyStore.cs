@@ -163,7 +163,7 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
             var format = (long)version.ExecuteScalar()!;
             if (format > Format)
                 throw new DaybookException(ErrorCode.NewerFormat,
-                    $"The keys in '{_path}' have format {format}; this version of Daybook knows up to {Format}.");
+                    $"The keys in '{_path}' have format {format}; this version of Daybook supports up to {Format}.");
             var result = run(connection, format);
             Execute(connection, "COMMIT");
             return result;
@@ -172,8 +172,8 @@ public sealed class SqliteSubjectKeyStore(string path) : ISubjectKeyStore
         {
             var isDamaged = e.SqliteErrorCode is raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB;
             throw new DaybookException(isDamaged ? ErrorCode.Corrupted : ErrorCode.Unavailable, isDamaged
-                ? $"The keys of data subjects in '{_path}' are damaged. Restore the newest copy of the file, then forget again whom the " +
-                    $"book records as forgotten: {e.Message}"
+                ? $"The keys of data subjects in '{_path}' are damaged. Restore the newest copy of the file, then repeat the erasure for " +
+                    $"every subject that the book records as forgotten: {e.Message}"
                 : $"The keys of data subjects in '{_path}' cannot be used: {e.Message}", e);
         }
     }

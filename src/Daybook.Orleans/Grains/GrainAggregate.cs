@@ -34,7 +34,7 @@ internal sealed class GrainAggregate<TState>(IDaybook book, BookCatalog catalog,
         using var turn = await _raising.EnterAsync(cancellationToken);
         if (Known.Version != before.Version)
             throw new DaybookException(ErrorCode.VersionMismatch,
-                $"Another call of the grain has changed '{before.Stream}' from version {before.Version} to {Known.Version}. Nothing was " +
+                $"Another call to the grain has changed '{before.Stream}' from version {before.Version} to {Known.Version}. Nothing was " +
                 "written; decide again.");
         switch (await AppendAsync(before, stored, cancellationToken))
         {
@@ -44,7 +44,7 @@ internal sealed class GrainAggregate<TState>(IDaybook book, BookCatalog catalog,
                 break;
             case Outcome.Conflict conflict:
                 throw new InconsistentStateException(
-                    $"Somebody else has written to '{before.Stream}'. Nothing was written here.", $"{conflict.Actual}",
+                    $"Another writer has written to '{before.Stream}'. Nothing was written here.", $"{conflict.Actual}",
                     $"{before.Version}");
             case var unknown:
                 throw new InDoubtException(ErrorCode.Unavailable,

@@ -98,6 +98,6 @@ internal sealed class ConfirmedLog<TState, TEvent>(
         return body is not GrainEvent && body is null or TEvent or GrainLogCleared ? body
             : throw new DaybookException(ErrorCode.UnknownType,
                 $"Event {recorded.Version} of '{Stream}' has the type '{(body as GrainEvent)?.Type ?? recorded.Type}', which this " +
-                $"program does not have as a '{typeof(TEvent)}'. Restore the type.");
+                $"application cannot resolve to a '{typeof(TEvent)}'. Restore the type.");
     }
 }

@@ -109,15 +109,15 @@ internal sealed partial class ClusterWatch(
         return true;
     }
 
-    [LoggerMessage(3101, LogLevel.Warning, "Silo {Silo} has had no session with ZooKeeper for a while; it is declared dead.")]
+    [LoggerMessage(3101, LogLevel.Warning, "Silo {Silo} has had no ZooKeeper session for too long and is declared dead.")]
     private static partial void LogMissing(ILogger log, SiloAddress silo);
 
-    [LoggerMessage(3102, LogLevel.Warning, "A change of the membership table could not be followed; trying again.")]
+    [LoggerMessage(3102, LogLevel.Warning, "A change to the membership table could not be processed; retrying.")]
     private static partial void LogFailed(ILogger log, Exception failure);
 
-    [LoggerMessage(3103, LogLevel.Error, "The membership table cannot be watched any more. Orleans goes on reading it at intervals.")]
+    [LoggerMessage(3103, LogLevel.Error, "The membership table can no longer be watched. Orleans continues to poll it.")]
     private static partial void LogUnwatched(ILogger log, Exception failure);
 
-    [LoggerMessage(3013, LogLevel.Information, "The membership table is followed again after {Duration}")]
+    [LoggerMessage(3013, LogLevel.Information, "The membership table is being watched again after {Duration}")]
     private static partial void LogFollowed(ILogger log, TimeSpan duration);
 }

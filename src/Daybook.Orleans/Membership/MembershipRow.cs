@@ -67,7 +67,7 @@ internal sealed record MembershipRow(
     }
 
     private static DaybookException Damaged(SiloAddress silo, Exception why) => new(ErrorCode.Corrupted,
-        $"The row of silo {silo.ToParsableString()} in the membership table is damaged. Stop that silo if it runs, and delete the " +
+        $"The row of silo {silo.ToParsableString()} in the membership table is damaged. Stop that silo if it is running, and delete the " +
         $"row's nodes in ZooKeeper. {why.Message}", why);
 }
 

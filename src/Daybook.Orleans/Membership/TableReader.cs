@@ -41,7 +41,7 @@ internal sealed class TableReader(ClusterNodes nodes)
             [new ZooKeeperOperation.GetData(nodes.Row(silo)), new ZooKeeperOperation.GetData(nodes.Heartbeat(silo))]).ConfigureAwait(false);
         if (read.FirstOrDefault(result => result.Error is not (ZooKeeperError.None or ZooKeeperError.NoNode)) is { } refused)
             throw new ZooKeeperException(refused.Error, nodes.Row(silo),
-                $"Reading the row of silo {silo} was answered with {refused.Error}.");
+                $"Reading the row of silo {silo} failed with {refused.Error}.");
         return read is [{ Data: { } row }, { Data: { } heartbeat }]
             ? Tuple.Create(MembershipRow.Read(silo, row.Data).ToEntry(silo, heartbeat.Data, nodes.Clock.Ahead), Tag(row.Stat))
             : null;

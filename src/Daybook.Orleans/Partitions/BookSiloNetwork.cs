@@ -31,12 +31,13 @@ internal sealed class BookSiloNetwork(BookSilos silos, RemoteSilos remote, TimeP
         }
         catch (Exception e) when (e is OrleansException or TimeoutException)
         {
-            throw new DaybookException(ErrorCode.Unavailable, $"It is not known whether partition {partition} moves: {e.Message}", e);
+            throw new DaybookException(ErrorCode.Unavailable,
+                $"It is not known whether partition {partition} is being moved: {e.Message}", e);
         }
     }
 
     /// <summary>The silo that is most likely to have a partition.</summary>
     private IPartitionService SiloFor(PartitionId partition) => remote.Of(
         silos.Active().MaxBy(silo => PartitionPlaces.Score(silo, (ulong)partition.Value))
-        ?? throw new DaybookException(ErrorCode.NotOwner, "No active silo has the book. Call OnSilos in at least one."));
+        ?? throw new DaybookException(ErrorCode.NotOwner, "No active silo hosts the book. Call OnSilos in at least one silo."));
 }

@@ -28,7 +28,7 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
     /// <exception cref="OrleansException">There are none.</exception>
     public SiloAddress[] Among(IEnumerable<SiloAddress> silos) => WithBook(silos).ToArray() is { Length: > 0 } found
         ? found
-        : throw new OrleansException("No active silo has the book. Call OnSilos in at least one.");
+        : throw new OrleansException("No active silo hosts the book. Call OnSilos in at least one silo.");
 
     /// <summary>Waits until this silo has learned of all active ones whether they can have partitions. Before, it would place some
     /// partitions as if a silo were not there, and move them again a moment later.</summary>

@@ -64,8 +64,8 @@ internal sealed class GrainNetwork : IPartitionNetwork, IAnswers, IDisposable
         catch (Exception e) when (e is OrleansException or TimeoutException)
         {
             throw new DaybookException(ErrorCode.Unavailable,
-                $"The silo that has partition {beside} does not answer, so it is not known whether partition {partition} moves " +
-                $"there: {e.Message}", e);
+                $"The silo that hosts partition {beside} did not respond, so it is not known whether partition {partition} is being " +
+                $"moved there: {e.Message}", e);
         }
     }
 

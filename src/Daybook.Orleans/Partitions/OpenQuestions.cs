@@ -71,7 +71,7 @@ internal sealed class OpenQuestions(Scheduler scheduler, TimeProvider time)
         Volatile.Write(ref _usualTicks, usual + ((time.GetElapsedTime(question.Since).Ticks - usual) / Smoothing));
         if (question.IsRepeated && BookNode.ErrorOf(answer) is { } error)
             question.Answer.TrySetException(new InDoubtException(error.Code,
-                $"The answer to a question was lost on the way. It was sent again, and failed: {error.Message}"));
+                $"The response to a request was lost, and resending the request failed: {error.Message}"));
         else
             question.Answer.TrySetResult(answer);
     }
@@ -102,8 +102,8 @@ internal sealed class OpenQuestions(Scheduler scheduler, TimeProvider time)
     {
         if (_open.TryRemove(number, out var question))
             question.Answer.TrySetException(new InDoubtException(ErrorCode.Unavailable,
-                $"The silo that has partition {question.Partition} did not answer in time " +
-                $"(option {nameof(DaybookOptions.RequestTimeout)})."));
+                $"The silo that hosts partition {question.Partition} did not respond in time (option " +
+                $"{nameof(DaybookOptions.RequestTimeout)})."));
     }
 
     private sealed record Question(

@@ -152,12 +152,12 @@ internal sealed partial class PartitionKeeper(
 
     private IPartitionGrain GrainOf(PartitionId partition) => grains.GetGrain<IPartitionGrain>(partition.Value);
 
-    [LoggerMessage(3002, LogLevel.Information, "Some partitions could not be put in place yet, which is tried again: {Reason}")]
+    [LoggerMessage(3002, LogLevel.Information, "Some partitions could not be assigned to their silos yet; retrying: {Reason}")]
     private partial void LogFailed(string reason);
 
     [LoggerMessage(3211, LogLevel.Warning, "Partitions may not be on the silos that they were moved to: {Reason}")]
     private partial void LogDamaged(string reason);
 
-    [LoggerMessage(3012, LogLevel.Information, "The partitions of this silo are in place after {Duration}")]
+    [LoggerMessage(3012, LogLevel.Information, "This silo's partitions are assigned after {Duration}")]
     private partial void LogInPlace(TimeSpan duration);
 }

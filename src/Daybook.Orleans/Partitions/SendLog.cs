@@ -27,6 +27,6 @@ internal sealed partial class SendLog(ILogger<SendLog> logger, TimeProvider time
     [LoggerMessage(3010, LogLevel.Warning, "Messages to another process could not be sent ({Count} calls so far): {Reason}")]
     private static partial void LogFailed(ILogger logger, long count, string reason);
 
-    [LoggerMessage(3011, LogLevel.Information, "Messages to other processes are sent again; {Count} calls failed")]
+    [LoggerMessage(3011, LogLevel.Information, "Messages to other processes are being delivered again; {Count} calls failed")]
     private static partial void LogSent(ILogger logger, long count);
 }

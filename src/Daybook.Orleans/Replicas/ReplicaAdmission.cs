@@ -46,8 +46,8 @@ internal sealed class ReplicaAdmission(MemberStore store, ReplicaOptions options
     {
         var (here, there) = (self.SiloAddress.Endpoint, member.Address.Endpoint);
         if (member.Spreads != options.SpreadPartitions)
-            return $"The replica at {there} has another value for the option {nameof(ReplicaOptions.SpreadPartitions)}. To change it, " +
-                "stop all replicas first.";
+            return $"The replica at {there} has a different value for the option {nameof(ReplicaOptions.SpreadPartitions)}. To change " +
+                "it, stop all replicas first.";
         if (member.HostName != self.DnsHostName && (IPAddress.IsLoopback(here.Address) || IPAddress.IsLoopback(there.Address)))
             return $"This replica listens at {here} on {self.DnsHostName} and another one at {there} on {member.HostName}, so they " +
                 $"cannot reach each other. Set {ReplicaEndpoint.AddressSetting} on each machine to its address in their private network.";

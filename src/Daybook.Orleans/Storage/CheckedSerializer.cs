@@ -34,7 +34,7 @@ internal sealed class CheckedSerializer(IGrainStorageSerializer serializer, Grai
         }
         throw new DaybookException(ErrorCode.InvalidArgument,
             $"A '{typeof(T)}' does not survive serialization, so it was not stored: '{typeof(T).Name}{path}' comes back from " +
-            $"{serializer.GetType().Name} with another value. Make the member one that the serializer stores, or mark it " +
-            $"[NonSerialized] if it may be lost. The option {nameof(GrainStreamOptions.ComparesValues)} turns this check off.");
+            $"{serializer.GetType().Name} with a different value. Make the member serializable, or mark it [NonSerialized] if it may be " +
+            $"lost. The option {nameof(GrainStreamOptions.ComparesValues)} turns this check off.");
     }
 }

@@ -42,7 +42,7 @@ internal sealed class BuildSwitch(PostgresDatabase database, TimeProvider time)
         }
         catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.LockNotAvailable || PostgresErrors.IsConflict(error))
         {
-            return "the views are locked: by a reader in a long transaction, or by another switch";
+            return "the views are locked by a reader in a long transaction or by another switch";
         }
     }
 

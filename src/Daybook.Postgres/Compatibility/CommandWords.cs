@@ -27,7 +27,7 @@ internal sealed class CommandWords(IEnumerable<string> words)
             && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var partition)
             && long.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)
                 ? new Position(new PartitionId(partition), new JournalOffset(offset))
-                : throw Invalid($"'{text}' is not a position; write partition and offset as in 2@57, as the status shows them.");
+                : throw Invalid($"'{text}' is not a position; use the form partition@offset, such as 2@57, as shown in the status.");
     }
 
     /// <exception cref="DaybookException">There are words left.</exception>
@@ -41,7 +41,7 @@ internal sealed class CommandWords(IEnumerable<string> words)
 
     private static int Whole(string text, string what) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
-            : throw Invalid($"{what} must be a whole number from 0, not '{text}'.");
+            : throw Invalid($"{what} must be a non-negative integer, not '{text}'.");
 
     private string Required(string what) => Operand() ?? throw Invalid($"{what} is missing.");
 

@@ -74,7 +74,7 @@ public static class ProjectionCommands
         "retry" => Later((Build: words.Number("--build"), Name: words.Name(), On: words.Partition()),
             a => run.RetryAsync(a.Name, a.On, a.Build, token)),
         "unpark" => Later(words.Name(), name => run.RetryAsync(name, cancellationToken: token)),
-        null => throw CommandWords.Invalid($"Name one of these commands:\n{Usage}"),
+        null => throw CommandWords.Invalid($"Specify one of these commands:\n{Usage}"),
         var verb => throw CommandWords.Invalid($"There is no command 'projections {verb}'. The commands are:\n{Usage}"),
     };
 

@@ -83,6 +83,6 @@ internal sealed partial class GroupCommitter(StoreDatabase database, KnownLedger
     [LoggerMessage(1400, LogLevel.Warning, "A commit of ledger entries failed and is being retried")]
     private static partial void LogRetrying(ILogger logger, Exception failure);
 
-    [LoggerMessage(1401, LogLevel.Error, "A commit of ledger entries failed; all open writers of this process have ended")]
+    [LoggerMessage(1401, LogLevel.Error, "A commit of ledger entries failed; all open writers of this process have stopped")]
     private static partial void LogFailed(ILogger logger, Exception failure);
 }

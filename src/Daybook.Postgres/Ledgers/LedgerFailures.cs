@@ -25,7 +25,7 @@ internal static class LedgerFailures
 
     /// <summary>For a call that came after the failure, and so has written nothing.</summary>
     public static DaybookException WriterEnded(LedgerId ledger, DaybookException failure) =>
-        new(failure.Code, $"The writer of ledger {ledger} has ended, because an earlier commit failed. {failure.Message}", failure);
+        new(failure.Code, $"The writer of ledger {ledger} has stopped because an earlier commit failed. {failure.Message}", failure);
 
     public static DaybookException WritersNotReleased(DaybookException? failure) => new(ErrorCode.Unavailable,
         "No ledger can be created until the writers whose appends have failed are disposed.", failure);

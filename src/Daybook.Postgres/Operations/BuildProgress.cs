@@ -24,7 +24,7 @@ internal sealed record BuildProgress(long Done, long Head, double Rate, double H
     {
         var percent = Head == 0 ? 100 : Math.Min(100, 100.0 * Done / Head);
         var eta = CaughtUp ? "caught up"
-            : Eta is { } left ? $"{Text(left)} left" : Rate == 0 ? "waiting for a node that runs it" : "not gaining on the journal";
+            : Eta is { } left ? $"{Text(left)} left" : Rate == 0 ? "waiting for a node that runs it" : "not catching up with the journal";
         return string.Create(CultureInfo.InvariantCulture,
             $"{Done:N0} of {Head:N0} records ({Math.Floor(percent * 10) / 10:F1} %), {Rate:N0}/s, {eta}");
     }

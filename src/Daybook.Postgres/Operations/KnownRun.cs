@@ -16,7 +16,7 @@ internal sealed record KnownRun(RunRow Run, bool IsCurrent)
             $"select array_agg(distinct projection order by projection) from {context.Schema}.checkpoints where $1 = '' or projection = $1",
             cancellationToken, name ?? "").ConfigureAwait(false) as string[];
         if (names is null && name is not null)
-            throw new DaybookException(ErrorCode.UnknownType, $"Nothing of the name '{name}' has run yet.");
+            throw new DaybookException(ErrorCode.UnknownType, $"Nothing named '{name}' has run yet.");
         var runs = new List<KnownRun>();
         foreach (var each in names ?? [])
             runs.AddRange((await RunRow.ReadAsync(connection, context.Schema, each, cancellationToken).ConfigureAwait(false))

@@ -106,7 +106,7 @@ public sealed class ProjectionOperations(PostgresProjectionOptions options, Text
         options.Validate();
         if (StorableText.Problem(projection) is not null)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"'{StorableText.Cleaned(projection)}' is not a text that PostgreSQL can store.");
+                $"'{StorableText.Cleaned(projection)}' contains characters that PostgreSQL cannot store.");
         await using var database = new PostgresDatabase(options);
         try
         {

@@ -14,7 +14,8 @@ internal static class Rebuilding
     {
         await using var connection = await context.OpenAsync(cancellationToken).ConfigureAwait(false);
         var build = await OrderAsync(context, connection, name, version, manual, cancellationToken).ConfigureAwait(false);
-        await context.Output.WriteLineAsync($"Projection {build} is filled beside the one shown; it continues even if this command ends.")
+        await context.Output.WriteLineAsync(
+            $"Projection {build} is being built next to the current one; the rebuild continues even if this command ends.")
             .ConfigureAwait(false);
         if (waits)
             await WatchAsync(context, connection, build, cancellationToken).ConfigureAwait(false);
@@ -28,8 +29,8 @@ internal static class Rebuilding
         var old = OperationContext.Pick(builds, version, null, OperationContext.ShownOf, "");
         if (old.Kind == ProjectionKind.Raw)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Projection {old.Key.Projection} is raw: it creates its own tables, so only a new version can be filled beside the old one. " +
-                "Raise the version in its [Projection] attribute.");
+                $"Projection {old.Key.Projection} is raw: it creates its own tables, so only a new version can be built next to the old " +
+                "one. Raise the version in its [Projection] attribute.");
         if (builds.Find(b => b.State == BuildState.Filling) is { } filling)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"Projection {filling.Key} is already being filled; wait for it, or drop it: projections drop {name} --version " +

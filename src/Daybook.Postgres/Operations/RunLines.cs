@@ -42,7 +42,7 @@ internal static class RunLines
         if (run.Error is not null)
             text += $"\n    {run.Error.ReplaceLineEndings("\n    ")}";
         if (run is { IsRetrying: true, ParkedAt: not null })
-            return $"{text}\n    Event: {run.ParkedEvent}\n    To leave it out: projections skip {build.Projection.Name} {run.Position}";
+            return $"{text}\n    Event: {run.ParkedEvent}\n    To skip it: projections skip {build.Projection.Name} {run.Position}";
         return run.IsParked && !isReplaced ? $"{text}\n    {Advice(build, same)}" : text;
     }
 
@@ -53,7 +53,7 @@ internal static class RunLines
             : $"projections unpark {build.Projection.Name}";
         return run.ParkedAt is null
             ? $"Cure the cause, then: {retry}"
-            : $"Event: {run.ParkedEvent}\n    Cure the cause, then: {retry}; or leave the event out: projections " +
-                $"skip {build.Projection.Name} {run.Position}{which}";
+            : $"Event: {run.ParkedEvent}\n    Fix the cause, then run: {retry}; or skip the event: projections skip " +
+                $"{build.Projection.Name} {run.Position}{which}";
     }
 }

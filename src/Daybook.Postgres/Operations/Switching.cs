@@ -44,6 +44,6 @@ internal static class Switching
             await context.PauseAsync(s_pause, cancellationToken).ConfigureAwait(false);
         }
         throw new DaybookException(ErrorCode.Unavailable,
-            $"Nothing was switched: {why}. Wait for it; or use --behind, which lets readers go back in time.");
+            $"Nothing was switched: {why}. Wait for it to catch up, or use --behind if readers may see older data.");
     }
 }

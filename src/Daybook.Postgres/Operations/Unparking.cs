@@ -64,8 +64,8 @@ internal static class Unparking
         await connection.ExecuteAsync($"delete from {context.Schema}.orders where number = $1 and done_at is null", cancellationToken,
             order).ConfigureAwait(false);
         throw new DaybookException(ErrorCode.Unavailable,
-            $"No node that runs projection {run.Build.Projection} build {run.Build.Number} on partition {run.Partition} " +
-            $"answered; {run.Node} ran it last. Nothing was changed.");
+            $"No node that runs projection {run.Build.Projection} build {run.Build.Number} on partition {run.Partition} responded; " +
+            $"{run.Node} ran it last. Nothing was changed.");
     }
 
     private static DaybookException NotParked(string name, PartitionId? partition, JournalOffset? at, List<RunRow> meant)

@@ -19,20 +19,20 @@ internal static class Verification
         OperationContext context, string name, int? version, int? number, int sample, CancellationToken cancellationToken)
     {
         if (sample is < 1 or > 100)
-            throw new DaybookException(ErrorCode.InvalidArgument, $"A sample is from 1 % to 100 % of the keys, not {sample} %.");
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The sample must be from 1 % to 100 % of the keys, not {sample} %.");
         await using var connection = await context.OpenAsync(cancellationToken).ConfigureAwait(false);
         var builds = await context.BuildsAsync(connection, name, cancellationToken).ConfigureAwait(false);
         var build = OperationContext.Pick(builds, version, number, OperationContext.ShownOf, "");
         if (build.Kind == ProjectionKind.Raw)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Projection {build.Key.Projection} is raw: it creates its own tables, which this command does not know.");
+                $"Projection {build.Key.Projection} is raw: it creates its own tables, which this command cannot verify.");
         if (build.State == BuildState.Shadow)
             throw new DaybookException(ErrorCode.InvalidArgument, $"Projection {build.Key} is a shadow, built only for a comparison.");
         var turn = $"daybook verify {context.Schema.Name}.{name}";
         if (await connection.ScalarAsync("select pg_try_advisory_lock(hashtextextended($1, 0))", cancellationToken, turn)
             .ConfigureAwait(false) is not true)
             throw new DaybookException(ErrorCode.Unavailable,
-                $"Another verification of projection '{name}' is running. Try again when it has ended.");
+                $"Another verification of projection '{name}' is running. Try again when it has finished.");
         try
         {
             return await VerifyAsync(context, connection, build, sample, cancellationToken).ConfigureAwait(false);

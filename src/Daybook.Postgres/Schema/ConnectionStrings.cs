@@ -30,8 +30,8 @@ internal static class ConnectionStrings
             { Host: null or "" } => "names no Host",
             { Port: <= 0 or > 65_535 } => "has a Port that is not between 1 and 65535",
             { Pooling: true } when settings.MaxPoolSize < minPoolSize =>
-                $"has Maximum Pool Size={settings.MaxPoolSize}; at least {minPoolSize} connections are required, better one per busy " +
-                "projection",
+                $"has Maximum Pool Size={settings.MaxPoolSize}; at least {minPoolSize} connections are required, and one per busy " +
+                "projection is recommended",
             _ => null,
         };
         if (fault is not null)

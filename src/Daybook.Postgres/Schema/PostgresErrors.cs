@@ -43,7 +43,7 @@ internal static class PostgresErrors
         _ when database.IsClosed => new DaybookException(ErrorCode.Closed, $"The read models in {database} were closed.", error),
         PostgresException { SqlState: PostgresErrorCodes.InvalidPassword
             or PostgresErrorCodes.InvalidAuthorizationSpecification } refused =>
-            Failed(database, $"refused the user: {refused.MessageText}. Check Username and Password of the connection string, and " +
+            Failed(database, $"rejected the user: {refused.MessageText}. Check Username and Password in the connection string, and " +
                 "pg_hba.conf", refused),
         PostgresException { SqlState: PostgresErrorCodes.InvalidCatalogName } refused =>
             Failed(database, $"does not exist: {refused.MessageText}. Create it, or correct Database in the connection string", refused),
@@ -51,9 +51,9 @@ internal static class PostgresErrors
             $"denied permission: {refused.MessageText}. The user must own the schema '{database.Schema.Name}', or have USAGE and CREATE " +
             "on it; where the schema does not exist yet, CREATE on the database", refused),
         PostgresException { SqlState: PostgresErrorCodes.DiskFull } refused => Failed(database,
-            $"has no room left on its disk: {refused.MessageText}", refused),
+            $"has a full disk: {refused.MessageText}", refused),
         PostgresException refused => Failed(database, $"failed with {refused.SqlState}: {refused.MessageText}", refused),
-        _ => Failed(database, $"could not be reached or did not answer: {error.Message.TrimEnd('.')}", error),
+        _ => Failed(database, $"could not be reached or did not respond: {error.Message.TrimEnd('.')}", error),
     };
 
     /// <summary>A claim that the server had acknowledged is gone, for example after a failover or a restore. Claim again.</summary>
@@ -68,15 +68,15 @@ internal static class PostgresErrors
         "newer version, or choose another schema.");
 
     internal static DaybookException NoSchema(PostgresDatabase database, int found, int format) => new(ErrorCode.InvalidArgument, found == 0
-        ? $"{database} has no read models of Daybook in the schema '{database.Schema.Name}'. Check Database of the connection string, " +
-            "and the schema."
-        : $"The schema '{database.Schema.Name}' of {database} has format {found}, older than {format} of this program; a node of this " +
-            "version migrates it when it starts.");
+        ? $"{database} has no Daybook read models in the schema '{database.Schema.Name}'. Check Database in the connection string, and " +
+            "the schema."
+        : $"The schema '{database.Schema.Name}' of {database} has format {found}, but this version needs {format}. Start a node of this " +
+            "version to migrate it.");
 
     internal static DaybookException BadDocument(PostgresDatabase database, string table, string key, Type type, Exception? error) =>
         new(ErrorCode.Corrupted,
-        $"The document '{key}' in table {table} of {database} cannot be read as {type.Name}: {error?.Message ?? "it is null"} " +
-        "When the document type has changed, its projection needs a higher version.", error);
+        $"The document '{key}' in table {table} of {database} cannot be read as {type.Name}: {error?.Message ?? "it is null"} If the " +
+        "document type has changed, give its projection a higher version.", error);
 
     internal static DaybookException TableGone(PostgresDatabase database, BuildKey build, string table) => new(ErrorCode.Corrupted,
         $"Projection {build} has checkpoints in {database}, but its table {table} is gone. Drop this build or version of the projection, " +
@@ -93,7 +93,7 @@ internal static class PostgresErrors
 
     internal static DaybookException CodeChanged(ProjectionId projection, string stored, string now) => new(ErrorCode.InvalidArgument,
         $"The code of projection {projection} has changed, but its version has not: the stored rows were folded by other code. Raise the " +
-        $"version in its [Projection] attribute to rebuild it beside the old one, or revert the change.\nstored: {stored}\nnow:    {now}");
+        $"version in its [Projection] attribute to rebuild it next to the old one, or revert the change.\nstored: {stored}\nnow:    {now}");
 
     private static DaybookException Failed(PostgresDatabase database, string what, Exception error) =>
         new(ProjectionFailures.Of(error) == FailureKind.Retry ? ErrorCode.Unavailable : ErrorCode.StoreFailed,

@@ -80,10 +80,10 @@ public sealed record PostgresOptions
             "must be between 100 milliseconds and 1 hour");
         Require(Scheduler is not null, nameof(Scheduler), "is null; leave it out for the thread pool");
         Require(Time is not null, nameof(Time), "is null; leave it out for the system's clock");
-        Require(Logging is not null, nameof(Logging), "is null; leave it out to log nowhere");
+        Require(Logging is not null, nameof(Logging), "is null; leave it out to disable logging");
 
         var settings = Parse();
-        Require(!settings.Multiplexing, nameof(ConnectionString), "has Multiplexing=true, which hides the warnings about a commit");
+        Require(!settings.Multiplexing, nameof(ConnectionString), "has Multiplexing=true, which hides commit warnings");
 
         // A data source shares its pool: the ledgers, the leases and the supervisor of read models each keep connections open.
         ConnectionStrings.Check(settings, nameof(PostgresOptions), minPoolSize: DataSource is null ? 4 : 10);

@@ -71,7 +71,7 @@ internal static class StoreErrors
         $"models. Choose another {nameof(PostgresOptions)}.{nameof(PostgresOptions.Schema)}.");
 
     internal static DaybookException OtherBook(StoreServer server) => new(ErrorCode.OtherBook,
-        $"The schema '{server.Schema.Name}' of the {server} holds another book than the one that this process opened: the schema was " +
+        $"The schema '{server.Schema.Name}' of the {server} holds another book, not the one that this process opened: the schema was " +
         "replaced, or an operator accepted a data loss. Restart the process.");
 
     private static string ReadOnlyCause => "is read-only: it is a replica, or default_transaction_read_only is on. Connect to the primary";

@@ -44,7 +44,7 @@ internal static class KeyTableRewrite
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.LockNotAvailable)
         {
             throw new DaybookException(ErrorCode.Unavailable,
-                $"Nothing was erased, because another session, such as a dump, is using {table}. Try again when it has ended.", e);
+                $"Nothing was erased, because another session, such as a dump, is using {table}. Try again when it has finished.", e);
         }
     }
 }

@@ -121,7 +121,7 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
             .Where(c => c.Item.IsNumber && !c.Item.IsKey && row.Kind == RowChangeKind.Add && row.Values[c.Index] is not null)
             .Select(c => FormattableString.Invariant($"{row.Values[c.Index]} to {c.Item.Name}")).ToList();
         var adding = numbers.Count == 0 ? "" : $"; it adds {string.Join(", ", numbers)}";
-        return $"the row with key {row.Key} of {target.Table} was refused with {error.SqlState}: {error.MessageText}{adding}";
+        return $"the row with key {row.Key} of {target.Table} was rejected with {error.SqlState}: {error.MessageText}{adding}";
     }
 
     private DaybookException Bad(string what) => new(ErrorCode.InvalidArgument, $"{what}, of projection {target.Build.Projection}");

@@ -17,7 +17,7 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
         Columns = TableColumn.AllOf(typeof(TRow));
         if (!Columns.Any(c => c.IsKey))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"No property of {typeof(TRow).Name} carries [Key], so projection {build.Projection} has no key for its rows.");
+                $"No property of {typeof(TRow).Name} has a [Key] attribute, so projection {build.Projection} has no key for its rows.");
         Shape = $"{ProjectionShape.Events(code.GetType())}; table ({Definition})";
         Events = build.IsShadow
             ? ShadowEvents.Upsert(database.Schema, build, Names(c => c.IsKey),

@@ -277,7 +277,7 @@ public sealed class SimulatedCluster
     private Task<T> Ask<T>(SimulatedNode node, Func<Book, ValueTask<T>> ask)
     {
         if (node.Book is not { } book)
-            return Task.FromException<T>(new DaybookException(ErrorCode.Unavailable, "The node does not run."));
+            return Task.FromException<T>(new DaybookException(ErrorCode.Unavailable, "The node is not running."));
         try
         {
             return ask(book).AsTask().WaitAsync(s_patience, Time, node.Gone);

@@ -82,7 +82,7 @@ internal sealed class SimulatedDevice(SimulatedLedgers store)
         {
             ledger.HasFailed = true;
             Acknowledged.TrySetException(
-                new InDoubtException(ErrorCode.StoreFailed, $"An append to ledger {ledger.Id} ended without an answer."));
+                new InDoubtException(ErrorCode.StoreFailed, $"An append to ledger {ledger.Id} ended without a response."));
         }
     }
 }

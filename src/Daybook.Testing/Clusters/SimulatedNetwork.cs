@@ -25,7 +25,7 @@ internal sealed class SimulatedNetwork(SimulatedProcess process, SimulatedWorld 
         }
         catch (TimeoutException e)
         {
-            throw new InDoubtException(ErrorCode.Unavailable, $"The owner of partition {partition} did not answer.", e);
+            throw new InDoubtException(ErrorCode.Unavailable, $"The owner of partition {partition} did not respond.", e);
         }
     }
 

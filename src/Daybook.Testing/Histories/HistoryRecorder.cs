@@ -49,7 +49,7 @@ public sealed class HistoryRecorder<TCall, TReturn>
         lock (_gate)
         {
             var open = _operations[index];
-            if (open.Completed != LogicalTime.Never) throw new InvalidOperationException($"Operation {open} is completed already.");
+            if (open.Completed != LogicalTime.Never) throw new InvalidOperationException($"Operation {open} is already completed.");
             if (seen.Completion == Completion.Info) return;
             _operations[index] = open with { Completion = seen.Completion, Return = seen.Return, Completed = Tick() };
             _busy.Remove(open.Process);

@@ -14,7 +14,7 @@ internal static class Parking
         if (expected is null)
             throw new ScenarioException($"{what} was parked: {actual!.Message}{UserCode.LineOf(actual)}", actual);
         if (actual is null)
-            throw new ScenarioException($"{what} should have been parked with '{expected}', but it took every event.");
+            throw new ScenarioException($"{what} should have been parked with '{expected}', but it handled every event.");
         if (!actual.Message.Contains(expected, StringComparison.Ordinal))
             throw new ScenarioException(
                 $"{what} should have been parked with '{expected}', but was parked with: {actual.Message}{UserCode.LineOf(actual)}",

@@ -57,7 +57,7 @@ internal static class PeacefulRun
         catch (DaybookException e)
         {
             throw new ScenarioException(
-                $"The command {run.Step.When.Command} was not carried out ({e.Code}): {e.Message}{UserCode.LineOf(e)}", e);
+                $"The command {run.Step.When.Command} could not be processed ({e.Code}): {e.Message}{UserCode.LineOf(e)}", e);
         }
     }
 }

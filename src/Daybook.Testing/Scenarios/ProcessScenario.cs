@@ -101,7 +101,7 @@ public sealed class ProcessScenario
     public TaskAwaiter GetAwaiter() => new ProcessRun().RunAsync(_configure, _services, _steps).GetAwaiter();
 
     private ExpectedFailures FailuresOfLastStep() =>
-        _failures ?? throw new ScenarioException("Nothing can have failed yet. Begin with When or After.");
+        _failures ?? throw new ScenarioException("There is no step yet that could have failed. Begin with When or After.");
 
     private ProcessScenario Act(Func<ProcessRun, Task> step)
     {

@@ -78,7 +78,7 @@ public sealed class ScenarioThen
         foreach (var named in expected)
         {
             if (named.Events.Count == 0)
-                throw new ScenarioException($"No events are expected of '{named.Key}'; leave it out, or use ThenNothing().");
+                throw new ScenarioException($"No events are expected for '{named.Key}'; leave it out, or use ThenNothing().");
             _script.Last.Events.Add(named);
         }
         return this;

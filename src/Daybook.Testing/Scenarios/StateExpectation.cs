@@ -15,7 +15,7 @@ internal sealed class StateExpectation<TState>(object key, Func<TState, bool> ho
     {
         var read = await book.ReadAsync<TState>(key);
         if (read.State is null)
-            return $"'{read.Stream}' has no events, so no state of which {text} could hold.";
-        return holds(read.State) ? null : $"'{read.Stream}' at version {read.Version} is {read.State}, of which {text} does not hold.";
+            return $"'{read.Stream}' has no events, so there is no state to check against {text}.";
+        return holds(read.State) ? null : $"'{read.Stream}' at version {read.Version} is {read.State}, which does not satisfy {text}.";
     }
 }

@@ -75,8 +75,8 @@ internal sealed class SteppedBook
         }
         while (Clock.UntilNextTimer() <= TimeSpan.Zero);
         if (Deliveries.IsEndless)
-            throw new ScenarioException("The book does not come to rest: the commands of its reactions lead to further ones, " +
-                $"{Deliveries.MostRounds} times by now.");
+            throw new ScenarioException("The book does not become idle: its reactions keep sending commands that trigger more reactions " +
+                $"({Deliveries.MostRounds} rounds so far).");
     }
 
     /// <summary>Waits for a call that includes code of the application.</summary>
@@ -86,7 +86,7 @@ internal sealed class SteppedBook
         await task.WaitAsync(Patience, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!task.IsCompleted)
             throw new ScenarioException($"A handler, behavior or reaction has not returned within {Patience.TotalSeconds} s of real " +
-                $"time. The scenario's clock (at {Clock.GetUtcNow():u}) stands still meanwhile, so it must not wait for that.");
+                $"time. The scenario's clock (at {Clock.GetUtcNow():u}) does not advance during a call, so the code must not wait on it.");
         await task;
     }
 
@@ -94,7 +94,7 @@ internal sealed class SteppedBook
     public void ThrowIfLate(long began)
     {
         if (TimeProvider.System.GetElapsedTime(began) > Patience)
-            throw new ScenarioException($"The book did not come to rest within {Patience.TotalSeconds} s. " +
+            throw new ScenarioException($"The book did not become idle within {Patience.TotalSeconds} s. " +
                 string.Join(' ', Book.Projections.Status.Select(status => status.Error).OfType<string>()));
     }
 

@@ -8,8 +8,7 @@ internal static class StreamFinder
     {
         if (named.Key is null)
             return book.TagsOf(named.Events[0]).FirstOrDefault() is { Value.Length: > 0 } own ? own : throw new ScenarioException(
-                $"'{named.Events[0].GetType().Name}' has no [Tag] that names its aggregate. Name it by its key: Given(key, …), " +
-                "Then(key, …).");
+                $"'{named.Events[0].GetType().Name}' has no [Tag] that names its aggregate. Specify the key: Given(key, …), Then(key, …).");
         if (named.Key is StreamId stream)
             return stream;
         var key = AggregateInfo.FormatKey(named.Key);
@@ -40,8 +39,8 @@ internal static class StreamFinder
         var events = string.Join(", ", named.Events.Select(e => e.GetType().Name).Distinct());
         var found = knowing.Length == 0
             ? "no registered aggregate has a method for each of them"
-            : $"the aggregates {string.Join(", ", knowing.Select(x => x.StateType.Name))} have";
-        return new ScenarioException($"The events of '{named.Key}' ({events}) do not determine its aggregate: {found}. "
-            + "Name it: Given<TState>(key, …), Then<TState>(key, …).");
+            : $"the aggregates {string.Join(", ", knowing.Select(x => x.StateType.Name))} all handle them";
+        return new ScenarioException($"The events of '{named.Key}' ({events}) do not determine its aggregate: {found}. Specify the state "
+            + "type: Given<TState>(key, …), Then<TState>(key, …).");
     }
 }

@@ -20,9 +20,9 @@ internal sealed class SimulatedThread
             return true;
         if (!_left.Task.IsCompleted)
             _left.TrySetResult(new SimulationException(
-                "Part of the program runs on another thread than the simulation's. Somewhere it waited for what continues on the thread " +
-                "pool: Task.Run, Task.Yield, SemaphoreSlim, a task that several callers await, or a timer of the system. Use what " +
-                $"Daybook.Scheduling offers instead. It was noticed here:\n{Environment.StackTrace}"));
+                "Code ran outside the simulation's thread, because it awaited something that continues on the thread pool: Task.Run, " +
+                "Task.Yield, SemaphoreSlim, a task that several callers await, or a system timer. Use the equivalents in " +
+                $"Daybook.Scheduling instead. Detected at:\n{Environment.StackTrace}"));
         return false;
     }
 
@@ -36,5 +36,5 @@ internal sealed class SimulatedThread
     public SimulationException Stuck() => _left.Task.Wait(s_patience)
         ? _left.Task.Result
         : new SimulationException(
-            "No work is ready and no timer is set, but the program has not ended: it waits for something that will not come.");
+            "No work is ready and no timer is set, but the program has not ended: it is waiting for something that will never complete.");
 }

@@ -13,13 +13,13 @@ internal static class BackupChoice
     {
         var place = objects.Under.Place;
         if (options is { Position: not null, Time: not null })
-            throw new DaybookException(ErrorCode.InvalidArgument, "A book ends at a position or at a time; choose one of them.");
+            throw new DaybookException(ErrorCode.InvalidArgument, "Specify either a position or a time to restore to, not both.");
         if (options.Backup is { } name)
             return (name, Expect(name, await objects.ReadAsync(name, cancellationToken).ConfigureAwait(false), options, place));
         var backups = await objects.ReadAllAsync(cancellationToken).ConfigureAwait(false);
         if (backups.Count == 0)
             throw new DaybookException(ErrorCode.NoSuchObject,
-                $"There is no whole backup in {place}. Name the place that was backed up to.");
+                $"There is no complete backup in {place}. Specify the location that the backup was written to.");
         if (options.Position is { } position && !backups.Any(backup => backup.Manifest.Book == position.Book))
             throw new DaybookException(ErrorCode.OtherBook,
                 $"The position belongs to book {position.Book}, of which there is no backup in {place}.");
@@ -29,7 +29,7 @@ internal static class BackupChoice
         {
             var newest = string.Join(", ", books.Select(book => $"{book.Last().Name} of book {book.Key}"));
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"There are backups of {books.Count} books in {place}. Name one: the newest are {newest}.");
+                $"There are backups of {books.Count} books in {place}. Specify one; the newest are {newest}.");
         }
         var reaching = books[0].Where(backup => Reaches(backup.Manifest, options)).ToList();
         if (reaching.Count == 0)
@@ -41,7 +41,7 @@ internal static class BackupChoice
     {
         if (options.Position is { } position && position.Book != backup.Book)
             throw new DaybookException(ErrorCode.OtherBook,
-                $"The position belongs to book {position.Book}; backup {name} in {place} is one of book {backup.Book}.");
+                $"The position belongs to book {position.Book}; backup {name} in {place} belongs to book {backup.Book}.");
         return Reaches(backup, options) ? backup : throw Beyond(name, backup, place);
     }
 
@@ -51,6 +51,6 @@ internal static class BackupChoice
             || backup.Ends.Zip(options.Position.Places.ToArray()).All(partition => partition.Second.Next.Value <= partition.First));
 
     private static DaybookException Beyond(string name, BookImage backup, string place) => new(ErrorCode.InvalidArgument,
-        $"Backup {name} in {place} does not go so far. It ends at {backup.Taken.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}, at " +
+        $"Backup {name} in {place} does not reach that point. It ends at {backup.Taken.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}, at " +
         $"position {backup.Position}.");
 }

@@ -180,8 +180,8 @@ internal sealed class BackupObjects(IUnderStore under)
     }
 
     private DaybookException NoSuchBackup(string name, Exception? inner = null) => new(ErrorCode.NoSuchObject,
-        $"There is no whole backup '{name}' in {under.Place}. Name one that {nameof(BackupPlace)}.{nameof(BackupPlace.ListAsync)} or " +
-        "'daybook backups list' shows.", inner);
+        $"There is no complete backup '{name}' in {under.Place}. Specify one that {nameof(BackupPlace)}.{nameof(BackupPlace.ListAsync)} " +
+        "or 'daybook backups list' shows.", inner);
 
     private static string MarkOf(string name) => $"{Top}/{name}/begun";
 

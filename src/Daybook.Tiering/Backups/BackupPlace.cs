@@ -54,7 +54,7 @@ public sealed class BackupPlace(IUnderStore under)
                 if (name is null && await WereDroppedAsync(backups, cancellationToken).ConfigureAwait(false))
                     continue;
                 found.Add($"Ledger {ledger} of backup {string.Join(", ", backups)}: {e.Message} Or delete the object and back up again: " +
-                    "a book that has the ledger copies it anew.");
+                    "a book that has the ledger copies it again.");
             }
         }
         return found;

@@ -69,8 +69,8 @@ internal sealed class BackupRestore(ILedgerStore ledgers, ICoordinator coordinat
         var missing = needed.Where(name => !there.Contains(name)).ToList();
         if (missing.Count > 0)
             throw new DaybookException(ErrorCode.NoSuchObject,
-                $"The backup needs object '{missing[0]}', which does not exist in {under.Place}" +
-                $"{(missing.Count == 1 ? "" : $", like {missing.Count - 1} others")}. Nothing was restored. Restore the object from a " +
-                "copy, or choose a backup that does not need it: 'daybook verify' names those that do.");
+                $"The backup needs object '{missing[0]}', which does not exist in " +
+                $"{under.Place}{(missing.Count == 1 ? "" : $", nor do {missing.Count - 1} others")}. Nothing was restored. Restore the " +
+                "object from a copy, or choose a backup that does not need it: 'daybook verify' lists the backups that do.");
     }
 }

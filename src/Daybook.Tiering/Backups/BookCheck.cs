@@ -24,7 +24,8 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
         await foreach (var ledger in copies.ListAsync(CopyState.Complete, cancellationToken).ConfigureAwait(false))
         {
             if (await copies.FindAsync(ledger, cancellationToken).ConfigureAwait(false) is { } copy)
-                await CheckAsync(ledger, "While the ledger is still in its own store, the copy is made again before it leaves.", found,
+                await CheckAsync(ledger,
+                    "If the ledger is still in its original store, it is copied again before it is deleted there.", found,
                     () => VerifyCopyAsync(ledger, copy)).ConfigureAwait(false);
         }
         return found;

@@ -43,7 +43,7 @@ internal sealed class LedgerOffload(ILedgerStore ledgers, IUnderStore under, Led
         if (await copies.ReadAsync(ledger, cancellationToken).ConfigureAwait(false) is not ({ State: CopyState.Complete } copy,
             var version))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Ledger {ledger} has no complete copy in {under.Place}; its own store keeps it.");
+                $"Ledger {ledger} has no complete copy in {under.Place}; it stays in its original store.");
         try
         {
             await _objects.VerifyAsync(copy, cancellationToken).ConfigureAwait(false);

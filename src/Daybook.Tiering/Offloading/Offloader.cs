@@ -137,9 +137,9 @@ internal sealed partial class Offloader(LedgerCopies copies, LedgerOffload offlo
         return DateTimeOffset.MaxValue;
     }
 
-    [LoggerMessage(5001, LogLevel.Warning, "Closed ledgers stay in their store for now: {Reason}")]
+    [LoggerMessage(5001, LogLevel.Warning, "Closed ledgers cannot be offloaded and stay in their store for now: {Reason}")]
     private static partial void LogFailure(ILogger logger, string reason);
 
-    [LoggerMessage(1027, LogLevel.Information, "Closed ledgers move to the under-store again after {Duration}")]
+    [LoggerMessage(1027, LogLevel.Information, "Closed ledgers are being offloaded to the under-store again after {Duration}")]
     private static partial void LogMoving(ILogger logger, TimeSpan duration);
 }

@@ -60,6 +60,6 @@ public sealed record TieringOptions
     {
         if (value < least)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"The option {nameof(TieringOptions)}.{option} is {value}; the least is {least}.");
+                $"The option {nameof(TieringOptions)}.{option} is {value}; the minimum is {least}.");
     }
 }

@@ -19,7 +19,7 @@ internal static class KeyTransfer
         if (await keys.ListAsync("", cancellationToken).ConfigureAwait(false) is { Count: > 0 }
             && !await IsCopyAsync(there, keys, cancellationToken).ConfigureAwait(false))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                "The target has keys of personal data that belong to another book. Nothing was changed. Choose an empty place.");
+                "The target has keys of personal data that belong to another book. Nothing was changed. Choose an empty location.");
         return () => keys.CopyToAsync(there, cancellationToken).AsTask();
     }
 

@@ -53,6 +53,6 @@ public static class PromotionExtensions
     {
         if (!book.CanBePromoted)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                "Only a book in a folder or in PostgreSQL can be promoted. Back this one up, and restore it where it should go.");
+                "Only a book in a folder or in PostgreSQL can be promoted. Back up this book and restore it to the target instead.");
     }
 }

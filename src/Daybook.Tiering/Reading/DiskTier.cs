@@ -155,10 +155,10 @@ internal sealed partial class DiskTier(IUnderStore under, IFileSystem files, str
     }
 
     [LoggerMessage(5002, LogLevel.Warning,
-        "The disk tier in '{Folder}' cannot be written, and the under-store is read instead. Make room, or let this process write there: " +
-        "{Reason}")]
+        "The disk tier in '{Folder}' cannot be written, and the under-store is read instead. Free up disk space, or give this process " +
+        "write access: {Reason}")]
     private static partial void LogFailure(ILogger logger, string folder, string reason);
 
-    [LoggerMessage(1028, LogLevel.Information, "The disk tier in '{Folder}' is written again after {Duration}")]
+    [LoggerMessage(1028, LogLevel.Information, "The disk tier in '{Folder}' is writable again after {Duration}")]
     private static partial void LogWritable(ILogger logger, string folder, TimeSpan duration);
 }

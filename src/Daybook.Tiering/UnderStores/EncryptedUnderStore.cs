@@ -83,7 +83,7 @@ internal sealed class EncryptedUnderStore(IUnderStore inner, IKeyProvider keys) 
         {
             throw new DaybookException(ErrorCode.Corrupted,
                 $"Object '{name}' in {Place} cannot be decrypted with key {key.Id}: it is damaged, or the key has changed. Restore the " +
-                "one or the other.", failure);
+                "object or the key.", failure);
         }
     }
 }

@@ -94,7 +94,7 @@ public abstract class ServiceUnderStore : IUnderStore
         catch (Exception failure) when (failure is not DaybookException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var (message, cure) = late.IsCancellationRequested ? ($"There was no answer within {Timeout.TotalSeconds} s.", null)
+            var (message, cure) = late.IsCancellationRequested ? ($"There was no response within {Timeout.TotalSeconds} s.", null)
                 : Explain(failure);
             throw UnderStoreErrors.Unavailable(Place, name, failure, cure is null ? message : $"{message.TrimEnd('.')}. {cure}");
         }

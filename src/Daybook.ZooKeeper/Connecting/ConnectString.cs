@@ -14,7 +14,7 @@ internal sealed record ConnectString(IReadOnlyList<DnsEndPoint> Hosts, string Ch
     public static ConnectString Parse(string text)
     {
         if (string.IsNullOrWhiteSpace(text))
-            throw ZooKeeperException.BadArgument("The connect string is empty; it names servers as 'host:port,host:port/chroot'.");
+            throw ZooKeeperException.BadArgument("The connect string is empty; specify servers as 'host:port,host:port/chroot'.");
         if (HasServerAfterPath(text))
             throw ZooKeeperException.BadArgument(
                 $"The connect string '{text}' has a server after its chroot. List all servers first and the chroot once, at the end: " +
@@ -61,6 +61,7 @@ internal sealed record ConnectString(IReadOnlyList<DnsEndPoint> Hosts, string Ch
             return new DnsEndPoint(host, DefaultPort);
         return int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is > 0 and <= 65535
             ? new DnsEndPoint(host, number)
-            : throw ZooKeeperException.BadArgument($"'{port}' in the connect string '{all}' is no port; it must be from 1 to 65535.");
+            : throw ZooKeeperException.BadArgument(
+                $"'{port}' in the connect string '{all}' is not a valid port; it must be from 1 to 65535.");
     }
 }

@@ -70,7 +70,7 @@ public sealed partial record ZooKeeperOptions(string ConnectString)
                 $"An element of the option {nameof(ZooKeeperOptions)}.{nameof(Credentials)} is null or has no scheme.");
         if (Credentials.Count(credentials => credentials.IsSasl) > 1)
             throw ZooKeeperException.BadArgument(
-                $"The option {nameof(ZooKeeperOptions)}.{nameof(Credentials)} has several SASL logins; a session has one.");
+                $"The option {nameof(ZooKeeperOptions)}.{nameof(Credentials)} has several SASL logins; a session can have only one.");
         Within(nameof(SessionTimeout), SessionTimeout, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
         Within(nameof(ConnectTimeout), ConnectTimeout, TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1));
         Within(nameof(MaxOutstanding), MaxOutstanding, 1, 1_000_000);

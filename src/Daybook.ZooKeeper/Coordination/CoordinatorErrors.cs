@@ -10,10 +10,10 @@ internal static class CoordinatorErrors
             ErrorCode.InvalidArgument, $"ZooKeeper does not allow {what} with the credentials given (option Credentials): {error.Message}",
             error),
         ZooKeeperError.BadArguments or ZooKeeperError.NoNode or ZooKeeperError.Unimplemented => new DaybookException(
-            ErrorCode.InvalidArgument, $"ZooKeeper does not take {what}: {error.Message}", error),
+            ErrorCode.InvalidArgument, $"ZooKeeper rejected {what}: {error.Message}", error),
         ZooKeeperError.QuotaExceeded => new DaybookException(ErrorCode.TooLarge,
             $"ZooKeeper's quota leaves no room for {what}: {error.Message}", error),
-        _ => new DaybookException(ErrorCode.Unavailable, $"ZooKeeper could not be asked for {what}: {error.Message}", error),
+        _ => new DaybookException(ErrorCode.Unavailable, $"ZooKeeper is unavailable for {what}: {error.Message}", error),
     };
 
     /// <summary>For a call on a coordinator that was disposed of.</summary>
@@ -21,5 +21,5 @@ internal static class CoordinatorErrors
 
     public static InDoubtException InDoubt(string what, Exception? inner = null) => new(
         ErrorCode.Unavailable,
-        $"It is not known whether {what} was carried out: the answer was lost, and others have written since. Read it again.", inner);
+        $"It is not known whether {what} took effect: the response was lost, and other clients have written since. Read it again.", inner);
 }

@@ -29,7 +29,7 @@ internal sealed class RecordStore(RecordPaths paths)
         foreach (var (read, result) in reads.Zip(results))
         {
             if (result.Error is not (ZooKeeperError.None or ZooKeeperError.NoNode))
-                throw new ZooKeeperException(result.Error, read.Path, $"Reading '{read.Path}' was answered with {result.Error}.");
+                throw new ZooKeeperException(result.Error, read.Path, $"Reading '{read.Path}' failed with {result.Error}.");
         }
         var node = results[1].Data;
         var found = new FoundRecord(results[0].Data?.Stat.Version, node is null ? null : StoredRecord.Read(key, node.Data), node?.Stat);

@@ -26,10 +26,11 @@ internal readonly record struct StoredRecord(Guid Token, ReadOnlyMemory<byte> Va
     public static StoredRecord Read(string key, byte[] data)
     {
         if (data.Length < HeaderBytes)
-            throw new DaybookException(ErrorCode.Corrupted, $"The node of record '{key}' has {data.Length} bytes, which is no record.");
+            throw new DaybookException(ErrorCode.Corrupted,
+                $"The node of record '{key}' has {data.Length} bytes, which is not a valid record.");
         if (data[0] != Format)
             throw new DaybookException(ErrorCode.NewerFormat,
-                $"The record '{key}' was written in format {data[0]}; this version knows {Format}.");
+                $"The record '{key}' was written in format {data[0]}; this version supports {Format}.");
         return new StoredRecord(new Guid(data.AsSpan(1, HeaderBytes - 1)), data.AsMemory(HeaderBytes));
     }
 }

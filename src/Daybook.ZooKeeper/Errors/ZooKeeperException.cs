@@ -29,13 +29,13 @@ public class ZooKeeperException : Exception
         or ZooKeeperError.Throttled or ZooKeeperError.NotReadOnly or ZooKeeperError.SessionMoved;
 
     internal static ZooKeeperException Answered(ZooKeeperError error, string operation, string? path) =>
-        new(error, path, $"{operation}{(path is null ? "" : $" of '{path}'")} was answered with {error}{Hint(error)}.",
+        new(error, path, $"{operation}{(path is null ? "" : $" of '{path}'")} failed with {error}{Hint(error)}.",
             error is ZooKeeperError.RequestTimeout);
 
     private static string Hint(ZooKeeperError error) => error switch
     {
-        ZooKeeperError.Unimplemented => ": the server is too old for this operation, or has it switched off",
-        ZooKeeperError.SaslAuthRequired => ": the server serves only who has logged in (option Credentials)",
+        ZooKeeperError.Unimplemented => ": the server is too old for this operation, or has it disabled",
+        ZooKeeperError.SaslAuthRequired => ": the server requires authentication (option Credentials)",
         _ => "",
     };
 

@@ -45,7 +45,7 @@ public sealed record ZooKeeperAcl(ZooKeeperPermissions Permissions, string Schem
     internal static void Check(IReadOnlyList<ZooKeeperAcl> entries, string path)
     {
         if (entries.Any(entry => entry is null or { Scheme: null } or { Id: null }))
-            throw ZooKeeperException.BadArgument($"The access list of '{path}' has an entry that is null, or whose scheme or identity is.",
+            throw ZooKeeperException.BadArgument($"The access list of '{path}' has an entry that is null or has a null scheme or identity.",
                 path);
     }
 }

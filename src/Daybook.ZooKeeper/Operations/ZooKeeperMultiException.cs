@@ -5,7 +5,7 @@ public sealed class ZooKeeperMultiException : ZooKeeperException
 {
     internal ZooKeeperMultiException(ZooKeeperOperation failed, int index, IReadOnlyList<ZooKeeperError> errors)
         : base(errors[index], failed.Path,
-            $"Operation {index} of the multi, on '{failed.Path}', failed with {errors[index]}; nothing was carried out.") =>
+            $"Operation {index} of the multi, on '{failed.Path}', failed with {errors[index]}; no operation was applied.") =>
         (Index, Errors) = (index, errors);
 
     /// <summary>Which operation failed.</summary>

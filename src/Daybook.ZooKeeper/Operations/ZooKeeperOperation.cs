@@ -47,10 +47,10 @@ public abstract record ZooKeeperOperation(string Path)
         {
             PathRules.Check(Path, IsSequential);
             if (!Enum.IsDefined(Mode))
-                throw ZooKeeperException.BadArgument($"{(int)Mode} is no mode to create '{Path}' in.", Path);
+                throw ZooKeeperException.BadArgument($"{(int)Mode} is not a valid mode for creating '{Path}'.", Path);
             if (HasTtl != TimeToLive is not null)
                 throw ZooKeeperException.BadArgument(
-                    $"A time to live goes with the modes that have one, and only with them; '{Path}' is {Mode}.", Path);
+                    $"A time to live is required for the TTL modes and not allowed for the others; '{Path}' is {Mode}.", Path);
             if (TimeToLive <= TimeSpan.Zero)
                 throw ZooKeeperException.BadArgument($"The time to live of '{Path}' is {TimeToLive}; it must be positive.", Path);
             ZooKeeperAcl.Check(Acl ?? ZooKeeperAcl.Open, Path);

@@ -79,7 +79,7 @@ internal sealed class Connection(Stream stream, int maxFrameBytes) : IAsyncDispo
     /// <summary>Ends the connection and gives its buffers back; nobody reads or writes any more.</summary>
     public async ValueTask DisposeAsync()
     {
-        var over = new IOException("The connection is over.");
+        var over = new IOException("The connection is closed.");
         await stream.DisposeAsync().ConfigureAwait(false);
         await _reader.CompleteAsync(over).ConfigureAwait(false);
         await _writer.CompleteAsync(over).ConfigureAwait(false);

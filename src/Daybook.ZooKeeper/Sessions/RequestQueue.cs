@@ -66,12 +66,12 @@ internal sealed class RequestQueue(Scheduler scheduler)
     public Request Replied(int xid)
     {
         if (!TryTakeSent(out var request))
-            throw new MalformedFrameException($"A reply to request {xid} came, but none is under way.");
+            throw new MalformedFrameException($"Received a reply to request {xid}, but no request is in flight.");
         if (request.Xid == xid)
             return request;
         // It is answered by nobody now, like those behind it.
         request.Fail(Lost(request, "the server answered out of order"));
-        throw new MalformedFrameException($"A reply to request {xid} came where one to {request.Xid} was due.");
+        throw new MalformedFrameException($"Received a reply to request {xid}, but expected a reply to request {request.Xid}.");
     }
 
     /// <summary>The connection is gone: nobody will answer what was sent.</summary>
@@ -108,5 +108,6 @@ internal sealed class RequestQueue(Scheduler scheduler)
 
     private static string Suspicion(Request request) => request.Body.Length < LargeBytes
         ? ""
-        : $" The request has {request.Body.Length} bytes; a server hangs up on one over its jute.maxbuffer, 1,048,575 by default.";
+        : $" The request has {request.Body.Length} bytes; a server closes the connection if a request exceeds its jute.maxbuffer, " +
+          "1,048,575 by default.";
 }

@@ -25,7 +25,7 @@ internal static class SaslLogin
         var answer = await AskAsync(connection, login.Respond(challenge), cancellationToken).ConfigureAwait(false);
         if (!login.IsProof(answer))
             throw new AuthenticationException(
-                "The server does not prove that it knows the password of the SASL login; it may be a forged one.");
+                "The server did not prove that it knows the password of the SASL login; it may be an impostor.");
     }
 
     private static (string User, string Password) Parts(ZooKeeperCredentials credentials)
@@ -46,7 +46,7 @@ internal static class SaslLogin
         var reader = new JuteReader(frame);
         var (xid, _, error) = (reader.Int(), reader.Long(), (ZooKeeperError)reader.Int());
         if (xid != Xid.Sasl)
-            throw new MalformedFrameException($"The server answers request {xid} while the client logs in.");
+            throw new MalformedFrameException($"The server replied to request {xid} while the client was logging in.");
         return error == ZooKeeperError.None ? reader.Buffer() : throw SessionEndedException.AuthFailed();
     }
 }

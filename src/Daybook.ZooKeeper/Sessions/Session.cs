@@ -14,7 +14,7 @@ namespace Daybook.ZooKeeper.Sessions;
 /// </summary>
 internal sealed class Session : IAsyncDisposable
 {
-    private const string NoAnswer = "no answer in time";
+    private const string NoAnswer = "no response in time";
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(1);
     private readonly ZooKeeperOptions _options;
     private readonly HostRing _hosts;
@@ -183,7 +183,7 @@ internal sealed class Session : IAsyncDisposable
         {
             var reply = await AskForSessionAsync(connection, cancellationToken).ConfigureAwait(false);
             if (reply.Timeout <= TimeSpan.Zero)
-                throw _identity.Id == 0 ? new IOException("The server gave no session.")
+                throw _identity.Id == 0 ? new IOException("The server did not grant a session.")
                     : SessionEndedException.Expired("the server reported it.");
             if (reply.IsReadOnly && !_options.AllowReadOnly)
                 throw new IOException("The server is read-only, which is not allowed here (option AllowReadOnly).");
@@ -209,7 +209,8 @@ internal sealed class Session : IAsyncDisposable
         }
         catch (EndOfStreamException e) when (_options.Tls is null)
         {
-            throw new IOException("The server closed the connection without an answer. Does the port want TLS (option Tls)?", e);
+            throw new IOException(
+                "The server closed the connection without a response. Check whether the port requires TLS (option Tls).", e);
         }
     }
 
@@ -244,8 +245,8 @@ internal sealed class Session : IAsyncDisposable
     private SessionEndedException Unreachable() => new(
         ZooKeeperState.Closed,
         new ZooKeeperException(ZooKeeperError.ConnectionLoss, null,
-            $"No server of '{_options.ConnectString}' gave a session within {_options.ConnectTimeout} (option ConnectTimeout); the last " +
-            $"try: {_lastRefusal}"));
+            $"No server of '{_options.ConnectString}' granted a session within {_options.ConnectTimeout} (option ConnectTimeout); last " +
+            $"attempt: {_lastRefusal}"));
 
     private TimeSpan ConnectLimit()
     {

@@ -12,7 +12,7 @@ internal sealed class SessionEndedException(ZooKeeperState state, ZooKeeperExcep
 
     public static SessionEndedException AuthFailed() => new(
         ZooKeeperState.AuthFailed,
-        new ZooKeeperException(ZooKeeperError.AuthFailed, null, "The server refused the credentials (option Credentials)."));
+        new ZooKeeperException(ZooKeeperError.AuthFailed, null, "The server rejected the credentials (option Credentials)."));
 
     public static SessionEndedException Failed(Exception why) => new(
         ZooKeeperState.Closed,

@@ -108,14 +108,14 @@ internal sealed class SessionLink(Session session, Connection connection, HostRi
         {
             case Xid.Ping:
                 session.Clock.Renewed(_pings.TryDequeue(out var sentAt) ? sentAt
-                    : throw new MalformedFrameException("A ping was answered that was not sent."));
+                    : throw new MalformedFrameException("Received a ping response, but no ping was sent."));
                 break;
             case Xid.Auth when error != ZooKeeperError.None:
                 throw SessionEndedException.AuthFailed();
             case Xid.Auth:
                 break;
             case Xid.SetWatches when error != ZooKeeperError.None:
-                throw new IOException($"The server did not set the watches again: {error}.");
+                throw new IOException($"The server did not restore the watches: {error}.");
             case Xid.SetWatches:
                 if (--_watchesToSet == 0)
                     session.Watches.Resync();

@@ -51,7 +51,7 @@ internal sealed partial class SessionLog(ZooKeeperOptions options)
     [LoggerMessage(6002, LogLevel.Warning, "Session {Session:x} lost its server {Host}: {Reason}")]
     private static partial void LogLost(ILogger logger, long session, string host, string reason);
 
-    [LoggerMessage(6003, LogLevel.Error, "Session {Session:x} is over ({State}): {Reason}")]
+    [LoggerMessage(6003, LogLevel.Error, "Session {Session:x} has ended ({State}): {Reason}")]
     private static partial void LogEnded(ILogger logger, long session, ZooKeeperState state, string reason);
 
     [LoggerMessage(6004, LogLevel.Debug, "No session on {Host}: {Reason}")]

@@ -22,7 +22,7 @@ internal sealed partial class DigestMd5(string user, string password, string ser
     {
         var asked = Directives(challenge);
         if (!asked.TryGetValue("nonce", out var nonce) || asked.GetValueOrDefault("algorithm") != "md5-sess")
-            throw new MalformedFrameException("The server's SASL challenge is not one of DIGEST-MD5.");
+            throw new MalformedFrameException("The server's SASL challenge is not a DIGEST-MD5 challenge.");
         var realm = asked.GetValueOrDefault("realm", "");
         var secret = Hash([.. Hash([.. Bytes(user), (byte)':', .. Bytes(realm), (byte)':', .. Bytes(password)]),
             .. Encoding.UTF8.GetBytes($":{nonce}:{clientNonce}")]);

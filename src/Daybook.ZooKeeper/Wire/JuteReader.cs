@@ -55,14 +55,14 @@ internal ref struct JuteReader(ReadOnlySpan<byte> frame)
     {
         var count = Length();
         if (count > _rest.Length / leastBytes)
-            throw new MalformedFrameException($"A list of {count} items stands in a frame with {_rest.Length} bytes left.");
+            throw new MalformedFrameException($"A list of {count} items does not fit in a frame with {_rest.Length} bytes left.");
         return count;
     }
 
     private int Length() => Int() switch
     {
         -1 => 0,
-        < 0 and var length => throw new MalformedFrameException($"A length of {length} stands in a frame."),
+        < 0 and var length => throw new MalformedFrameException($"A frame contains the invalid length {length}."),
         var length => length,
     };
 
@@ -71,13 +71,13 @@ internal ref struct JuteReader(ReadOnlySpan<byte> frame)
         var milliseconds = Long();
         return milliseconds is >= -62_135_596_800_000 and <= 253_402_300_799_999
             ? DateTimeOffset.FromUnixTimeMilliseconds(milliseconds)
-            : throw new MalformedFrameException($"A time of {milliseconds} ms stands in a frame.");
+            : throw new MalformedFrameException($"A frame contains the invalid time {milliseconds} ms.");
     }
 
     private ReadOnlySpan<byte> Take(int length)
     {
         if (length < 0 || length > _rest.Length)
-            throw new MalformedFrameException($"A field of {length} bytes stands in a frame with {_rest.Length} bytes left.");
+            throw new MalformedFrameException($"A field of {length} bytes does not fit in a frame with {_rest.Length} bytes left.");
         var taken = _rest[..length];
         _rest = _rest[length..];
         return taken;

@@ -24,9 +24,9 @@ public sealed class BadRequestTests : IAsyncLifetime
     [InlineData("""{"from":"","to":"bob","currency":"EUR","amount":1}""", "$.from", "an account name must not be empty")]
     [InlineData("""{"from":"alice","to":7,"currency":"EUR","amount":1}""", "$.to", "a string was expected")]
     [InlineData("""{"from":"alice","to":"bob","currency":"EUR","amount":1,"note":"x"}""", "$.note", "$.note: there is no such field.")]
-    [InlineData("""{"from":"alice","from":"bob","to":"bob","currency":"EUR","amount":1}""", "$.from", "$.from: the field is there twice.")]
-    [InlineData("""{"from":"alice","to":"bob"}""", "$.currency", "The body lacks 'currency', 'amount'.")]
-    [InlineData("""["alice"]""", "$", "the value has the wrong type or form.")]
+    [InlineData("""{"from":"alice","from":"bob","to":"bob","currency":"EUR","amount":1}""", "$.from", "$.from: the field appears twice.")]
+    [InlineData("""{"from":"alice","to":"bob"}""", "$.currency", "The body is missing 'currency', 'amount'.")]
+    [InlineData("""["alice"]""", "$", "the value has the wrong type or format.")]
     [InlineData("""{"from":"alice",}""", "$", "trailing comma at the end which is not supported in this mode.")]
     [InlineData("""{"from":"alice",""", "$", "end of data")]
     [InlineData("null", "$", "null")]
@@ -38,10 +38,10 @@ public sealed class BadRequestTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("""{"date":"2024-02-30","description":"x","postings":[]}""", "$.date", "$.date: the value has the wrong type or form.")]
+    [InlineData("""{"date":"2024-02-30","description":"x","postings":[]}""", "$.date", "$.date: the value has the wrong type or format.")]
     [InlineData("""{"date":"2024-02-03","description":null,"postings":[]}""", "$.description", "$.description: it must not be null.")]
     [InlineData("""{"date":"2024-02-03","description":"x","postings":[null]}""", "$.postings[0]",
-        "$.postings[0]: the value has the wrong type or form.")]
+        "$.postings[0]: the value has the wrong type or format.")]
     public async Task A_malformed_entry_is_refused_in_the_terms_of_its_sender(string json, string field, string detail)
     {
         var answer = await _bank.PostAsync("/entries", json);
@@ -50,8 +50,8 @@ public sealed class BadRequestTests : IAsyncLifetime
 
     [Theory]
     [InlineData(null, "is required")]
-    [InlineData("", "must hold one text")]
-    [InlineData("00000000-0000-0000-0000-000000000000", "must hold another GUID")]
+    [InlineData("", "must contain a single value")]
+    [InlineData("00000000-0000-0000-0000-000000000000", "must contain a non-empty GUID")]
     public async Task A_command_without_a_proper_key_is_refused(string? key, string detail)
     {
         var request = Request(new StringContent("{}", null, "application/json"));
@@ -72,8 +72,8 @@ public sealed class BadRequestTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("Content-Encoding", "gzip", "without a content encoding; it was 'gzip'")]
-    [InlineData("Content-Type", "application/json; charset=utf-16", "in UTF-8; its charset was 'utf-16'")]
+    [InlineData("Content-Encoding", "gzip", "must not have a content encoding; it was 'gzip'")]
+    [InlineData("Content-Type", "application/json; charset=utf-16", "must be UTF-8; its charset was 'utf-16'")]
     public async Task A_body_in_another_encoding_is_refused(string header, string value, string detail)
     {
         var content = new StringContent("{}", null, "application/json");

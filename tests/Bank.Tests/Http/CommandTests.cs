@@ -85,7 +85,7 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_posting_without_an_amount_is_refused() => Assert.Equal("$.legs[0]: The body lacks 'amount'.",
+    public async Task A_posting_without_an_amount_is_refused() => Assert.Equal("$.legs[0]: The body is missing 'amount'.",
         (await _bank.PostAsync("/entries", """{"date":"2024-02-29","description":"","legs":[{"account":"bob","currency":"EUR"}]}"""))
         .Problem(400));
 

@@ -14,7 +14,7 @@ public sealed class RareOutcomeTests
         var key = Guid.NewGuid();
         var answer = await SendAsync(id => new Outcome.InDoubt(id, "The owner was lost."), key);
 
-        Assert.Contains("Send it again with the same 'Idempotency-Key'", answer.Problem(504), StringComparison.Ordinal);
+        Assert.Contains("Retry with the same 'Idempotency-Key'", answer.Problem(504), StringComparison.Ordinal);
         Assert.Equal(("in-doubt", key.ToString()), (answer.Text("outcome"), answer.Text("commandId")));
         Assert.NotNull(answer.Response.Headers.RetryAfter);
     }

@@ -115,7 +115,7 @@ public sealed class SelectionTests
         selection.Avoid(new BookieId("b"));
         var error = Assert.Throws<BookKeeperException>(() => selection.ChooseEnsemble(s_sizes));
         Assert.Equal(BookKeeperError.NotEnoughBookies, error.Error);
-        Assert.Contains("an ensemble of 3 is needed, and 2 bookies take writes: a; failed lately: b; read-only: r", error.Message,
+        Assert.Contains("an ensemble of 3 is needed, but 2 bookies are writable: a; failed lately: b; read-only: r", error.Message,
             StringComparison.Ordinal);
     }
 
@@ -125,7 +125,7 @@ public sealed class SelectionTests
         var selection = Selection(new ListedDirectory("a", "b", "c"), new Policy { Ensemble = _ => [] });
         var error = Assert.Throws<BookKeeperException>(() => selection.ChooseEnsemble(s_sizes));
         Assert.Equal(BookKeeperError.NotEnoughBookies, error.Error);
-        Assert.Contains("Policy finds no ensemble of 3 with a write quorum of 2 among the 3 bookies", error.Message,
+        Assert.Contains("Policy found no ensemble of 3 with a write quorum of 2 among the 3 writable bookies", error.Message,
             StringComparison.Ordinal);
     }
 
@@ -133,7 +133,7 @@ public sealed class SelectionTests
     [InlineData("a,b,x", "chose x, which is not among the candidates a, b, c, d")]
     [InlineData("a,b,b", "chose a bookie twice: a, b, b")]
     [InlineData("a,b,c,d", "chose 4 bookies for an ensemble of 3")]
-    [InlineData(null, "gave null for an ensemble")]
+    [InlineData(null, "returned null for an ensemble")]
     public void Policy_that_chooses_badly_is_a_typed_error(string? chosen, string problem)
     {
         var selection = Selection(new ListedDirectory("a", "b", "c", "d"),

@@ -24,7 +24,7 @@ public sealed class QuorumTests
     }
 
     [Theory]
-    [InlineData(3, 3, 0, "acknowledges nothing")]
+    [InlineData(3, 3, 0, "is too small; it must be at least 1")]
     [InlineData(3, 2, 3, "larger than the write quorum of 2")]
     [InlineData(2, 3, 2, "larger than the ensemble of 2")]
     [InlineData(100, 65, 2, "larger than 64")]

@@ -75,7 +75,7 @@ public sealed class RecoveryMachineTests
         Answer(5, BookieStatus.NoEntry, 0, 1);
         Answer(4, BookieStatus.NoEntry, 0, 1, 2);
         Assert.Null(_machine.Closed);
-        Assert.Contains("no bookie gave the last acknowledged entry", _machine.Failure?.Message, StringComparison.Ordinal);
+        Assert.Contains("no bookie returned the last acknowledged entry", _machine.Failure?.Message, StringComparison.Ordinal);
     }
 
     /// <returns>How many requests follow.</returns>

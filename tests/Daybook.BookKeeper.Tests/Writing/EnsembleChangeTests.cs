@@ -190,7 +190,7 @@ public sealed class EnsembleChangeTests
         bench.Change(metadata => metadata.ChangeEnsemble(new EntryId(7), [new BookieId("b2")]));
         bench.Lose("b1");
         var doubt = await Assert.ThrowsAsync<InDoubtException>(() => append.WithinReason());
-        Assert.Contains("somebody else writes it, from entry 7 on", doubt.Message, StringComparison.Ordinal);
+        Assert.Contains("another client is writing to it, starting at entry 7", doubt.Message, StringComparison.Ordinal);
     }
 
     [Fact]

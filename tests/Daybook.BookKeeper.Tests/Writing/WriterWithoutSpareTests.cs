@@ -85,7 +85,7 @@ public sealed class WriterWithoutSpareTests
         Assert.False(first.IsCompleted);
         bench.Lose("b3");
         var doubt = await Assert.ThrowsAsync<InDoubtException>(() => first.WithinReason());
-        Assert.Contains("nobody can replace b2, b3", doubt.Message, StringComparison.Ordinal);
+        Assert.Contains("no bookie can replace b2, b3", doubt.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -105,7 +105,7 @@ public sealed class ClusterTests
 
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(bookie.RestartAsync);
 
-        Assert.Contains("but ZooKeeper to another", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("but ZooKeeper belongs to another", refusal.Message, StringComparison.Ordinal);
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]

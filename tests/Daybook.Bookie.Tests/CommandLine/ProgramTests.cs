@@ -14,7 +14,7 @@ public sealed class ProgramTests
     [InlineData("--data x --port 1 --no-zk --host nowhere.example", "--host needs an address")]
     [InlineData("--data --port 1", "'1'")]
     [InlineData("--data x --port 1 --zk a:1 --certificate none.pem --authority none.pem", "--certificate: none.pem cannot be used")]
-    [InlineData("--data x --port 1 --zk a:1 --certificate none.pem", "need each other")]
+    [InlineData("--data x --port 1 --zk a:1 --certificate none.pem", "must be used together")]
     [InlineData("--what", "'--what'")]
     [InlineData("replicate --lost a:1", "Option '--zk' is required")]
     [InlineData("replicate --zk a:1", "Option '--lost' is required")]

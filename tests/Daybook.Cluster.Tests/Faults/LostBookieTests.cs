@@ -53,7 +53,7 @@ public sealed class LostBookieTests
         Assert.Contains($"ledger {open.Id} is open", left.Output, StringComparison.Ordinal);
         var complete = await ReplicateAsync(cluster, lost, "--recover-open");
         Assert.True(complete.ExitCode == 0, complete.Output + complete.Error);
-        Assert.EndsWith($"no ledger names {lost.Id} any more\n", complete.Output, StringComparison.Ordinal);
+        Assert.EndsWith($"no ledger refers to {lost.Id} any more\n", complete.Output, StringComparison.Ordinal);
         foreach (var ledger in ledgers.Keys)
             Assert.DoesNotContain(new BookieId(lost.Id),
                 (await client.DescribeAsync(ledger))!.Fragments.SelectMany(fragment => fragment.Bookies));
@@ -75,7 +75,7 @@ public sealed class LostBookieTests
         var run = await ReplicateAsync(cluster, cluster.Bookies[0]);
         Assert.Equal(1, run.ExitCode);
         Assert.Contains($"ledger {load.Ledger}, from entry 0", run.Output, StringComparison.Ordinal);
-        Assert.Contains("nobody is left to take the copies", run.Output, StringComparison.Ordinal);
+        Assert.Contains("no other bookie can store the copies", run.Output, StringComparison.Ordinal);
         Assert.Equal(1, (await BookieProcess.RunAsync("replicate", "--zk", cluster.Servers.ConnectString, "--lost", "x", "--ledgers-root",
             "/none")).ExitCode);
         Assert.Equal(2, (await BookieProcess.RunAsync("replicate", "--zk", cluster.Servers.ConnectString)).ExitCode);

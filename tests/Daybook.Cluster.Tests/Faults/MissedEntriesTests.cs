@@ -66,7 +66,7 @@ public sealed class MissedEntriesTests
         await RestartAsync(bookie, "--replace-lost-data");
 
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => RestartAsync(bookie, "--clear-limbo"));
-        Assert.Contains($"it lacks 50 entries of ledger {closed.Id}", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"it is missing 50 entries of ledger {closed.Id}", refused.Message, StringComparison.Ordinal);
         Assert.Contains($"ledger {open.Id} is open on it", refused.Message, StringComparison.Ordinal);
         await RestartAsync(bookie);
         var run = await BookieProcess.RunAsync("replicate", "--zk", cluster.ConnectString, "--lost", bookie.Id, "--recover-open");

@@ -30,7 +30,7 @@ public sealed class ProcessScenarioTests
     {
         await ExpectAsync("when Place", "> Ship {\"order\":\"plain\"}",
             Orders.When(new Place("plain", 10)).ThenSent(new Charge("plain", 10), new Confirm("plain")));
-        await ExpectAsync("after 00:15:00, at 2026-01-01 00:00:00Z", "seat.Holder == \"ann\" does not hold",
+        await ExpectAsync("after 00:15:00, at 2026-01-01 00:00:00Z", "does not satisfy seat => seat.Holder == \"ann\"",
             Seats.When(new Hold("a1", "ann")).After(TimeSpan.FromMinutes(15)).ThenState<Seat>("a1", seat => seat.Holder == "ann"));
         await ExpectAsync("when Buy", "should have been accepted", Seats.When(new Buy("a1")));
         await ExpectAsync("when Hold", "should have been rejected as 'taken'", Seats.WhenRejected(new Hold("a1", "ann"), "taken"));

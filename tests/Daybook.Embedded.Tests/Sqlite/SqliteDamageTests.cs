@@ -46,13 +46,13 @@ public sealed class SqliteDamageTests
             async () => await sink.Writer(new CountingProjection()).StartAsync(default, new Epoch(1)));
 
         Assert.Equal(ErrorCode.Corrupted, error.Code);
-        Assert.Contains("The checkpoint of projection tally v1 on partition 0 does not have its checksum.", await sink.VerifyAsync());
+        Assert.Contains("The checkpoint of projection tally v1 on partition 0 does not match its checksum.", await sink.VerifyAsync());
     }
 
     [Theory]
-    [InlineData("DELETE FROM projection_tally_v1", "was left with 1 documents and now holds none")]
+    [InlineData("DELETE FROM projection_tally_v1", "should hold 1 documents but holds none")]
     [InlineData("DELETE FROM daybook_checkpoints", "has documents and no checkpoint")]
-    [InlineData("DELETE FROM daybook_contents", "was left with 0 documents and now holds some")]
+    [InlineData("DELETE FROM daybook_contents", "should hold 0 documents but holds some")]
     public async Task C5_page_that_was_lost_and_looks_sound_by_itself_is_an_error(string lose, string named)
     {
         await using var books = await WrittenAsync();
@@ -73,7 +73,7 @@ public sealed class SqliteDamageTests
         await books.Writer.ApplyAsync(SqliteBooks.Batch(1, new Added(1, "b")));
         books.Sql("DELETE FROM projection_tally_v1 WHERE key = 'b'");
         await using var sink = books.Open();
-        Assert.Equal(["Table projection_tally_v1 does not hold the documents that it was left with."], await sink.VerifyAsync());
+        Assert.Equal(["Table projection_tally_v1 does not contain the documents that were last written to it."], await sink.VerifyAsync());
     }
 
     [Fact]

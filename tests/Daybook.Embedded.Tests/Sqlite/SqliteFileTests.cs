@@ -13,7 +13,7 @@ public sealed class SqliteFileTests
         await books.Sink.DisposeAsync();
         books.Sql("PRAGMA user_version = 7");
 
-        await ExpectOpenFailsAsync(books, ErrorCode.NewerFormat, "has format 7; this version of Daybook knows up to 3");
+        await ExpectOpenFailsAsync(books, ErrorCode.NewerFormat, "has format 7; this version of Daybook supports up to 3");
     }
 
     [Fact]
@@ -22,7 +22,7 @@ public sealed class SqliteFileTests
         await using var books = new SqliteBooks();
         books.Sql("CREATE TABLE photos (id INTEGER)");
 
-        await ExpectOpenFailsAsync(books, ErrorCode.Corrupted, "was not made by Daybook");
+        await ExpectOpenFailsAsync(books, ErrorCode.Corrupted, "was not created by Daybook");
 
         Assert.Equal("photos", books.Tables());
     }

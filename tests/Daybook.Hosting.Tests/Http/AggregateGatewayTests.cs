@@ -50,7 +50,7 @@ public sealed class AggregateGatewayTests : IAsyncLifetime
     [InlineData("jar/a/b%20c?version=0", 404, "There is no jar 'a/b c'.")]
     [InlineData("jars/a", 404, "No aggregates have the category 'jars'; the nearest known category is 'jar'.")]
     [InlineData("jar", 400, "The key of an aggregate must not be empty.")]
-    [InlineData("jar/a?version=x", 400, "'version' must be a version of the aggregate, a number from 0 on; it was 'x'.")]
+    [InlineData("jar/a?version=x", 400, "'version' must be an aggregate version (0 or greater); it was 'x'.")]
     public async Task What_cannot_be_read_is_a_problem(string path, int status, string detail) =>
         Assert.Equal(detail, (await _gateway.ReadAsync(path)).Problem(status));
 

@@ -7,12 +7,12 @@ namespace Daybook.Hosting.Tests.Http;
 public sealed class BodyTests(SharedGateway shared) : IClassFixture<SharedGateway>
 {
     [Theory]
-    [InlineData(""" "note":"n" """, "The body lacks 'shippingSpeed'.")]
+    [InlineData(""" "note":"n" """, "The body is missing 'shippingSpeed'.")]
     [InlineData(""" "shippingSpeed":99 """, "$.shippingSpeed: 99 is not one of the defined values.")]
     [InlineData(""" "shippingSpeed":0,"care":4 """, "$.care: 4 is not one of the defined values.")]
-    [InlineData(""" "shippingSpeed":0,"fee":{"currency":"USD"} """, "$.fee: The body lacks 'amount'.")]
+    [InlineData(""" "shippingSpeed":0,"fee":{"currency":"USD"} """, "$.fee: The body is missing 'amount'.")]
     [InlineData(""" "shippingSpeed":0,"weight":1e999 """, "$.weight: the number must be finite.")]
-    [InlineData(""" "shippingSpeed":0,"wrapping":{"$type":"box"} """, "$.wrapping: The body lacks 'walls'.")]
+    [InlineData(""" "shippingSpeed":0,"wrapping":{"$type":"box"} """, "$.wrapping: The body is missing 'walls'.")]
     [InlineData(""" "shippingSpeed":0,"labels":["a",null] """, "$.labels[1]: it must not be null.")]
     [InlineData(""" "shippingSpeed":0,"marks":{"a":null} """, "$.marks.a: it must not be null.")]
     [InlineData(""" "shippingSpeed":0,"fallbacks":{"7":[]} """, "$.fallbacks.7: 7 is not one of the defined values.")]
@@ -41,6 +41,6 @@ public sealed class BodyTests(SharedGateway shared) : IClassFixture<SharedGatewa
                 json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower));
         Assert.Equal(200, (await gateway.SendAsync("Ship", """{"parcel":"a","shipping_speed":1}""")).Status);
         Assert.Equal(200, (await gateway.SendAsync("Ship", """{"parcel":"b","shippingSpeed":1}""")).Status);
-        Assert.Equal("The body lacks 'shipping_speed'.", (await gateway.SendAsync("Ship", """{"parcel":"c"}""")).Problem(400));
+        Assert.Equal("The body is missing 'shipping_speed'.", (await gateway.SendAsync("Ship", """{"parcel":"c"}""")).Problem(400));
     }
 }

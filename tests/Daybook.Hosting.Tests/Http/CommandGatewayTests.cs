@@ -97,8 +97,8 @@ public sealed class CommandGatewayTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("", "must hold one text of 1 to 200 characters")]
-    [InlineData("00000000-0000-0000-0000-000000000000", "must hold another GUID than the empty one")]
+    [InlineData("", "must contain a single value of 1 to 200 characters")]
+    [InlineData("00000000-0000-0000-0000-000000000000", "must contain a non-empty GUID")]
     public async Task Malformed_key_is_refused(string key, string detail) =>
         Assert.Contains(detail, (await _gateway.PutAsync("a", 1, key)).Problem(400), StringComparison.Ordinal);
 
@@ -109,17 +109,17 @@ public sealed class CommandGatewayTests : IAsyncLifetime
         Assert.StartsWith("The header 'Idempotency-Key' is required", (await _gateway.Client.SendAsync(request)).Problem(400),
             StringComparison.Ordinal);
         var doubled = new DefaultHttpContext { Request = { Headers = { [CommandHeaders.IdempotencyKey] = new(["k", "l"]) } } };
-        Assert.Contains("one text", Assert.Throws<HttpProblemException>(() => CommandHeaders.IdOf(doubled.Request)).Message,
+        Assert.Contains("a single value", Assert.Throws<HttpProblemException>(() => CommandHeaders.IdOf(doubled.Request)).Message,
             StringComparison.Ordinal);
         Assert.Contains("200 characters", (await _gateway.PutAsync("a", 1, new string('k', 201))).Problem(400), StringComparison.Ordinal);
         Assert.Equal(200, (await _gateway.PutAsync("a", 1, new string('k', 200))).Status);
     }
 
     [Theory]
-    [InlineData("""{"jar":"a","amount":"x"}""", "$.amount", "$.amount: the value has the wrong type or form.")]
+    [InlineData("""{"jar":"a","amount":"x"}""", "$.amount", "$.amount: the value has the wrong type or format.")]
     [InlineData("""{"jar":"a","amount":1,"note":""}""", "$.note", "$.note: there is no such field.")]
-    [InlineData("""{"jar":"a"}""", "$.amount", "The body lacks 'amount'.")]
-    [InlineData("{}", "$.jar", "The body lacks 'jar', 'amount'.")]
+    [InlineData("""{"jar":"a"}""", "$.amount", "The body is missing 'amount'.")]
+    [InlineData("{}", "$.jar", "The body is missing 'jar', 'amount'.")]
     [InlineData("""{"jar":null,"amount":1}""", "$.jar", "$.jar: it must not be null.")]
     [InlineData("null", "$", "The body is null.")]
     public async Task J10_malformed_body_is_refused_by_field(string json, string field, string detail)
@@ -152,7 +152,7 @@ public sealed class CommandGatewayTests : IAsyncLifetime
     {
         Assert.Contains("must not be empty", (await _gateway.PutAsync("", 1)).Problem(400), StringComparison.Ordinal);
         var refused = await _gateway.PutAsync("a", 1, null, ("If-Match", "one"));
-        Assert.StartsWith("The header 'If-Match' must hold * or a list", refused.Problem(400), StringComparison.Ordinal);
+        Assert.StartsWith("The header 'If-Match' must contain * or a list", refused.Problem(400), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class DisclosureTests(LockerGateway lockers) : IClassFixture<Locke
     [InlineData("none/unlock/1", 422, "There is no such locker.")]
     [InlineData("none/own", 422, "There is no such locker.")]
     [InlineData("a' internal/swap", 400, "The command names 'locker/…' twice; the aggregates of a transaction must differ.")]
-    [InlineData("a/jam", 500, "The request failed. The log of the server has the reason.")]
+    [InlineData("a/jam", 500, "The request failed. See the server log for details.")]
     public async Task Rejections_and_errors_leave_out_the_key(string path, int status, string detail) =>
         Assert.Equal(detail, Detail(await lockers.PostAsync("ann", $"lockers/{path}"), status));
 

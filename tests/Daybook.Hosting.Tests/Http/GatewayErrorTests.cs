@@ -96,7 +96,7 @@ public sealed class GatewayErrorTests
         await using var gateway = await Gateway.WithAnswerAsync(
             id => attempts++ == 0 ? new Outcome.InDoubt(id, "the cause") : new Outcome.Accepted(id, new Position(new(1), new(2)), new(3)));
         var answer = await gateway.PutAsync("a", 1, "k");
-        Assert.Contains("Send it again with the same 'Idempotency-Key'", answer.Problem(504), StringComparison.Ordinal);
+        Assert.Contains("Retry with the same 'Idempotency-Key'", answer.Problem(504), StringComparison.Ordinal);
         Assert.Equal(("in-doubt", TimeSpan.FromSeconds(1)), (answer.Text("outcome"), answer.Response.Headers.RetryAfter?.Delta));
         var retried = await gateway.PutAsync("a", 1, "k");
         Assert.Equal((200, answer.Text("commandId"), "1@2"), (retried.Status, retried.Text("commandId"), retried.Text("position")));

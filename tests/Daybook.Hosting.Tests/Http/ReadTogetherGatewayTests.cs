@@ -22,7 +22,7 @@ public sealed class ReadTogetherGatewayTests
         Assert.Equal("""{"stream":"jar/none","version":0,"state":null}""", items[1].GetRawText());
         Assert.Equal((await gateway.ReadAsync("jar/a/b")).Body.GetRawText(), items[0].GetProperty("state").GetRawText());
         Assert.Equal(1, items[2].GetProperty("state").GetProperty("amount").GetInt32());
-        Assert.StartsWith("Name the aggregates", (await ReadAsync(gateway, "")).Problem(400), StringComparison.Ordinal);
+        Assert.StartsWith("Specify the aggregates", (await ReadAsync(gateway, "")).Problem(400), StringComparison.Ordinal);
         Assert.Contains("CATEGORY/KEY", (await ReadAsync(gateway, "id=jar/a&id=jar")).Problem(400), StringComparison.Ordinal);
         Assert.Contains("category is 'jar'", (await ReadAsync(gateway, "id=jars/a")).Problem(404), StringComparison.Ordinal);
         var tooMany = await ReadAsync(gateway, string.Join('&', Enumerable.Range(0, 101).Select(i => $"id=jar/{i}")));

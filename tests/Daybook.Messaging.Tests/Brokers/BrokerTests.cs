@@ -155,6 +155,6 @@ public abstract class BrokerTests
         var position = await second.NoteAsync("note/a", 1);
         await Wait.UntilAsync(() => second.StatusOf(position).State == ProjectionState.Parked, "the second outlet parked");
 
-        Assert.Contains("Give it a place of its own", second.StatusOf(position).Error, StringComparison.Ordinal);
+        Assert.Contains("Give it a dedicated topic or subject", second.StatusOf(position).Error, StringComparison.Ordinal);
     }
 }

@@ -54,7 +54,7 @@ public sealed class KafkaTests(MockKafka kafka) : BrokerTests, IClassFixture<Moc
             async () => await Broker("narrow").ClaimAsync(Outgoing.Producer(Guid.NewGuid(), epoch: 1)));
 
         Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
-        Assert.Contains("has 1 partitions and the book 2", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("has 1 partitions but the book has 2", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class KafkaTests(MockKafka kafka) : BrokerTests, IClassFixture<Moc
     [Theory]
     [InlineData(KafkaCode.TransactionalIdAuthorizationFailed, "Write the transactional ids that begin with 'daybook-'")]
     [InlineData(KafkaCode.ClusterAuthorizationFailed, "IdempotentWrite")]
-    [InlineData(KafkaCode.InvalidTransactionTimeout, "Kafka did not take events")]
+    [InlineData(KafkaCode.InvalidTransactionTimeout, "Kafka did not accept events")]
     [InlineData(KafkaCode.ProducerFenced, "Another owner has claimed")]
     public async Task A_fatal_error_names_its_cause(KafkaCode code, string expected)
     {

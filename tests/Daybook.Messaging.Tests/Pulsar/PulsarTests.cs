@@ -13,7 +13,7 @@ public sealed class PulsarTests(FakePulsar pulsar) : BrokerTests, IClassFixture<
 
     [Theory]
     [InlineData(0, "There is no partitioned topic")]
-    [InlineData(1, "has 1 partitions and the book 2")]
+    [InlineData(1, "has 1 partitions but the book has 2")]
     public async Task A_topic_with_fewer_partitions_than_the_book_is_refused(int partitions, string expected)
     {
         var broker = Broker($"narrow{partitions}", partitions);

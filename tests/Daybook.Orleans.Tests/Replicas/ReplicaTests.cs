@@ -102,7 +102,7 @@ public sealed class ReplicaTests(ITestOutputHelper output) : ClusterTest(output)
         var twice = Assert.Throws<DaybookException>(
             () => Host.CreateEmptyApplicationBuilder(null).AddDaybook(book => book.UseMemory().OnReplicas().OnReplicas()));
 
-        Assert.All([keyed, twice], error => Assert.Contains("OnReplicas can be called once", error.Message, StringComparison.Ordinal));
+        Assert.All([keyed, twice], error => Assert.Contains("OnReplicas can be called only once", error.Message, StringComparison.Ordinal));
     }
 
     private static async Task<int> FillAsync(IDaybook book, string purse, CancellationToken over)

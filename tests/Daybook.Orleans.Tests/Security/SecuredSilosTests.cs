@@ -44,8 +44,8 @@ public sealed class SecuredSilosTests(SharedSecuredSilos shared) : IClassFixture
     {
         var options = (await shared.StartedAsync()).ZooKeeper;
         await IsRefusedAsync(options with { Credentials = [ZooKeeperCredentials.Sasl("bank", "guess")] }, ZooKeeperError.AuthFailed,
-            "refused the credentials");
-        await IsRefusedAsync(options with { Credentials = [] }, ZooKeeperError.SaslAuthRequired, "serves only who has logged in");
+            "rejected the credentials");
+        await IsRefusedAsync(options with { Credentials = [] }, ZooKeeperError.SaslAuthRequired, "the server requires authentication");
 
         options = options with { Time = new SingleAttempt() };
         var withoutCertificate = options with { Tls = new() { CertificateChainPolicy = options.Tls!.CertificateChainPolicy } };

@@ -42,7 +42,7 @@ public sealed class ServerFaultTests : IAsyncLifetime
         await SpeakAndHearAsync();
 
         await PassesAsync("53300", $"alter role app connection limit 0; {Terminate}", "alter role app connection limit -1");
-        await ParksAsync("refused the user", $"alter role app password 'other'; {Terminate}", "alter role app password 'secret'");
+        await ParksAsync("rejected the user", $"alter role app password 'other'; {Terminate}", "alter role app password 'secret'");
         await ParksAsync("permission denied", "revoke all on daybook.checkpoints from app", "grant all on daybook.checkpoints to app");
 
         await using (var holder = new NpgsqlConnection(Admin + ";Pooling=false"))

@@ -31,7 +31,7 @@ public sealed class ParkedTests(SharedPostgres postgres)
         Assert.Contains("tally v1 build 1: shown", status, StringComparison.Ordinal);
         Assert.Contains("broken in Apply", status, StringComparison.Ordinal);
         Assert.Contains("Event: 'Broken' at 0@1 of stream 's', version 2", status, StringComparison.Ordinal);
-        Assert.Contains("leave the event out: projections skip tally 0@1", status, StringComparison.Ordinal);
+        Assert.Contains("skip the event: projections skip tally 0@1", status, StringComparison.Ordinal);
         var (code, summary, _) = await Node.TryAsync(database, "status");
         Assert.Equal(1, code);
         Assert.Matches(@"(?s)Parked \(1 of 2\).*tally, partition 0: Parked at 0@1.*broken in Apply.*projections unpark tally", summary);
@@ -65,7 +65,7 @@ public sealed class ParkedTests(SharedPostgres postgres)
     public async Task Invalid_commands_report_the_error_and_change_nothing()
     {
         var database = await postgres.DatabaseAsync();
-        Assert.Contains("has no read models of Daybook in the schema 'daybook'", (await Node.TryAsync(database, "status")).Error,
+        Assert.Contains("has no Daybook read models in the schema 'daybook'", (await Node.TryAsync(database, "status")).Error,
             StringComparison.Ordinal);
         await using var node = await Node.StartAsync(database, [_zero, _one]);
         await node.AppliedAsync(_zero.Append("s", new Added(1, "a")));

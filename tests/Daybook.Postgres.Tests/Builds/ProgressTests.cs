@@ -24,7 +24,7 @@ public sealed class ProgressTests
     [Theory]
     [InlineData(50, 100, 10, 0, "50 of 100 records (50.0 %), 10/s, 5 s left")]
     [InlineData(50, 100, 10, 5, "50 of 100 records (50.0 %), 10/s, 10 s left")]
-    [InlineData(50, 100, 5, 10, "50 of 100 records (50.0 %), 5/s, not gaining on the journal")]
+    [InlineData(50, 100, 5, 10, "50 of 100 records (50.0 %), 5/s, not catching up with the journal")]
     [InlineData(0, 100, 0, 0, "0 of 100 records (0.0 %), 0/s, waiting for a node that runs it")]
     [InlineData(999_999, 1_000_000, 100, 0, "999,999 of 1,000,000 records (99.9 %), 100/s, 1 s left")]
     [InlineData(0, 36_000_000, 1000, 0, "0 of 36,000,000 records (0.0 %), 1,000/s, 10.0 h left")]

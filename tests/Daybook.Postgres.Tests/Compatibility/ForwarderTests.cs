@@ -67,11 +67,11 @@ public sealed class ForwarderTests(SharedPostgres postgres)
     }
 
     [Theory]
-    [InlineData("", "Name one of these commands")]
+    [InlineData("", "Specify one of these commands")]
     [InlineData("frob", "no command 'projections frob'")]
     [InlineData("rebuild", "The name of the projection is missing")]
     [InlineData("drop tally --build", "--build needs a value")]
-    [InlineData("drop tally --build x", "--build must be a whole number")]
+    [InlineData("drop tally --build x", "--build must be a non-negative integer")]
     [InlineData("skip tally 1@", "'1@' is not a position")]
     [InlineData("back tally --force", "'--force' was not understood")]
     public Task Invalid_command_is_reported_before_the_database_is_used(string command, string error) =>

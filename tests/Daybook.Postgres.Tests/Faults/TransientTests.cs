@@ -44,7 +44,7 @@ public sealed class TransientTests(SharedPostgres postgres)
     }
 
     [SkippableTheory(typeof(MissingToolException))]
-    [InlineData("53100", "has no room left on its disk")]
+    [InlineData("53100", "has a full disk")]
     [InlineData("40001", "failed with 40001")]
     [InlineData("40P01", "failed with 40P01")]
     [InlineData("57014", "failed with 57014")]

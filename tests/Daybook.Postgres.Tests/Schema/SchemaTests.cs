@@ -84,7 +84,7 @@ public sealed class SchemaTests(SharedPostgres postgres)
         }
 
         await ExpectAsync(server.ConnectionStringTo("nowhere"), "database \"nowhere\" does not exist");
-        await ExpectAsync(server.ConnectionStringTo("postgres", "nobody_here"), "refused the user: role \"nobody_here\" does not exist");
+        await ExpectAsync(server.ConnectionStringTo("postgres", "nobody_here"), "rejected the user: role \"nobody_here\" does not exist");
         await ExpectAsync("Host=127.0.0.1;Port=1;Database=x;Username=y", "'x' at 127.0.0.1:1 could not be reached", ErrorCode.Unavailable);
     }
 

@@ -102,7 +102,7 @@ public sealed class TableProjectionTests(SharedPostgres postgres) : IAsyncLifeti
     {
         var sink = new PostgresProjections(new PostgresProjectionOptions { ConnectionString = "Host=db" });
 
-        Assert.Contains("No property of Keyless carries [Key]",
+        Assert.Contains("No property of Keyless has a [Key] attribute",
             Assert.Throws<DaybookException>(() => sink.Writer(new KeylessRows())).Message, StringComparison.Ordinal);
         Assert.Contains("Odd.Bytes is of type Byte[]", Assert.Throws<DaybookException>(() => sink.Writer(new OddRows())).Message,
             StringComparison.Ordinal);

@@ -45,7 +45,7 @@ public sealed class ReactionScenarioTests
     {
         var failure = await Assert.ThrowsAsync<ScenarioException>(async () =>
             await For(new Interest(below: int.MaxValue)).Given("purse/alice", new Opened("EUR"), new Deposited(1)).ThenSentNothing());
-        Assert.Contains("does not come to rest", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("does not become idle", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -88,8 +88,8 @@ public sealed class ScenarioTests
     {
         var failure = await Assert.ThrowsAsync<ScenarioException>(
             async () => await TransferOf(30).ThenState<Purse>(Bob, purse => purse.Amount == 31));
-        Assert.Contains("'purse/bob' at version 2 is Purse { Currency = EUR, Amount = 30 }, of which purse => purse.Amount == 31 does " +
-            "not hold.",
+        Assert.Contains("'purse/bob' at version 2 is Purse { Currency = EUR, Amount = 30 }, which does not satisfy " +
+            "purse => purse.Amount == 31.",
             failure.Message, StringComparison.Ordinal);
         var absent = await Assert.ThrowsAsync<ScenarioException>(async () => await TransferOf(30).ThenState<Purse>("carol", _ => true));
         Assert.Contains("'purse/carol' has no events", absent.Message, StringComparison.Ordinal);

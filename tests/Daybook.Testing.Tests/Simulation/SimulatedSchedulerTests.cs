@@ -102,7 +102,7 @@ public sealed class SimulatedSchedulerTests
 
         var failure = Assert.Throws<SimulationException>(() => scheduler.Run(() => new Promise<int>(scheduler).Task));
 
-        Assert.Contains("will not come", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("will never complete", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

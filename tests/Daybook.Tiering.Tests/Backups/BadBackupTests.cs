@@ -166,7 +166,7 @@ public sealed class BadBackupTests : IDisposable
     [Fact]
     public async Task Place_without_a_backup_or_with_those_of_several_books_is_refused()
     {
-        await ExpectRefusedAsync(new RestoreOptions(), ErrorCode.NoSuchObject, "no whole backup");
+        await ExpectRefusedAsync(new RestoreOptions(), ErrorCode.NoSuchObject, "no complete backup");
         var first = await BackUpAsync();
         await using (var other = await _books.Book("other").OpenAsync())
             await other.BackUpAsync(_under);

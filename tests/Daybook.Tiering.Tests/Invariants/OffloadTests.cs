@@ -123,7 +123,7 @@ public sealed class OffloadTests
         var ledger = await _attic.WriteAsync(Entries);
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await tiers.Offload.DropAsync(ledger, default));
         Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
-        Assert.Equal($"Ledger {ledger} has no complete copy in memory; its own store keeps it.", refused.Message);
+        Assert.Equal($"Ledger {ledger} has no complete copy in memory; it stays in its original store.", refused.Message);
 
         await tiers.Offload.CopyAsync(ledger, default);
         _attic.Under.Changes = _ => true;

@@ -24,10 +24,11 @@ public sealed class AzureBlobUnderStoreTests(SharedAzurite shared) : ServiceUnde
     public Task Long_listing_is_complete() => RunAsync(nameof(Listing_is_complete_over_many_objects));
 
     [SkippableTheory(typeof(MissingToolException)), Integration]
-    [InlineData(HttpStatusCode.Forbidden, "AuthenticationFailed", "Renew or correct the credentials, or set the clock of this machine.")]
+    [InlineData(HttpStatusCode.Forbidden, "AuthenticationFailed", "Renew or correct the credentials, or correct this machine's clock.")]
     [InlineData(HttpStatusCode.Forbidden, "AuthorizationPermissionMismatch",
-        "Let these credentials read, write, delete and list the blobs of the container.")]
-    [InlineData(HttpStatusCode.Conflict, "BlobArchived", "Restore the object from the archive, and let no rule move others there.")]
+        "Grant these credentials permission to read, write, delete and list blobs in the container.")]
+    [InlineData(HttpStatusCode.Conflict, "BlobArchived",
+        "Restore the object from the archive, and make sure that no lifecycle rule archives others.")]
     [InlineData(HttpStatusCode.ServiceUnavailable, "ServerBusy", "Try again later.")]
     [InlineData(HttpStatusCode.Conflict, "Other", "No.")]
     public Task Refusal_is_explained(HttpStatusCode status, string code, string expected) =>
@@ -39,7 +40,7 @@ public sealed class AzureBlobUnderStoreTests(SharedAzurite shared) : ServiceUnde
         var port = await PortAsync();
         var wrong = Convert.ToBase64String("another key"u8);
         await ExpectErrorAsync(Under.AzureBlobs(ContainerOf(port, _container, key: wrong)),
-            "Let these credentials read, write, delete and list the blobs of the container.");
+            "Grant these credentials permission to read, write, delete and list blobs in the container.");
         await ExpectErrorAsync(Under.AzureBlobs(ContainerOf(port, "missing")),
             "The specified container does not exist. Create the container, or correct its name.");
     }

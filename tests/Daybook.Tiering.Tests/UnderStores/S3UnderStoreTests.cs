@@ -38,10 +38,11 @@ public sealed class S3UnderStoreTests(SharedS3 shared) : ServiceUnderStoreTests,
     [SkippableTheory(typeof(MissingToolException)), Integration]
     [InlineData(HttpStatusCode.Forbidden, "SignatureDoesNotMatch", "No. Renew or correct the credentials.")]
     [InlineData(HttpStatusCode.BadRequest, "ExpiredToken", "No. Renew or correct the credentials.")]
-    [InlineData(HttpStatusCode.Forbidden, "AccessDenied", "No. Let these credentials get, put, delete and list the objects of the bucket.")]
-    [InlineData(HttpStatusCode.Forbidden, "RequestTimeTooSkewed", "No. Set the clock of this machine.")]
+    [InlineData(HttpStatusCode.Forbidden, "AccessDenied",
+        "No. Grant these credentials permission to get, put, delete and list objects in the bucket.")]
+    [InlineData(HttpStatusCode.Forbidden, "RequestTimeTooSkewed", "No. Correct this machine's clock.")]
     [InlineData(HttpStatusCode.Forbidden, "InvalidObjectState",
-        "No. Restore the object from the archive, and let no rule move others there.")]
+        "No. Restore the object from the archive, and make sure that no lifecycle rule archives others.")]
     [InlineData(HttpStatusCode.ServiceUnavailable, "SlowDown", "No. Try again later.")]
     [InlineData(HttpStatusCode.Conflict, "Other", "No.")]
     public Task Refusal_is_explained(HttpStatusCode status, string code, string expected) =>

@@ -41,7 +41,7 @@ public sealed class ServiceDialectTests
         await Assert.ThrowsAsync<DaybookException>(() => store.PutAsync("a", "abc"u8.ToArray()).AsTask());
         var error = await Assert.ThrowsAsync<DaybookException>(() => store.PutAsync("a", "abc"u8.ToArray()).AsTask());
 
-        Assert.Contains("The service lacks a feature of S3", error.Message, StringComparison.Ordinal);
+        Assert.Contains("The service does not support a required S3 feature", error.Message, StringComparison.Ordinal);
         Assert.Equal([true, false, true, false], _puts.Select(put => put.IsConditional));
     }
 

@@ -66,7 +66,7 @@ public abstract class ServiceUnderStoreTests : UnderStoreCompliance
         await Wait.UntilAsync(() => proxy.BytesPassed(ProxyDirection.ToServer) > 0, "the request had left");
         time.Advance(TimeSpan.FromSeconds(100));
         var failure = await Assert.ThrowsAsync<DaybookException>(() => put);
-        Assert.Equal($"Object 'a' in {store.Place} could not be reached: There was no answer within 100 s.", failure.Message);
+        Assert.Equal($"Object 'a' in {store.Place} could not be reached: There was no response within 100 s.", failure.Message);
         Assert.True(failure.IsTransient);
 
         proxy.Release(ProxyDirection.ToClient);

@@ -69,7 +69,7 @@ public sealed class SaslTests
 
         var refused = await ConnectAsync(forged).FailsAsync(ZooKeeperError.ConnectionLoss);
 
-        Assert.Contains("does not prove that it knows the password", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("did not prove that it knows the password", refused.Message, StringComparison.Ordinal);
         Assert.Empty(heard);
     }
 

@@ -189,7 +189,7 @@ public sealed class ScriptedSessionTests
         await using var client = await Clients.ConnectAsync(server);
         var refused = await client.WatchAsync("/a").FailsAsync(ZooKeeperError.Unimplemented);
         Assert.Equal(("/a", false), (refused.Path, refused.IsOutcomeUnknown));
-        Assert.Contains("AddWatch of '/a' was answered with Unimplemented: the server is too old", refused.Message,
+        Assert.Contains("AddWatch of '/a' failed with Unimplemented: the server is too old", refused.Message,
             StringComparison.Ordinal);
         await client.WhoAmIAsync().FailsAsync(ZooKeeperError.Unimplemented);
     }

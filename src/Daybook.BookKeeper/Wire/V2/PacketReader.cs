@@ -22,7 +22,7 @@ internal ref struct PacketReader(ReadOnlyMemory<byte> packet)
     public ReadOnlyMemory<byte> Take(int length)
     {
         if (length < 0 || length > _rest.Length)
-            throw new MalformedFrameException($"A field of {length} bytes stands in a packet with {_rest.Length} bytes left.");
+            throw new MalformedFrameException($"A field of {length} bytes does not fit in a packet with {_rest.Length} bytes left.");
         var taken = _rest[..length];
         _rest = _rest[length..];
         return taken;

@@ -39,10 +39,10 @@ internal readonly record struct V2Header(V2Operation Operation, V2Flags Flags)
     {
         if (packet.Length < Size || packet[0] != Version)
             throw new MalformedFrameException(
-                packet.Length < Size ? $"A packet has {packet.Length} bytes." : $"A packet is of version {packet[0]}.");
+                packet.Length < Size ? $"A packet has {packet.Length} bytes." : $"A packet has the unsupported version {packet[0]}.");
         var operation = (V2Operation)packet[1];
         return operation is V2Operation.Add or V2Operation.Read or V2Operation.Auth or V2Operation.BatchRead
             ? new V2Header(operation, (V2Flags)BinaryPrimitives.ReadUInt16BigEndian(packet[2..]))
-            : throw new MalformedFrameException($"A packet has the operation {packet[1]}.");
+            : throw new MalformedFrameException($"A packet has the unexpected operation {packet[1]}.");
     }
 }

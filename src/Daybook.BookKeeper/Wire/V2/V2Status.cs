@@ -16,7 +16,7 @@ internal static class V2Status
         105 => BookieStatus.ReadOnly,
         106 => BookieStatus.TooManyRequests,
         107 => BookieStatus.UnknownLedgerState,
-        _ => throw new MalformedFrameException($"A packet has the return code {returnCode}."),
+        _ => throw new MalformedFrameException($"A packet has the unknown return code {returnCode}."),
     };
 
     public static int CodeOf(BookieStatus status) => status switch

@@ -15,7 +15,7 @@ internal static class Generated
         // The latter is thrown for a message that lacks required fields.
         catch (Exception e) when (e is InvalidProtocolBufferException or InvalidOperationException)
         {
-            throw new MalformedFrameException($"Bytes are no {typeof(T).Name}: {e.Message}", e);
+            throw new MalformedFrameException($"The bytes are not a valid {typeof(T).Name}: {e.Message}", e);
         }
     }
 }

@@ -16,7 +16,7 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> message)
         var tag = Varint();
         WireType = (int)(tag & 7);
         var field = tag >> 3;
-        return field is > 0 and <= 536_870_911 ? (int)field : throw new MalformedFrameException($"A field has the number {field}.");
+        return field is > 0 and <= 536_870_911 ? (int)field : throw new MalformedFrameException($"A field has the invalid number {field}.");
     }
 
     /// <summary>How the value of the current field is written: 0 is a varint, 2 is bytes.</summary>
@@ -54,7 +54,7 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> message)
                 Advance(4);
                 break;
             default:
-                throw new MalformedFrameException($"A field has the wire type {WireType}.");
+                throw new MalformedFrameException($"A field has the unsupported wire type {WireType}.");
         }
     }
 
@@ -67,7 +67,7 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> message)
     private void Advance(ulong length)
     {
         if (length > (ulong)(_span.Length - _at))
-            throw new MalformedFrameException($"A field of {length} bytes stands in a message with {_span.Length - _at} bytes left.");
+            throw new MalformedFrameException($"A field of {length} bytes does not fit in a message with {_span.Length - _at} bytes left.");
         _at += (int)length;
     }
 

@@ -66,7 +66,8 @@ internal readonly record struct V3Response(V3Header Header, BookieStatus Status,
     }
 
     private static BookieStatus Effective(V3Header header, BookieStatus outer, BookieStatus? inner) =>
-        outer != BookieStatus.Ok ? outer : inner ?? throw new MalformedFrameException($"A good answer to {header.Operation} is empty.");
+        outer != BookieStatus.Ok ? outer : inner ?? throw new MalformedFrameException(
+            $"A successful response to {header.Operation} is empty.");
 
     private static AddResponse DecodeAdd(ReadOnlyMemory<byte> message)
     {
@@ -84,7 +85,7 @@ internal readonly record struct V3Response(V3Header Header, BookieStatus Status,
         }
         return status is { } s && ledger is { } l && entry is { } e
             ? new AddResponse((BookieStatus)s, new LedgerId(l), new EntryId(e))
-            : throw new MalformedFrameException("An answer to an add lacks status, ledger or entry.");
+            : throw new MalformedFrameException("An add response is missing its status, ledger or entry.");
     }
 
     private static ReadResponse DecodeRead(ReadOnlyMemory<byte> message)
@@ -107,6 +108,6 @@ internal readonly record struct V3Response(V3Header Header, BookieStatus Status,
         }
         return status is { } s && ledger is { } l && entry is { } e
             ? new ReadResponse((BookieStatus)s, new LedgerId(l), new EntryId(e), body, maxLac is { } lac ? new EntryId(lac) : null, updated)
-            : throw new MalformedFrameException("An answer to a read lacks status, ledger or entry.");
+            : throw new MalformedFrameException("A read response is missing its status, ledger or entry.");
     }
 }

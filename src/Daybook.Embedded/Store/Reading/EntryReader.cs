@@ -119,7 +119,7 @@ internal static class EntryReader
         if (!RecordHeader.TryRead(block.Span[at..], segment.Identity, position.Offset, out var header)
             || header.Kind != RecordKind.Entry || header.Ledger != ledger.Value || header.Entry != entry
             || header.PayloadLength != position.Length || Crc32C.Compute(payload.Span) != header.PayloadCrc)
-            throw StoreErrors.Damaged(segment.Path, position.Offset, $"entry {entry} of ledger {ledger} does not verify");
+            throw StoreErrors.Damaged(segment.Path, position.Offset, $"entry {entry} of ledger {ledger} failed its integrity check");
         return new LedgerEntry(new EntryId(entry), payload);
     }
 }

@@ -14,7 +14,8 @@ internal static class InternalConsistency
                 views[operation.Key] = view = new View(OwnValues(transaction, operation.Key));
             if (operation.Appended is { } value) view.Append(value);
             else if (operation.Seen is { } seen && !view.TryRead(seen))
-                report.Add(AnomalyKind.Internal, operation.Key, $"{operation} is not what the transaction saw or did before",
+                report.Add(AnomalyKind.Internal, operation.Key,
+                    $"{operation} is inconsistent with the transaction's earlier reads and writes",
                     transaction.Index);
         }
     }

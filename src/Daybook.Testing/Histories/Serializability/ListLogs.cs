@@ -38,7 +38,7 @@ internal static class ListLogs
                 own[operation.Key] = own.GetValueOrDefault(operation.Key) + 1;
                 continue;
             }
-            var seen = operation.Seen ?? throw new ArgumentException($"{transaction} lacks the answer of a read.");
+            var seen = operation.Seen ?? throw new ArgumentException($"{transaction} is missing the result of a read.");
             int? ownBefore = read.Add(operation.Key) ? own.GetValueOrDefault(operation.Key) : null;
             LogOf(logs, operation.Key).Add(new(transaction.Index, seen, ownBefore));
         }

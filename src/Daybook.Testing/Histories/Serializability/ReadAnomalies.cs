@@ -14,7 +14,7 @@ internal sealed class ReadAnomalies(
             if (log.IsPrefixOfOrder(read)) continue;
             var place = read.Seen.AsSpan().CommonPrefixLength(log.Order.AsSpan());
             report.Add(AnomalyKind.IncompatibleOrder, log.Key,
-                $"two reads differ at place {place}: {read.Seen[place]} and {log.Order[place]}", read.Transaction, log.OrderReader);
+                $"two reads differ at index {place}: {read.Seen[place]} and {log.Order[place]}", read.Transaction, log.OrderReader);
             CheckElements(read, seen);
         }
     }
@@ -41,6 +41,6 @@ internal sealed class ReadAnomalies(
         if (read.Seen is not [.., var last] || !log.Appends.TryGetValue(last, out var append)) return;
         if (!append.IsLast && append.Transaction != read.Transaction)
             report.Add(AnomalyKind.G1b, log.Key,
-                $"{last} is not the last that its transaction appended", append.Transaction, read.Transaction);
+                $"{last} is not the last value that its transaction appended", append.Transaction, read.Transaction);
     }
 }

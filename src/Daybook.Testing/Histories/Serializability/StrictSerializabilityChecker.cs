@@ -43,7 +43,7 @@ public static class StrictSerializabilityChecker
                 var places = appends.Select(o => logs[appends.Key].PositionOf(o.Appended!.Value) ?? int.MaxValue).ToList();
                 if (places.Zip(places.Skip(1)).Any(p => p.First > p.Second))
                     report.Add(AnomalyKind.TornTransaction, appends.Key,
-                        "a later append of a transaction is there before or without an earlier one", transaction.Index);
+                        "a later append of a transaction appears before or without an earlier one", transaction.Index);
             }
         }
     }

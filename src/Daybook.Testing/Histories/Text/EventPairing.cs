@@ -17,7 +17,8 @@ internal sealed class EventPairing<TCall, TReturn>(IHistoryFormat<TCall, TReturn
             _operations.Add(new(_operations.Count, process, call, Completion.Info, default, now, LogicalTime.Never));
             return;
         }
-        if (!_open.Remove(process, out var index)) throw new FormatException($"process {process} completes what it did not invoke.");
+        if (!_open.Remove(process, out var index)) throw new FormatException(
+            $"process {process} completes an operation that it did not invoke.");
         var open = _operations[index];
         if (format.FunctionOf(open.Call) != function)
             throw new FormatException($"process {process} completes :{function}, but invoked {open.Call}.");

@@ -56,7 +56,7 @@ public sealed class RegisterFormat : IHistoryFormat<RegisterCall, RegisterReturn
         {
             null => RegisterReturn.Read(null),
             long read => RegisterReturn.Read(read),
-            _ => throw new FormatException($"'{value}' is not what a register holds."),
+            _ => throw new FormatException($"'{value}' is not a valid register value."),
         };
     }
 

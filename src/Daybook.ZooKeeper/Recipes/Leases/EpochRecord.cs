@@ -17,13 +17,13 @@ internal readonly record struct EpochRecord(Epoch Epoch, Guid Attempt)
     {
         var text = Encoding.ASCII.GetString(data);
         if (text.Split(' ') is not [var format, var epoch, var attempt])
-            throw new DaybookException(ErrorCode.Corrupted, $"The node '{path}' holds no epoch of a lease.");
+            throw new DaybookException(ErrorCode.Corrupted, $"The node '{path}' does not contain a lease epoch.");
         if (format != Format)
             throw new DaybookException(ErrorCode.NewerFormat,
-                $"The epoch in '{path}' was written in format '{format}'; this version knows '{Format}'.");
+                $"The epoch in '{path}' was written in format '{format}'; this version supports '{Format}'.");
         return long.TryParse(epoch, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
             && Guid.TryParseExact(attempt, "n", out var guid)
             ? new EpochRecord(new Epoch(value), guid)
-            : throw new DaybookException(ErrorCode.Corrupted, $"The node '{path}' holds no epoch of a lease: '{text}'.");
+            : throw new DaybookException(ErrorCode.Corrupted, $"The node '{path}' does not contain a lease epoch: '{text}'.");
     }
 }

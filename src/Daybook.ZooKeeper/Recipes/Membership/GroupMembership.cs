@@ -24,7 +24,7 @@ public sealed class GroupMembership(SessionKeeper sessions, string path)
     {
         CoordinationKey.Check(member);
         if (member.Contains('/', StringComparison.Ordinal))
-            throw new DaybookException(ErrorCode.InvalidArgument, $"The member name '{member}' has a '/'.");
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The member name '{member}' must not contain '/'.");
         return PersistentNode.StartAsync(sessions, $"{path}/{member}", payload, cancellationToken);
     }
 
