@@ -64,7 +64,7 @@ public sealed class SqliteProjections : IProjectionSink, IRelationalSink, ICheck
 
     /// <inheritdoc/>
     public IReadModel<TDocument> ReadModel<TDocument>(IDocumentProjection<TDocument> projection)
-        where TDocument : class => new SqliteReadModel<TDocument>(Database, Of(projection));
+        where TDocument : class => new SqliteReadModel<TDocument>(Database, Of(projection), _options.Json);
 
     /// <inheritdoc/>
     public IProjectionWriter Writer(IRelationalProjection projection)

@@ -1,17 +1,21 @@
 using System.Runtime.CompilerServices;
-using Daybook.Projections;
+using System.Text.Json;
+using Daybook.Projections.Queries;
 using Microsoft.Data.Sqlite;
 
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>Reads one version of a projection. A query keeps its snapshot, and the log from growing shorter,
 /// until it has been enumerated.</summary>
-internal sealed class SqliteReadModel<TDocument>(SqliteDatabase database, SqliteProjectionWriter<TDocument> writer) : IReadModel<TDocument>
+internal sealed class SqliteReadModel<TDocument>(
+    SqliteDatabase database, SqliteProjectionWriter<TDocument> writer, JsonSerializerOptions json) : IQueryableReadModel<TDocument>
     where TDocument : class
 {
     private readonly string _table = SqliteSchema.TableOf(writer.Projection);
     private readonly string _get = $"SELECT document, checksum FROM {SqliteSchema.TableOf(writer.Projection)} WHERE key = ?1";
     private volatile int _tableExistsIn = -1; // the generation of the file
+
+    public JsonSerializerOptions Json => json;
 
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         (await GetManyAsync([key], cancellationToken).ConfigureAwait(false)).GetValueOrDefault(key);

@@ -26,7 +26,7 @@ internal sealed class DocumentProperty
     private DocumentProperty(LambdaExpression lambda, IEnumerable<string> names, JsonPropertyInfo property, JsonSerializerOptions json)
     {
         (_lambda, _type, _json) = (lambda, property.PropertyType, PropertyJson.Of(property, json));
-        _path = $"'{{{string.Join(',', names.Select(Quoted))}}}'";
+        _path = PathOf(names);
         _kind = PropertyJson.KindOf(_type, _json);
     }
 
@@ -44,11 +44,17 @@ internal sealed class DocumentProperty
     /// <summary>The expression; an index on the same text serves it.</summary>
     internal string As(DocumentValueKind kind) => kind switch
     {
-        DocumentValueKind.Number => $"((document #>> {_path})::numeric)",
-        DocumentValueKind.Time => $"((document #>> {_path})::timestamptz)",
+        DocumentValueKind.Number => CastAt(_path, "numeric"),
+        DocumentValueKind.Time => CastAt(_path, "timestamptz"),
         DocumentValueKind.Json => $"(document #> {_path})",
-        _ => $"((document #>> {_path}) collate \"C\")",
+        _ => TextAt(_path),
     };
+
+    internal static string PathOf(IEnumerable<string> names) => $"'{{{string.Join(',', names.Select(Quoted))}}}'";
+
+    internal static string TextAt(string path) => $"((document #>> {path}) collate \"C\")";
+
+    internal static string CastAt(string path, string type) => $"((document #>> {path})::{type})";
 
     /// <summary>The expression that queries use, for creating an index.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: its value depends on settings of the session, so the

@@ -1,19 +1,20 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Daybook.Postgres.Schema;
-using Daybook.Projections;
+using Daybook.Projections.Queries;
 using Npgsql;
 
 namespace Daybook.Postgres.Documents;
 
 /// <summary>Reads the current build of one version of a document projection. A query is one statement, and so sees one moment.</summary>
-internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, DocumentTarget<TDocument> target) : IReadModel<TDocument>
+internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, DocumentTarget<TDocument> target)
+    : IQueryableReadModel<TDocument>
     where TDocument : class
 {
     private readonly string _get = $"select document from {target.View} where key = $1";
 
     /// <summary>How documents are serialized.</summary>
-    internal JsonSerializerOptions Json => target.Json;
+    public JsonSerializerOptions Json => target.Json;
 
     /// <summary>The view that documents are selected from.</summary>
     internal string Source => target.View;
@@ -48,9 +49,20 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
             ? ReadAsync(command => Fill(command, from, descending, limit), cancellationToken)
             : throw new DaybookException(ErrorCode.InvalidArgument, $"The key to read from {problem}, which no key can.");
 
+    public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
+        QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default) =>
+        await ReadAsync(command => new PlanStatement(command, Source, plan).Find(after, limit), RowOf, cancellationToken)
+            .ToListAsync(cancellationToken).ConfigureAwait(false);
+
+    public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
+        CountAsync(command => new PlanStatement(command, Source, plan).Count(), cancellationToken);
+
     /// <summary>Runs a command that selects keys and documents.</summary>
-    internal async IAsyncEnumerable<KeyValuePair<string, TDocument>> ReadAsync(
-        Action<NpgsqlCommand> fill, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    internal IAsyncEnumerable<KeyValuePair<string, TDocument>> ReadAsync(
+        Action<NpgsqlCommand> fill, CancellationToken cancellationToken = default) => ReadAsync(fill, PairOf, cancellationToken);
+
+    private async IAsyncEnumerable<TRow> ReadAsync<TRow>(
+        Action<NpgsqlCommand> fill, Func<NpgsqlDataReader, TRow> read, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var guard = new GuardedToken(cancellationToken);
         await using var connection = await ConnectAsync(guard).ConfigureAwait(false);
@@ -58,10 +70,20 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
         fill(command);
         await using var reader = await ExecuteAsync(command, guard).ConfigureAwait(false);
         while (reader is not null && await NextAsync(reader, guard).ConfigureAwait(false))
-        {
-            var key = reader.GetString(0);
-            yield return new(key, target.Parse(reader.GetFieldValue<byte[]>(1), key));
-        }
+            yield return read(reader);
+    }
+
+    private KeyValuePair<string, TDocument> PairOf(NpgsqlDataReader reader)
+    {
+        var key = reader.GetString(0);
+        return new(key, target.Parse(reader.GetFieldValue<byte[]>(1), key));
+    }
+
+    private (QueryPosition Position, TDocument Document) RowOf(NpgsqlDataReader reader)
+    {
+        var (key, document) = PairOf(reader);
+        var values = Enumerable.Range(2, reader.FieldCount - 2).Select(column => reader.IsDBNull(column) ? null : reader.GetString(column));
+        return (new QueryPosition(key, [.. values]), document);
     }
 
     /// <summary>Runs a command that counts.</summary>

@@ -1,10 +1,12 @@
 using System.Linq.Expressions;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Postgres.Documents;
 using Daybook.Postgres.Queries;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
+using Daybook.Projections.Queries;
 using Daybook.Servers.Debian;
 using Npgsql;
 
@@ -80,6 +82,31 @@ public sealed class QueryTests(SharedPostgres postgres) : IAsyncLifetime
     }
 
     [SkippableFact(typeof(MissingToolException))]
+    public async Task Later_page_starts_in_the_index_at_its_cursor()
+    {
+        await FilledAsync();
+        var view = ((PostgresReadModel<Order>)_sinks.Open(_database).ReadModel(new Orders())).Source;
+        foreach (var (isDescending, bound) in new[] { (false, ">="), (true, "<=") })
+        {
+            var plan = new QueryPlan(null, [], [new QuerySort(new QueryProperty(["Total"], QueryValueKind.Number), isDescending)]);
+            var explained = await PlanAsync(command => new PlanStatement(command, view, plan).Find(new QueryPosition("c", ["9"]), 2));
+            Assert.Matches($"Index Cond: .*Total.* {bound} ", explained);
+        }
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Key_prefix_is_a_range_of_the_primary_key()
+    {
+        await FilledAsync();
+        var view = ((PostgresReadModel<Order>)_sinks.Open(_database).ReadModel(new Orders())).Source;
+        var plan = new QueryPlan("north/", [], []);
+        const string Range = "Index Cond: .*key >= 'north/'.*key < 'north0'";
+
+        Assert.Matches(Range, await PlanAsync(command => new PlanStatement(command, view, plan).Find(null, 2)));
+        Assert.Matches(Range, await PlanAsync(command => new PlanStatement(command, view, plan).Count()));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
     public async Task An_unsupported_query_is_refused_and_the_error_names_the_property()
     {
         var orders = await FilledAsync();
@@ -141,14 +168,16 @@ public sealed class QueryTests(SharedPostgres postgres) : IAsyncLifetime
         return sink.ReadModel(new Orders()).InPostgres();
     }
 
-    private async Task<string> PlanAsync(PostgresQuery<Order> query)
+    private Task<string> PlanAsync(PostgresQuery<Order> query) => PlanAsync(query.Fill);
+
+    private async Task<string> PlanAsync(Action<NpgsqlCommand> fill)
     {
         await using var connection = new NpgsqlConnection(_database + ";Pooling=false");
         await connection.OpenAsync();
         await using (var off = new NpgsqlCommand("set enable_seqscan to off", connection))
             await off.ExecuteNonQueryAsync();
         await using var explain = connection.CreateCommand();
-        query.Fill(explain);
+        fill(explain);
         explain.CommandText = "explain " + explain.CommandText;
         var plan = new List<string>();
         await using var reader = await explain.ExecuteReaderAsync();

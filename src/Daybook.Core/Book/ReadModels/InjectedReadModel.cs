@@ -15,6 +15,10 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source) : IR
     public static void Register(IServiceCollection services, string? key = null) => services.AddKeyedSingleton<IReadModel<TDocument>>(
         key, (provider, _) => new InjectedReadModel<TDocument>(provider.GetRequiredKeyedService<Func<ReadModels>>(key)));
 
+    /// <summary>Like <see cref="OfSink"/>, but waits for the first attempt to open the store.</summary>
+    public ValueTask<IReadModel<TDocument>> OpenedAsync(CancellationToken cancellationToken) =>
+        source().OfAsync<TDocument>(cancellationToken);
+
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         await (await source().OfAsync<TDocument>(cancellationToken).ConfigureAwait(false)).GetAsync(key,
             cancellationToken).ConfigureAwait(false);

@@ -40,6 +40,8 @@ public sealed class DocumentForm<TDocument>
         _runtimeTypes = new(json);
     }
 
+    internal JsonSerializerOptions Json => _info.Options;
+
     /// <summary>The shape of the document type, for a sink to store next to the documents.</summary>
     internal string RecordedShape => ShapeText.Of(Shape);
 

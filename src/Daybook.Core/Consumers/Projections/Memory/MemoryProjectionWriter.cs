@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Daybook.Projections.Queries;
 
 namespace Daybook.Projections.Memory;
 
 /// <summary>One projection in memory, both sides of it: the reference that other sinks are compared with.</summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
-public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, IReadModel<TDocument>
+public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, IQueryableReadModel<TDocument>
     where TDocument : class
 {
     private readonly Lock _lock = new();
@@ -37,6 +38,8 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
 
     /// <inheritdoc/>
     public bool IsAtomic { get; }
+
+    JsonSerializerOptions IQueryableReadModel<TDocument>.Json => _form.Json;
 
     private CheckpointRules Rules => new(Projection);
 

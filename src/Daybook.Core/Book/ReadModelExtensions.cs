@@ -1,0 +1,22 @@
+using Daybook.Projections;
+
+namespace Daybook;
+
+/// <summary>Filters, sorts, pages and counts the documents of a read model.</summary>
+public static class ReadModelExtensions
+{
+    /// <summary>Starts a query over the documents, in key order. PostgreSQL runs it as SQL; other sinks scan their documents.</summary>
+    /// <param name="model">The read model.</param>
+    /// <param name="keyPrefix">Limits the query to the keys that start with this text, compared ordinally.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no key can start with the prefix.</exception>
+    public static DocumentQuery<TDocument> Query<TDocument>(this IReadModel<TDocument> model, string keyPrefix = "")
+        where TDocument : class
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        ArgumentNullException.ThrowIfNull(keyPrefix);
+        WellFormed.Check(keyPrefix, "The key prefix");
+        return keyPrefix.Contains('\0')
+            ? throw new DaybookException(ErrorCode.InvalidArgument, "The key prefix contains U+0000, which no key can contain.")
+            : new DocumentQuery<TDocument>(model, keyPrefix);
+    }
+}

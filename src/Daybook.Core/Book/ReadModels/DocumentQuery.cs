@@ -1,0 +1,108 @@
+using System.Collections.Immutable;
+using System.Linq.Expressions;
+using System.Text.Json;
+using Daybook.Projections.Queries;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// A query over the documents of a projection, with the same results on every sink. It is immutable: each method returns a new query. As
+/// in LINQ, its lambdas are evaluated, and checked, each time it runs.
+/// </summary>
+/// <typeparam name="TDocument">The document type.</typeparam>
+public sealed class DocumentQuery<TDocument>
+    where TDocument : class
+{
+    private const int MaxPageSize = 1000;
+
+    private readonly IReadModel<TDocument> _model;
+    private readonly string? _keyPrefix;
+    private readonly ImmutableList<LambdaExpression> _conditions;
+    private readonly ImmutableList<(LambdaExpression Property, bool IsDescending)> _order;
+
+    /// <param name="model">The read model.</param>
+    /// <param name="keyPrefix">Becomes <see cref="QueryPlan.KeyPrefix"/>; null or empty for all keys.</param>
+    internal DocumentQuery(IReadModel<TDocument> model, string? keyPrefix)
+        : this(model, string.IsNullOrEmpty(keyPrefix) ? null : keyPrefix, [], [])
+    {
+    }
+
+    private DocumentQuery(IReadModel<TDocument> model, string? keyPrefix, ImmutableList<LambdaExpression> conditions,
+        ImmutableList<(LambdaExpression Property, bool IsDescending)> order) =>
+        (_model, _keyPrefix, _conditions, _order) = (model, keyPrefix, conditions, order);
+
+    /// <summary>Keeps the documents that meet a condition, in addition to the earlier ones.</summary>
+    /// <param name="condition">Comparisons of a property with a value, joined by <c>&amp;&amp;</c>. <c>||</c> is allowed if its left side
+    /// does not use the document: <c>o => city == null || o.Address.City == city</c>.</param>
+    public DocumentQuery<TDocument> Where(Expression<Func<TDocument, bool>> condition)
+    {
+        ArgumentNullException.ThrowIfNull(condition);
+        return new(_model, _keyPrefix, _conditions.Add(condition), _order);
+    }
+
+    /// <summary>Sorts by a property, with nulls last, and replaces any earlier order. Ties are sorted by key.</summary>
+    public DocumentQuery<TDocument> OrderBy<TValue>(Expression<Func<TDocument, TValue>> property) => Sorted([], property, false);
+
+    /// <summary>Sorts by a property, descending with nulls first, and replaces any earlier order. Ties are sorted by key.</summary>
+    public DocumentQuery<TDocument> OrderByDescending<TValue>(Expression<Func<TDocument, TValue>> property) => Sorted([], property, true);
+
+    /// <summary>Adds a sort key, with nulls last.</summary>
+    public DocumentQuery<TDocument> ThenBy<TValue>(Expression<Func<TDocument, TValue>> property) => Sorted(_order, property, false);
+
+    /// <summary>Adds a descending sort key, with nulls first.</summary>
+    public DocumentQuery<TDocument> ThenByDescending<TValue>(Expression<Func<TDocument, TValue>> property) =>
+        Sorted(_order, property, true);
+
+    /// <summary>
+    /// Reads one page, which sees one moment. A document that keeps matching and keeps its sort values appears on exactly one page,
+    /// whatever happens to other documents between the calls.
+    /// </summary>
+    /// <param name="size">The maximum number of documents, from 1 to 1,000.</param>
+    /// <param name="cursor"><see cref="DocumentPage{TDocument}.Next"/> of the previous page; null or empty for the first page.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the size is out of range, the cursor is damaged or
+    /// belongs to another query, or a lambda is not supported. Otherwise it fails as any read of the read model does.</exception>
+    public async ValueTask<DocumentPage<TDocument>> PageAsync(
+        int size, string? cursor = null, CancellationToken cancellationToken = default)
+    {
+        if (size is < 1 or > MaxPageSize)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The page size must be from 1 to {MaxPageSize}, but is {size}.");
+        var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
+        var plan = PlanFor(model.Json);
+        var cursors = new QueryCursor(typeof(TDocument), plan);
+        var after = string.IsNullOrEmpty(cursor) ? null : cursors.Read(cursor);
+        var rows = await model.FindAsync(plan, after, size + 1, cancellationToken).ConfigureAwait(false);
+        return new DocumentPage<TDocument>(
+            [.. rows.Take(size).Select(row => KeyValuePair.Create(row.Position.Key, row.Document))],
+            rows.Count > size ? cursors.Write(rows[size - 1].Position) : null);
+    }
+
+    /// <summary>Counts the documents that meet the conditions.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a lambda is not supported. Otherwise it fails as any
+    /// read of the read model does.</exception>
+    public async ValueTask<long> CountAsync(CancellationToken cancellationToken = default)
+    {
+        var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
+        return await model.CountAsync(PlanFor(model.Json) with { Order = [] }, cancellationToken).ConfigureAwait(false);
+    }
+
+    private DocumentQuery<TDocument> Sorted(
+        ImmutableList<(LambdaExpression Property, bool IsDescending)> first, LambdaExpression property, bool isDescending)
+    {
+        ArgumentNullException.ThrowIfNull(property);
+        return new(_model, _keyPrefix, _conditions, first.Add((property, isDescending)));
+    }
+
+    private QueryPlan PlanFor(JsonSerializerOptions json) => new(
+        _keyPrefix,
+        [.. _conditions.SelectMany(condition => new QueryLambda(condition, json).ToFilters())],
+        [.. _order.Select(sort => new QueryLambda(sort.Property, json).ToSort(sort.IsDescending))]);
+
+    private async ValueTask<IQueryableReadModel<TDocument>> ModelAsync(CancellationToken cancellationToken)
+    {
+        var model = _model is InjectedReadModel<TDocument> injected
+            ? await injected.OpenedAsync(cancellationToken).ConfigureAwait(false)
+            : _model;
+        return model as IQueryableReadModel<TDocument> ?? new ScannedReadModel<TDocument>(model);
+    }
+}

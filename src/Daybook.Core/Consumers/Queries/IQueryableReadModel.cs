@@ -1,0 +1,28 @@
+using System.Text.Json;
+
+namespace Daybook.Projections.Queries;
+
+/// <summary>
+/// Implemented by a sink's read model to take part in queries. By default, a query scans the documents in this process; a sink that can
+/// do better implements the methods. Each call sees one moment, and fails as a read of the read model does.
+/// </summary>
+/// <typeparam name="TDocument">The document type.</typeparam>
+public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
+    where TDocument : class
+{
+    /// <summary>The options that the documents are serialized with. They must be read-only.</summary>
+    JsonSerializerOptions Json { get; }
+
+    /// <summary>Returns the first matching documents that come after a position, in the plan's order.</summary>
+    /// <param name="plan">The query.</param>
+    /// <param name="after">The position, excluded; null to start at the beginning. No document needs to be there.</param>
+    /// <param name="limit">The maximum number of documents; at least 1.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
+        QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default) =>
+        new QueryScan<TDocument>(this, Json, plan).FindAsync(after, limit, cancellationToken);
+
+    /// <summary>Counts the matching documents.</summary>
+    ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
+        new QueryScan<TDocument>(this, Json, plan).CountAsync(cancellationToken);
+}

@@ -1,0 +1,46 @@
+using System.Linq.Expressions;
+
+namespace Daybook.Projections.Queries;
+
+/// <summary>A validated query, as a sink receives it. Values are text: the content of a JSON string, or other JSON as written.</summary>
+/// <param name="KeyPrefix">Limits pages and counts to the keys that start with it, compared ordinally; null for all keys.</param>
+/// <param name="Filters">The conditions, which must all hold.</param>
+/// <param name="Order">The sort keys. The document's key is the last one, ascending by code point, and is not listed.</param>
+public sealed record QueryPlan(string? KeyPrefix, IReadOnlyList<QueryFilter> Filters, IReadOnlyList<QuerySort> Order);
+
+/// <summary>A property in the JSON of a document. If it is missing, its value is null.</summary>
+/// <param name="Path">The JSON names that lead to it.</param>
+/// <param name="Kind">How its values are compared.</param>
+public sealed record QueryProperty(IReadOnlyList<string> Path, QueryValueKind Kind);
+
+/// <summary>Compares a property with a value. As in C#, null equals only null, and is neither less nor greater than anything.</summary>
+/// <param name="Property">The left side.</param>
+/// <param name="Operator">One of the six comparison operators.</param>
+/// <param name="Value">The right side.</param>
+public sealed record QueryFilter(QueryProperty Property, ExpressionType Operator, string? Value);
+
+/// <summary>A sort key. Null sorts as the greatest value.</summary>
+/// <param name="Property">The property to sort by.</param>
+/// <param name="IsDescending">Whether the greatest value comes first.</param>
+public sealed record QuerySort(QueryProperty Property, bool IsDescending);
+
+/// <summary>The position of a document in the order of a query.</summary>
+/// <param name="Key">The document's key.</param>
+/// <param name="Values">Its stored value for each sort key.</param>
+public sealed record QueryPosition(string Key, IReadOnlyList<string?> Values);
+
+/// <summary>How the values of a property are compared.</summary>
+public enum QueryValueKind
+{
+    /// <summary>By Unicode code point.</summary>
+    Text,
+
+    /// <summary>As exact decimal numbers of any length. NaN is the greatest.</summary>
+    Number,
+
+    /// <summary>As ISO 8601 times with their offsets applied, rounded to microseconds.</summary>
+    Instant,
+
+    /// <summary>As ISO 8601 times with their offsets ignored, rounded to microseconds.</summary>
+    ClockTime,
+}

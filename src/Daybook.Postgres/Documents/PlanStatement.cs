@@ -1,0 +1,105 @@
+using System.Globalization;
+using System.Linq.Expressions;
+using System.Text;
+using Daybook.Postgres.Schema;
+using Daybook.Projections.Queries;
+using Npgsql;
+
+namespace Daybook.Postgres.Documents;
+
+/// <summary>Writes a query's plan into a command. Values become parameters, and properties the expressions that indexes have.</summary>
+internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPlan plan)
+{
+    internal void Count() => command.CommandText = $"select count(*) from {view} where {Conditions()}";
+
+    /// <summary>Selects the key, the document and the text of each sort value.</summary>
+    internal void Find(QueryPosition? after, int limit)
+    {
+        var conditions = Conditions();
+        var order = string.Concat(plan.Order.Select(sort => $"{Value(sort.Property)} {(sort.IsDescending ? "desc" : "asc")}, "));
+        var first = $"order by {order}key limit {limit.ToString(CultureInfo.InvariantCulture)}";
+        // Joined by "or", the ranges would make the server read an index from its beginning.
+        string[] ranges = after is null ? ["true"] : RangesAfter(after, 0);
+        var parts = ranges.Select(range => $"(select key, document from {view} where {conditions} and {range} {first})");
+        var values = string.Concat(plan.Order.Select(sort => $", document #>> {DocumentProperty.PathOf(sort.Property.Path)}"));
+        command.CommandText = $"select key, document{values} from ({string.Join(" union all ", parts)}) as page {first}";
+    }
+
+    /// <summary>Disjoint conditions that together select what follows a position, judging by the sort keys from an index on.</summary>
+    private string[] RangesAfter(QueryPosition after, int index)
+    {
+        if (index == plan.Order.Count)
+            return [$"key > {Parameter(after.Key)}"];
+        var (property, isDescending) = plan.Order[index];
+        var (value, tie) = (Value(property), string.Join(" or ", RangesAfter(after, index + 1)));
+        if (after.Values[index] is not { } text)
+            return isDescending ? [$"{value} is null and ({tie})", $"{value} is not null"] : [$"{value} is null and ({tie})"];
+        var last = Parameter(text, property.Kind);
+        return isDescending
+            ? [$"{value} <= {last} and ({value} < {last} or {tie})"]
+            : [$"{value} >= {last} and ({value} > {last} or {tie})", $"{value} is null"];
+    }
+
+    private string Conditions()
+    {
+        List<string> conditions = ["true", .. plan.Filters.Select(Condition)];
+        if (plan.KeyPrefix is { } prefix) // as a range, which the primary key serves
+        {
+            conditions.Add($"key >= {Parameter(prefix)}");
+            if (EndOf(prefix) is { } end)
+                conditions.Add($"key < {Parameter(end)}");
+        }
+        return string.Join(" and ", conditions);
+    }
+
+    private string Condition(QueryFilter filter) => (filter.Operator, filter.Value) switch
+    {
+        (ExpressionType.Equal, null) => $"{Value(filter.Property)} is null",
+        (ExpressionType.NotEqual, null) => $"{Value(filter.Property)} is not null",
+        (_, null) => "false",
+        (var comparison, { } value) => $"{Value(filter.Property)} {Operator(comparison)} {Parameter(value, filter.Property.Kind)}",
+    };
+
+    private string Parameter(string text, QueryValueKind kind = QueryValueKind.Text)
+    {
+        if (StorableText.Problem(text) is { } problem)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The cursor or a value of the query {problem}, which no document can.");
+        command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = text });
+        return string.Create(CultureInfo.InvariantCulture, $"${command.Parameters.Count}::{TypeOf(kind)}");
+    }
+
+    /// <summary>The least text that is greater than all texts with the prefix; null if there is none.</summary>
+    private static string? EndOf(string prefix)
+    {
+        for (var rest = prefix.AsSpan(); !rest.IsEmpty;)
+        {
+            _ = Rune.DecodeLastFromUtf16(rest, out var last, out var length);
+            rest = rest[..^length];
+            if (last.Value < 0x10FFFF)
+                return string.Concat(rest, char.ConvertFromUtf32(last.Value == 0xD7FF ? 0xE000 : last.Value + 1));
+        }
+        return null;
+    }
+
+    private static string Value(QueryProperty property) => property.Kind == QueryValueKind.Text
+        ? DocumentProperty.TextAt(DocumentProperty.PathOf(property.Path))
+        : DocumentProperty.CastAt(DocumentProperty.PathOf(property.Path), TypeOf(property.Kind));
+
+    private static string TypeOf(QueryValueKind kind) => kind switch
+    {
+        QueryValueKind.Number => "numeric",
+        QueryValueKind.Instant => "timestamptz",
+        QueryValueKind.ClockTime => "timestamp",
+        _ => "text",
+    };
+
+    private static string Operator(ExpressionType comparison) => comparison switch
+    {
+        ExpressionType.Equal => "=",
+        ExpressionType.NotEqual => "is distinct from",
+        ExpressionType.LessThan => "<",
+        ExpressionType.LessThanOrEqual => "<=",
+        ExpressionType.GreaterThan => ">",
+        _ => ">=",
+    };
+}
