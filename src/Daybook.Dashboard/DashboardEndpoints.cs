@@ -1,6 +1,7 @@
 using Daybook.AspNetCore;
 using Daybook.Core.Operations;
 using Daybook.Dashboard.Actions;
+using Daybook.Dashboard.History;
 using Daybook.Dashboard.Pages;
 using Daybook.Dashboard.Queries;
 using Daybook.Hosting;
@@ -17,8 +18,8 @@ namespace Daybook.Dashboard;
 public static class DashboardEndpoints
 {
     /// <summary>
-    /// Maps a page that shows the book while it runs: its processes, partitions, projections, streams and what does not get on. Any process
-    /// of a cluster shows all of it, a client of silos too. Nothing is measured while nobody looks.
+    /// Maps a page that shows the book while it runs: its processes, partitions, projections, streams and stuck work. Any process
+    /// of a cluster shows all of it, even a client of silos. The book is polled only while a page is open.
     /// </summary>
     /// <remarks>The page shows events and states. In Development, browsers on the same machine get it. Otherwise it needs
     /// <c>RequireAuthorization</c> on what this returns, a <see cref="DashboardOptions.Token"/>, or an explicit opt-out:
@@ -50,8 +51,16 @@ public static class DashboardEndpoints
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(operations.Dispose);
         foreach (var (route, parameters) in HostedOperations.Routes)
             new QueryEndpoint(route, parameters).Map(group, operations);
+        MapHistory(group, services, options.Book);
         ActionEndpoints.Map(group, operations, options.ActionPolicy);
         return group;
+    }
+
+    private static void MapHistory(RouteGroupBuilder group, IServiceProvider services, string? book)
+    {
+        var history = new CommandHistory(services.GetRequiredService<TimeProvider>(), book);
+        services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(history.Dispose);
+        group.MapGet("api/history", IResult () => TypedResults.Json(history.Read(), HistoryJson.Default.HistoryReport));
     }
 
     private static IEnumerable<PluginRow> PluginsOf(IPlugins? plugins) =>

@@ -79,7 +79,7 @@ public sealed class DeadLetterTests
         await Expect(page.Locator(".troubles a")).ToHaveTextAsync(["stock/pen · 1"]);
         await ActAsync(page, "Drop");
 
-        await Expect(page.Locator(".lead")).ToHaveTextAsync("There are none.");
+        await Expect(page.Locator(".lead")).ToHaveTextAsync("No dead letters.");
         Assert.Empty(browser.Complaints);
     }
 

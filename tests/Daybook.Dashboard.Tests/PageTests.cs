@@ -6,7 +6,7 @@ namespace Daybook.Dashboard.Tests;
 
 /// <summary>The page in a real browser.</summary>
 [Integration]
-public sealed class PageTests(SharedBrowser shared) : IClassFixture<SharedBrowser>
+public sealed partial class PageTests(SharedBrowser shared) : IClassFixture<SharedBrowser>
 {
     // All that reaches beyond the page, but for what scrolls in a region of its own.
     private const string SticksOut = """
@@ -45,6 +45,7 @@ public sealed class PageTests(SharedBrowser shared) : IClassFixture<SharedBrowse
 
         await Expect(page.Locator("#live.on")).ToBeVisibleAsync();
         await Expect(page.Locator("main")).Not.ToContainTextAsync("NaN");
+        await Expect(page.Locator(".charts")).Not.ToContainTextAsync("–"); // before a label, it would read as a minus sign
         await Expect(page.Locator(".lead")).ToContainTextAsync("owns 4 partitions.");
     }
 
@@ -64,7 +65,7 @@ public sealed class PageTests(SharedBrowser shared) : IClassFixture<SharedBrowse
 
         await Expect(page.Locator(".state .new").First).ToContainTextAsync("\"pieces\": 12");
         await Expect(page.Locator(".state .gone").First).ToContainTextAsync("\"pieces\": 5");
-        await page.GetByRole(AriaRole.Link, new() { Name = "its command" }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Show command" }).ClickAsync();
         await Expect(page.Locator(".trail li")).ToContainTextAsync("stock/ink · 2");
         Assert.Empty(browser.Complaints);
         Assert.All(browser.Requests,
@@ -96,12 +97,14 @@ public sealed class PageTests(SharedBrowser shared) : IClassFixture<SharedBrowse
     public async Task Nothing_sticks_out_of_the_page(int width)
     {
         var browser = await shared.BlankAsync();
-        await using var shop = await RunningShop.StartAsync();
+        await using var shop = await StartWithMembersAsync(partitions: 4);
         var name = new string('x', 150);
+        await SendAsync(shop, new Join(name, "x@example.org"), new Remind(name, name, 1));
         await shop.SendAsync(new Order(name, 5));
         await shop.SendAsync(new Order(name, 13));
         foreach (var (address, seen) in new[] { ("", ".troubles li"), ("#/streams", ".names a"),
-            ($"#/streams/stock%2F{name}", ".state .new"), ("#/commands", "input"), ("#/partitions/0", "td") })
+            ($"#/streams/stock%2F{name}", ".state .new"), ("#/commands", ".recent a"), ("#/timers", "td"),
+            ("#/partitions/0", "td") })
         {
             var page = await browser.OpenAsync(new Uri(shop.Address, address), width);
             await Expect(page.Locator(seen).First).ToBeVisibleAsync();

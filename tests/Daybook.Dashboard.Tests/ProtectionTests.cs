@@ -101,7 +101,7 @@ public sealed class ProtectionTests
     {
         await using var shop = await RunningShop.StartAsync(Users.Add,
             app => app.MapDaybookDashboard().RequireAuthorization(Users.Operators));
-        foreach (var address in new[] { "", "assets/dashboard.js", "api/overview", "api/streams", "api/actions" })
+        foreach (var address in new[] { "", "assets/dashboard.js", "api/overview", "api/streams", "api/history", "api/actions" })
         {
             Assert.Equal(HttpStatusCode.Unauthorized, (await shop.Client.GetAsync(address)).StatusCode);
             Assert.Equal(HttpStatusCode.OK, (await SendAsync(shop, Users.Header, "ada", address)).StatusCode);

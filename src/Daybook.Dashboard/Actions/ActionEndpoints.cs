@@ -44,7 +44,7 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
     {
         var result = await book.ReplayAsync(user, body.Reaction, new(body.Stream), new(body.Version), cancellationToken)
             .ConfigureAwait(false);
-        return new ActionResult(result.Succeeded ? null : $"The reaction has failed again, so the dead letter stays: {result.Error}");
+        return new ActionResult(result.Succeeded ? null : $"The reaction failed again, so the dead letter stays: {result.Error}");
     }
 
     private async Task<ActionResult> DropAsync(string user, Letter body, CancellationToken cancellationToken)
@@ -58,8 +58,7 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
     {
         var kept = await book.TruncateAsync(user, body.Partition, body.Before, cancellationToken).ConfigureAwait(false);
         return new ActionResult(kept.Value >= body.Before ? null
-            : $"Records are kept from {kept.Value} on. The next owner, or the command window, still needs those after it; try again " +
-                "later.");
+            : $"Records from offset {kept.Value} were kept because recovery or the command window still needs them. Try again later.");
     }
 
     /// <summary>What the user may do and this process can, of what the page has buttons for.</summary>
@@ -93,7 +92,7 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
             if (context.GetEndpoint()?.Metadata.GetMetadata<IAllowAnonymous>() is not null
                 && !await MayActAsync(context).ConfigureAwait(false))
                 throw new HttpProblemException(StatusCodes.Status403Forbidden, "Not allowed",
-                    "Actions need a user who fulfills the dashboard's ActionPolicy.");
+                    "Actions need a user who satisfies the dashboard's ActionPolicy.");
             RequireOwnPage(context.Request);
             var body = await JsonBody.ReadAsync<TBody>(context.Request, s_strict).ConfigureAwait(false);
             var result = await act(NameOf(context.User), body, cancellationToken).ConfigureAwait(false);
@@ -110,8 +109,8 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
             : Uri.TryCreate(request.Headers.Origin, UriKind.Absolute, out var origin)
                 && origin.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase);
         if (!isOwn)
-            throw new HttpProblemException(StatusCodes.Status403Forbidden, "Another page",
-                "Actions are taken from the dashboard alone; this request did not come from its page.");
+            throw new HttpProblemException(StatusCodes.Status403Forbidden, "Cross-site request",
+                "Actions must be sent from the dashboard's own page. This request came from another origin.");
     }
 
     private static string NameOf(ClaimsPrincipal user) =>

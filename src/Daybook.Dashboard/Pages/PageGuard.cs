@@ -49,14 +49,14 @@ internal sealed class PageGuard(PageToken? token, bool allowsLocal)
         if (token is null)
             return new(StatusCodes.Status403Forbidden, "The dashboard is closed",
                 "The dashboard shows events and states, so " +
-                (allowsLocal ? "it answers only requests from its own machine. " : "it is closed outside the Development environment. ") +
+                (allowsLocal ? "it accepts only local requests. " : "it is closed outside the Development environment. ") +
                 "To open it, require a policy with MapDaybookDashboard().RequireAuthorization(\"policy\"), or set a token in " +
                 $"DashboardOptions.Token or the configuration value {PageToken.Setting}. To opt " +
                 "out, set AllowLocalRequests if no proxy runs on this machine, or add .AllowAnonymous() " +
                 "if everybody may see it.");
         context.Response.Headers.WWWAuthenticate = PageToken.Challenge;
         return new(StatusCodes.Status401Unauthorized, "Token required",
-            "The dashboard needs its token. In a browser, enter it as the password, with any user name. Pass it to the tool by --token " +
+            "The dashboard needs its token. In a browser, enter it as the password, with any user name. Pass it to the tool with --token " +
             "or the variable DAYBOOK_TOKEN.");
     }
 

@@ -35,8 +35,8 @@ function ask({ name, title, about, button, isDanger, choice, body, refresh }) {
 export const askToResume = (halt, skips, refresh) => ask({
   name: 'resume', isDanger: skips, button: skips ? 'Skip' : 'Retry', title: `${skips ? 'Skip' : 'Retry'} this event in ${halt.title}?`, refresh,
   about: skips
-    ? `${halt.title} goes on after it, and lacks it until it is rebuilt. The event stays in its stream.`
-    : `${halt.title} goes on if the cause is mended, and parks again if it is not.`,
+    ? `${halt.title} continues with the next event, and misses this one until it is rebuilt. The event stays in its stream.`
+    : `${halt.title} continues if the cause is fixed. Otherwise it is parked again.`,
   body: () => ({ projection: halt.projection, partition: halt.partition, skip: skips ? halt.offset : null }),
 });
 
@@ -48,13 +48,13 @@ export const askToAccept = (halt, refresh) => ask({
 
 export const askToRebuild = (projection, refresh) => ask({
   name: 'rebuild', button: 'Rebuild', title: `Rebuild ${projection.name}?`, refresh,
-  about: 'A new build is filled from the journals, and shown once it has caught up. Until then readers see the present one.',
+  about: 'A new build is filled from the journals, and becomes active once it has caught up. Until then, readers see the current one.',
   body: () => ({ projection: projection.name }),
 });
 
 export const askToTruncate = (partition, start, ledger, refresh) => ask({
   name: 'truncate', isDanger: true, button: 'Delete', title: `Delete ${plural(ledger.first - start, 'record')} of partition ${partition}?`, refresh,
-  about: 'All records before this ledger are deleted for good, with the events of every stream in them. States and read models stay.',
+  about: 'All records before this ledger are permanently deleted, including the events of every stream in them. States and read models are kept.',
   body: () => ({ partition: Number(partition), before: ledger.first }),
 });
 
@@ -62,7 +62,7 @@ const addressOf = ({ reaction, stream, version }) => ({ reaction, stream, versio
 
 export const askToReplay = (letter, refresh) => ask({
   name: 'replay', button: 'Replay', title: `Replay this event in ${letter.reaction}?`, refresh,
-  about: `${letter.reaction} gets the event once more, with the same idempotency id. If it fails again, the dead letter stays.`,
+  about: `${letter.reaction} receives the event again, with the same idempotency id. If it fails again, the dead letter stays.`,
   body: () => addressOf(letter),
 });
 
@@ -76,7 +76,7 @@ export function askToMove(partition, processes, refresh) {
   const select = el('select', { 'aria-label': 'Process' }, processes.map(name => el('option', null, name)));
   ask({
     name: 'move', button: 'Move', title: `Move partition ${partition} to another process?`, choice: el('p', null, select), refresh,
-    about: 'Commands wait for the new owner, mostly for less than a second. The partition stays there while that process runs.',
+    about: 'Commands wait for the new owner, usually for less than a second. The partition stays there while that process runs.',
     body: () => ({ partition: Number(partition), process: select.value }),
   });
 }

@@ -28,6 +28,7 @@ export function chart(label, unitOf, lines) {
   return node;
 }
 
+/** `h0` draws a dot for a value that has no neighbors. */
 function pathOf(values, start, top, isArea) {
   let path = '', before = null;
   values.forEach((value, i) => {
@@ -36,7 +37,7 @@ function pathOf(values, start, top, isArea) {
       if (isArea && before !== null) path += `V100Z`;
     } else {
       const y = (100 - 100 * value / top).toFixed(1);
-      path += before === null ? (isArea ? `M${x} 100V${y}` : `M${x} ${y}`) : `L${x} ${y}`;
+      path += before === null ? (isArea ? `M${x} 100V${y}` : `M${x} ${y}h0`) : `L${x} ${y}`;
     }
     before = value;
   });

@@ -3,9 +3,10 @@ import { letters } from './letters.js';
 import { overview } from './overview.js';
 import { partition } from './partition.js';
 import { streams } from './streams.js';
+import { timers } from './timers.js';
 
 const main = document.getElementById('main'), live = document.getElementById('live');
-const pages = { '': overview, partitions: partition, streams, commands, 'dead-letters': letters };
+const pages = { '': overview, partitions: partition, streams, commands, timers, 'dead-letters': letters };
 let refresh = null, timer = 0;
 
 function show() {
@@ -29,7 +30,7 @@ async function look() {
     live.textContent = 'live';
   } catch (error) {
     live.className = 'live off';
-    live.textContent = error instanceof TypeError ? 'no answer' : error.message;
+    live.textContent = error instanceof TypeError ? 'no response' : error.message;
   }
   if (shown === refresh) timer = setTimeout(look, 1000);
 }

@@ -73,7 +73,8 @@ export function duration(ms) {
   if (ms < 1) return `${short.format(ms * 1000)} µs`;
   if (ms < 1000) return `${ms < 100 ? short.format(ms) : number(ms)} ms`;
   if (ms < 120_000) return `${short.format(ms / 1000)} s`;
-  return ms < 7_200_000 ? `${number(ms / 60_000)} min` : `${number(ms / 3_600_000)} h`;
+  if (ms < 7_200_000) return `${number(ms / 60_000)} min`;
+  return ms < 172_800_000 ? `${number(ms / 3_600_000)} h` : `${number(ms / 86_400_000)} days`;
 }
 
 const moment = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
@@ -100,7 +101,7 @@ export const plural = (count, one, many = one + 's') => `${number(count)} ${coun
 export async function fetchJson(address, options) {
   const answer = await fetch(address, { ...options, headers: { Accept: 'application/json', ...options?.headers } });
   if (answer.status === 204) return null;
-  const refusal = `The server answers with ${answer.status}.`;
+  const refusal = `The server returned HTTP ${answer.status}.`;
   if (answer.redirected || !answer.headers.get('content-type')?.includes('json')) throw new Error(answer.ok ? 'Sign in again, then reload the page.' : refusal);
   const body = await answer.json();
   if (!answer.ok) throw new Error(body.detail ?? body.title ?? refusal);

@@ -25,7 +25,7 @@ export function letters(main) {
   async function reload() {
     const [actions, all] = await Promise.all([possibleActions(), fetchJson('api/dead-letters')]);
     loadedAt = performance.now();
-    text(lead, all.length ? `${plural(all.length, 'event waits', 'events wait')} to be replayed or dropped.` : 'There are none.');
+    text(lead, all.length ? `${plural(all.length, 'event is', 'events are')} waiting to be replayed or dropped.` : 'No dead letters.');
     each(list, all, letter => `${letter.id}/${letter.attempts}`, letter => letterItem(letter, actions, reload));
     list.hidden = all.length === 0;
   }

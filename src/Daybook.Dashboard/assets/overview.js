@@ -1,9 +1,11 @@
 import { askToAccept, askToRebuild, askToResume, possibleActions } from './actions.js';
 import { chart } from './chart.js';
 import { duration, each, el, fetchJson, number, plural, rate, row, tableOf, text } from './dom.js';
+import { withoutHealthyEngineRows } from './engine.js';
 import { partitionList } from './partitions.js';
 import { parts } from './parts.js';
 
+const ChartSeconds = 180, RateSeconds = 10;
 const states = { CatchingUp: 'catching up' };
 const stateOf = state => states[state] ?? state.toLowerCase();
 const isHalted = state => state === 'Parked' || state === 'Stopped';
@@ -12,26 +14,26 @@ const isHalted = state => state === 'Parked' || state === 'Stopped';
 function etaOf(projection, recorded) {
   const gained = (projection.applied ?? 0) - (recorded ?? 0);
   if (projection.lag < 1000 || projection.applied === null || isHalted(projection.state)) return '';
-  return gained > 0 ? `, ${duration(1000 * projection.lag / gained)} left` : ', falls behind';
+  return gained > 0 ? `, ${duration(1000 * projection.lag / gained)} left` : ', falling behind';
 }
 
-const buildOf = p => [p.kind === 'reaction' ? 'reaction' : `v${p.version}`, p.build > 1 ? `build ${p.build}` : '', p.isCurrent ? '' : 'not shown yet'];
+const buildOf = p => [p.kind === 'reaction' ? 'reaction' : `v${p.version}`, p.build > 1 ? `build ${p.build}` : '', p.isCurrent ? '' : 'not active yet'];
 
 const projectionColumns = (recorded, may, refresh) => [
   { name: 'Name', show: p => el('span', null, p.name, el('small', null, buildOf(p).filter(Boolean).join(', '))) },
   { name: 'State', show: p => el(isHalted(p.state) ? 'span.bad' : 'span', null, stateOf(p.state), p.skipped ? `, ${plural(p.skipped, 'event')} skipped` : '',
     may('rebuild') && p.kind === 'projection' && p.isCurrent ? el('button.quiet', { type: 'button', 'aria-label': `Rebuild ${p.name}`, click: () => askToRebuild(p, refresh) }, 'Rebuild') : null) },
-  { name: 'Behind', class: 'n', show: p => `${number(p.lag)}${etaOf(p, recorded())}` },
+  { name: 'Lag', class: 'n', show: p => `${number(p.lag)}${etaOf(p, recorded())}` },
   { name: 'Applied /s', class: 'n wide', show: p => rate(p.applied) },
 ];
 
 const commandColumns = [
   { name: 'Command', show: c => c.name },
   { name: 'Per second', class: 'n', show: c => rate(c.rate) },
-  { name: 'Refused', class: 'n wide', show: c => c.refused ? rate(c.refused) : '' },
+  { name: 'Rejected', class: 'n wide', show: c => c.refused ? rate(c.refused) : '' },
   { name: 'Failed', class: 'n wide', show: c => c.failed ? el('span.bad', null, rate(c.failed)) : '' },
   { name: 'Median', class: 'n', show: c => duration(c.median) },
-  { name: '99 %', class: 'n', show: c => duration(c.p99) },
+  { name: 'p99', class: 'n', show: c => duration(c.p99) },
 ];
 
 const processColumns = [
@@ -62,10 +64,10 @@ const section = (title, note, ...content) => el('section', { 'aria-label': title
 export function overview(main) {
   let recorded = null, actions = null;
   const may = action => actions.has(action), columns = projectionColumns(() => recorded, may, refresh);
-  const title = el('h1', { 'aria-live': 'polite' }, 'Looking …'), lead = el('p.lead'), halts = el('ul.troubles', { 'aria-label': 'What needs attention' });
+  const title = el('h1', { 'aria-live': 'polite' }, 'Loading…'), lead = el('p.lead'), halts = el('ul.troubles', { 'aria-label': 'What needs attention' });
   const perSecond = el('span.big', null, '–'), refused = el('span.also'), median = el('span.big', null, '–'), p99 = el('span.also');
-  const commandsChart = chart('Commands in each second of the last three minutes', rate, ['area', 'main', 'wrong']);
-  const latencyChart = chart('Median and 99th percentile of the latency in each second of the last three minutes', duration, ['main', 'second']);
+  const commandsChart = chart('Commands per second in the last three minutes', rate, ['area', 'main', 'wrong']);
+  const latencyChart = chart('Median and 99th percentile latency in the last three minutes', duration, ['main', 'second']);
   const projections = tableOf(columns), commands = tableOf(commandColumns), processes = tableOf(processColumns), partitions = partitionList(), others = parts();
   const none = el('p.empty', null, 'The book has no projections.');
   const commandNote = el('p.soft'), partitionNote = el('p'), owners = section('Processes', null, processes.table);
@@ -84,15 +86,14 @@ export function overview(main) {
 
   async function refresh() {
     const [possible, now] = await Promise.all([possibleActions(), fetchJson('api/overview')]);
+    const seconds = await withEarlierSeconds(now.seconds), shown = withoutHealthyEngineRows(now.projections);
     actions = possible;
     recorded = now.partitions.recorded;
     showTroubles(now, title, lead, halts, halt => haltRow(halt, may, refresh));
-    showCommands(now, perSecond, refused, median, p99, commandsChart, latencyChart);
-    each(projections.body, now.projections, p => `${p.name}/${p.version}/${p.build}`, p => row(columns, p));
-    projections.table.hidden = !(none.hidden = now.projections.length > 0);
-    each(commands.body, now.commands, c => c.name, c => row(commandColumns, c));
-    commands.table.hidden = now.commands.length === 0;
-    text(commandNote, `${now.commands.length ? 'What' : 'Nothing'} was sent through ${now.process} in the last ten seconds.`);
+    showCommands(seconds, perSecond, refused, median, p99, commandsChart, latencyChart);
+    each(projections.body, shown, p => `${p.name}/${p.version}/${p.build}`, p => row(columns, p));
+    projections.table.hidden = !(none.hidden = shown.length > 0);
+    showCommandTypes(now, commands, commandNote);
     owners.hidden = now.processes.length < 2;
     each(processes.body, now.processes, p => p.name, p => row(processColumns, p));
     text(partitionNote, `${plural(now.partitions.count, 'partition')}, ${number(now.partitions.records)} records`);
@@ -100,14 +101,32 @@ export function overview(main) {
   }
 }
 
+/** The overview is measured from the moment a page opens. The time before comes from the history, with null for its gaps. */
+async function withEarlierSeconds(seconds) {
+  if (seconds.length >= ChartSeconds) return seconds;
+  const history = (await fetchJson('api/history')).seconds;
+  return [...history.slice(0, Math.max(0, history.length - seconds.length)), ...seconds];
+}
+
+/** The server divides by ten seconds, even if it began to measure later: on average, half a second before its first whole one. */
+function showCommandTypes({ commands, seconds, process }, { table, body }, note) {
+  const isKnown = seconds.length >= 2, scale = RateSeconds / Math.min(RateSeconds, seconds.length + 0.5);
+  const rows = commands.map(c => ({ ...c, rate: c.rate * scale, refused: c.refused * scale, failed: c.failed * scale }));
+  each(body, rows, c => c.name, c => row(commandColumns, c));
+  table.hidden = !isKnown || rows.length === 0;
+  text(note, isKnown
+    ? `${rows.length ? 'Commands sent' : 'No command was sent'} by ${process} in the last ${Math.min(RateSeconds, seconds.length)} seconds.`
+    : 'Measuring commands by type…');
+}
+
 /** Who owns the book, and what is slow there. */
 function leadOf({ processes, partitions: all }) {
   const owners = processes.length === 1 ? `${processes[0].name.replace(/^process/, 'Process')} owns` : plural(processes.length, 'process owns', 'processes own');
   const owned = all.owned === all.count ? plural(all.count, 'partition') : `${number(all.owned)} of ${plural(all.count, 'partition')}`;
-  return `${owners} ${owned}${(all.recorded ?? null) === null ? '' : `, with ${rate(all.recorded)} new records a second`}.`
+  return `${owners} ${owned}${(all.recorded ?? null) === null ? '' : `, with ${rate(all.recorded)} new records per second`}.`
     + (all.inDoubt < 1 ? '' : ` A transaction has been in doubt for ${duration(1000 * all.inDoubt)}.`)
-    + (all.lockWaits === 0 ? '' : ` ${plural(all.lockWaits, 'request waits', 'requests wait')} for an aggregate that another one holds.`)
-    + (all.stalled < 1 ? '' : ` A ledger has not answered for ${duration(1000 * all.stalled)}.`);
+    + (all.lockWaits === 0 ? '' : ` ${plural(all.lockWaits, 'request is', 'requests are')} waiting for a locked aggregate.`)
+    + (all.stalled < 1 ? '' : ` A ledger has not responded for ${duration(1000 * all.stalled)}.`);
 }
 
 function showTroubles(now, title, lead, halts, makeHalt) {
@@ -123,15 +142,15 @@ function showTroubles(now, title, lead, halts, makeHalt) {
   halts.hidden = items.length === 0;
 }
 
-function showCommands(now, perSecond, refused, median, p99, commandsChart, latencyChart) {
-  const last = now.seconds.slice(-5), average = i => last.reduce((sum, second) => sum + second[i], 0) / last.length;
+function showCommands(seconds, perSecond, refused, median, p99, commandsChart, latencyChart) {
+  const last = seconds.slice(-5).filter(Boolean), average = i => last.reduce((sum, second) => sum + second[i], 0) / last.length;
   const wrong = average(1) + average(2), timed = last.filter(second => second[3] > 0);
   const middle = i => timed.length ? timed.map(second => second[i]).sort((a, b) => a - b)[timed.length >> 1] : null;
-  perSecond.replaceChildren(rate(last.length ? average(0) + wrong : null), el('small', null, 'a second'));
-  text(refused, wrong > 0 ? `${rate(wrong)} refused or failed` : '');
-  median.replaceChildren(duration(middle(3)), el('small', null, 'median'));
-  p99.replaceChildren(duration(middle(4)), el('small', null, '99 %'));
-  const all = now.seconds.map(second => second[0] + second[1] + second[2]);
-  commandsChart.draw([all, all, now.seconds.map(second => second[1] + second[2] || null)]);
-  latencyChart.draw([3, 4].map(i => now.seconds.map(second => second[i] || null)));
+  perSecond.replaceChildren(...last.length ? [rate(average(0) + wrong), el('small', null, 'per second')] : ['measuring…']);
+  text(refused, wrong > 0 ? `${rate(wrong)} rejected or failed` : '');
+  median.replaceChildren(...timed.length ? [duration(middle(3)), el('small', null, 'median')] : [last.length ? 'idle' : 'measuring…']);
+  p99.replaceChildren(...timed.length ? [duration(middle(4)), el('small', null, '99th percentile')] : []);
+  const all = seconds.map(second => second && second[0] + second[1] + second[2]);
+  commandsChart.draw([all, all, seconds.map(second => second && (second[1] + second[2] || null))]);
+  latencyChart.draw([3, 4].map(i => seconds.map(second => second?.[i] || null)));
 }

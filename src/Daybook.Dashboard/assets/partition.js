@@ -1,12 +1,13 @@
 import { askToMove, askToTruncate, possibleActions } from './actions.js';
 import { each, el, fetchJson, number, plural, row, tableOf, text } from './dom.js';
+import { withoutHealthyEngineRows } from './engine.js';
 import { ensembleOf } from './parts.js';
 
 const runColumns = [
-  { name: 'What runs here', class: 'wrap', show: p => p.name },
-  { name: 'State', show: p => el(p.error ? 'span.bad' : 'span', { title: p.error }, p.state.toLowerCase()) },
+  { name: 'Projection or reaction', class: 'wrap', show: p => p.name },
+  { name: 'State', show: p => el(p.error ? 'span.bad' : 'span', { title: p.error }, p.state.replace('CatchingUp', 'catching up').toLowerCase()) },
   { name: 'Next record', class: 'n wide', show: p => number(p.checkpoint) },
-  { name: 'Behind', class: 'n', show: p => number(p.lag) },
+  { name: 'Lag', class: 'n', show: p => number(p.lag) },
 ];
 
 const waitColumns = [
@@ -45,8 +46,9 @@ export function partition(main, [id]) {
     text(trouble, now.trouble ?? '');
     others = now.otherProcesses;
     move.hidden = !may('move') || others.length === 0;
-    each(runs.body, now.projections, p => p.name, p => row(runColumns, p));
-    runs.table.hidden = now.projections.length === 0;
+    const shown = withoutHealthyEngineRows(now.projections);
+    each(runs.body, shown, p => p.name, p => row(runColumns, p));
+    runs.table.hidden = shown.length === 0;
     each(waits.body, now.lockWaits, w => w.stream, w => row(waitColumns, w));
     waiting.hidden = now.lockWaits.length === 0;
     showJournal(now);
@@ -55,8 +57,8 @@ export function partition(main, [id]) {
   function showJournal({ journal, head }) {
     ledgers.table.hidden = !journal;
     text(note, journal
-      ? `kept from record ${number(journal.start)} on; the next owner replays from ${number(journal.recoveryPoint)}`
-      : 'Only silos reach its ledgers.');
+      ? `starts at record ${number(journal.start)}; the next owner replays from ${number(journal.recoveryPoint)}`
+      : 'Ledgers are shown only on silos.');
     const all = journal?.ledgers ?? [], endOf = i => all[i + 1]?.first ?? head ?? all[i].first;
     const shown = all.map((ledger, i) => ({ ...ledger, start: journal.start, records: endOf(i) - ledger.first, fragments: fragments.filter(f => f.ledger === ledger.id) }));
     ledgers.table.classList.toggle('alone', fragments.length === 0);

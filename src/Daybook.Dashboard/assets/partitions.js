@@ -7,7 +7,7 @@ const columns = [
   { name: 'Epoch', class: 'n wide', show: p => number(p.epoch) },
   { name: 'Head', class: 'n', show: p => number(p.head) },
   { name: 'Records /s', class: 'n', show: p => rate(p.recorded) },
-  { name: 'Behind', class: 'n', show: p => number(p.lag) },
+  { name: 'Lag', class: 'n', show: p => number(p.lag) },
   { name: 'Lock waits', class: 'n wide', show: p => number(p.lockWaits) },
 ];
 

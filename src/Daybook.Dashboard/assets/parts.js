@@ -3,7 +3,7 @@ import { ago, each, el, fetchJson, number, plural, row, tableOf, text, when } fr
 const subscriptionColumns = [
   { name: 'Subscription', show: s => s.name },
   { name: 'Subscribers', class: 'n', show: s => number(s.subscribers) },
-  { name: 'Behind', class: 'n', show: s => number(s.behind) },
+  { name: 'Lag', class: 'n', show: s => number(s.behind) },
   { name: 'Parked', class: 'n', show: s => s.parked ? el('span.bad', null, number(s.parked)) : '0', title: s => s.reason ?? '' },
 ];
 
@@ -13,7 +13,7 @@ const pluginColumns = [
   { name: 'Quarantined', class: 'n', show: p => el('span.bad', null, Object.keys(p.quarantined).join(', ')), title: p => Object.values(p.quarantined).join('\n') },
 ];
 
-export const ensembleOf = ({ ensemble, gone, lacking }) => el('span', null, ensemble.map((bookie, i) => [i ? ', ' : '', gone.includes(bookie) ? el('span.bad', null, `${bookie} is gone`) : lacking.includes(bookie) ? el('span.bad', null, `${bookie} lacks entries`) : bookie]).flat());
+export const ensembleOf = ({ ensemble, gone, lacking }) => el('span', null, ensemble.map((bookie, i) => [i ? ', ' : '', gone.includes(bookie) ? el('span.bad', null, `${bookie} is unavailable`) : lacking.includes(bookie) ? el('span.bad', null, `${bookie} is missing entries`) : bookie]).flat());
 
 const fragmentColumns = [
   { name: 'Ledger', show: f => el('span', null, String(f.ledger), el('small', null, 'of ', el('a', { href: `#/partitions/${f.partition}` }, `partition ${f.partition}`))) },
@@ -32,14 +32,14 @@ export function parts() {
   const section = (title, content, note) => el('section', { 'aria-label': title, hidden: true }, el('div.head', null, el('h2', null, title), note), content);
   const node = el('div', null,
     section('Ledgers', fragments.table, copies), section('Subscriptions', subscriptions.table), section('Plugins', plugins.table),
-    section('Last warnings and errors of this process', failures));
+    section('Recent warnings and errors in this process', failures));
   let looks = 0;
 
   function showLedgers({ ledgers, missing, missingCount }) {
     node.firstChild.hidden = ledgers === null;
     text(copies, missingCount
-      ? `${plural(missingCount, 'fragment lacks', 'fragments lack')} copies, among ${plural(ledgers, 'ledger')}`
-      : `${plural(ledgers, 'ledger')}, all with their copies`);
+      ? `${plural(missingCount, 'fragment is', 'fragments are')} missing copies, in ${plural(ledgers, 'ledger')}`
+      : `${plural(ledgers, 'ledger')}, all fully replicated`);
     fragments.table.hidden = missingCount === 0;
     each(fragments.body, missing, f => `${f.ledger}/${f.first}`, f => row(fragmentColumns, f));
   }
