@@ -8,7 +8,7 @@ using Daybook.Tiering.Copies;
 namespace Daybook.Tiering.Backups;
 
 /// <summary>The object that describes a backup and is written last: a book's image in a checksummed frame. Layout in
-/// docs/backup.md.</summary>
+/// docs/reference/storage.md.</summary>
 internal static class BackupManifest
 {
     private const int HeaderBytes = 16;

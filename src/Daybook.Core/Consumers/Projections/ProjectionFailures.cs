@@ -17,7 +17,7 @@ public sealed record ProjectionFailure(string Cause, IReadOnlyList<string> Names
 /// </summary>
 public static class ProjectionFailures
 {
-    /// <summary>The table, as docs/projections.md shows it.</summary>
+    /// <summary>The table, as docs/reference/projections.md shows it.</summary>
     public static IReadOnlyList<ProjectionFailure> Table { get; } =
     [
         new("a service is unavailable or overloaded; a failover lost a claim", ["Unavailable", "Overloaded", "VersionMismatch"],

@@ -8,7 +8,7 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// The content of a backup: the coordination records of a book as they would be if it had ended at a cut, with an offload record for the
-/// copy of each ledger. Its JSON is described in docs/backup.md.
+/// copy of each ledger. Its JSON is described in docs/reference/storage.md.
 /// </summary>
 internal sealed record BookImage
 {
