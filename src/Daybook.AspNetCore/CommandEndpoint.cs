@@ -36,7 +36,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
 
     private async Task<IResult> SendAsync(HttpContext context, CancellationToken cancellationToken)
     {
-        var tenant = ServedBook.TenantOf(context);
+        var (book, tenant) = (ServedBook.Of(context), ServedBook.TenantOf(context));
         var key = RequestKey.Of(context.Request, tenant ?? ServedBook.KeyScopeOf(context));
         var options = CommandHeaders.OptionsOf(context.Request) with { Tenant = tenant };
         var retries = new CommandRetries(context, key, options);
@@ -64,7 +64,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
         }
         if (!ServedBook.IsConnected(context))
             key.Announce(); // the book behind the application's own IDaybook looks up the former id
-        var outcome = await ServedBook.Of(context).SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false);
+        var outcome = await book.SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false);
         return ResultOf(outcome, outcome is Outcome.Accepted ? Created?.Invoke(context.Request, sent.Command) : null, isWithheld: false);
     }
 

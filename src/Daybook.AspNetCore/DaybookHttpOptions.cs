@@ -38,6 +38,18 @@ public sealed class DaybookHttpOptions
     public Func<HttpContext, string?> TenantOf { get; set; } = static context => CommandHeaders.TextOf(context.Request, TenantHeader);
 
     /// <summary>
+    /// Serves each request in its tenant's scope (<see cref="TenantExtensions.ForTenant"/>): commands, aggregates, events and idempotency
+    /// keys. A request without a valid tenant gets 403. Your own endpoints call <see cref="TenantHttpExtensions.GetTenantBook"/>.
+    /// </summary>
+    /// <param name="tenantOf">Finds the tenant, and becomes <see cref="TenantOf"/>. Take it from the authenticated user.</param>
+    public DaybookHttpOptions SeparateTenants(Func<HttpContext, string?> tenantOf)
+    {
+        ArgumentNullException.ThrowIfNull(tenantOf);
+        (TenantOf, SeparatesTenants) = (tenantOf, true);
+        return this;
+    }
+
+    /// <summary>
     /// Serves a command, or an aggregate by the type of its state. Once something was exposed, nothing else is served. Default: all that is
     /// registered with the book, except commands that are marked with <see cref="InternalCommandAttribute"/>.
     /// </summary>
@@ -95,6 +107,8 @@ public sealed class DaybookHttpOptions
             _pluginPolicies.Add(new AuthorizeAttribute(policy));
         return this;
     }
+
+    internal bool SeparatesTenants { get; private set; }
 
     /// <summary>The commands that are served only if they are exposed by name; see <see cref="ContextCommands"/>.</summary>
     internal IReadOnlySet<Type> Reserved { get; set; } = new HashSet<Type>();

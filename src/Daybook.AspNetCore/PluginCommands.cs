@@ -26,7 +26,8 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
     private async Task<IResult> SendAsync(string name, HttpContext context, CancellationToken cancellationToken)
     {
         var local = services.GetKeyedService<IBookHost>(options.Book)?.Local; // null in a client of silos, which has no plugins
-        var gateway = local is null ? null : CommandGateway.Of(local);
+        var book = options.SeparatesTenants ? ServedBook.Of(context) : local;
+        var gateway = local is null ? null : CommandGateway.Of(local).For(book!);
         var served = In(gateway?.Catalog ?? program);
         if (!served.Catalog.CommandNames.ContainsKey(name) && !MayBeOfRemovedPlugin(gateway, context.Request))
             served.Catalog.Command(name);
@@ -49,7 +50,7 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
             if (!e.IsAboutJson && await retries.OutcomeAsync(name).ConfigureAwait(false) is { } found)
                 (outcome, isWithheld) = (found, retries.MayBeOfOtherUser);
             else if (await retries.RecordedAsync(served.LenientReadings(name, body)).ConfigureAwait(false) is var (command, id))
-                outcome = await local!.SendAsync(command, id, given, cancellationToken).ConfigureAwait(false);
+                outcome = await book!.SendAsync(command, id, given, cancellationToken).ConfigureAwait(false);
             else
                 throw;
         }

@@ -32,7 +32,8 @@ internal readonly record struct RequestKey(CommandId Id, CommandId? Former)
             return id != Guid.Empty ? new(new CommandId(id), null) { IsGuid = true }
                 : throw CommandHeaders.Malformed(Header, "a non-empty GUID", key);
         var sender = SenderOf(request.HttpContext.User);
-        return string.IsNullOrEmpty(tenant) ? new(CommandId.From(sender, key), null) : new(
+        var isScoped = ServedBook.OptionsOf(request.HttpContext) is { SeparatesTenants: true }; // the book separates the ids then
+        return isScoped || string.IsNullOrEmpty(tenant) ? new(CommandId.From(sender, key), null) : new(
             CommandId.From(string.Create(CultureInfo.InvariantCulture, $"tenant/{tenant.Length}/{tenant}/{sender}"), key),
             CommandId.From(sender, key));
     }

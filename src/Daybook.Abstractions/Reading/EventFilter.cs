@@ -15,4 +15,6 @@ public sealed record EventFilter
     public PartitionId? Partition { get; init; }
 
     internal bool IncludesEngineEvents { get; init; }
+
+    internal string? Tenant { get; init; }
 }

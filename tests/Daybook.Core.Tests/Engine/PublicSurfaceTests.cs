@@ -38,6 +38,10 @@ public sealed class PublicSurfaceTests
         await surface.TryAsync(book.Streams);
         await surface.TryAsync(book.PersonalData);
         await surface.TryAsync(book.DeadLetters);
+        var tenant = book.ForTenant("north");
+        await surface.TryAsync(tenant);
+        await surface.TryAsync(tenant.Streams);
+        await surface.TryAsync(tenant.PersonalData);
         Assert.True(surface.Failures.Count == 0, string.Join('\n', surface.Failures));
     }
 

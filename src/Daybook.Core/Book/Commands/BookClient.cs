@@ -199,16 +199,15 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         return [accepted.Position, .. others];
     }
 
-    public async ValueTask<Aggregate<TState>> ReadAsync<TState>(object key, StreamVersion? at, CancellationToken cancellationToken)
+    public async ValueTask<Aggregate<TState>> ReadAsync<TState>(
+        object key, StreamVersion? at, CancellationToken cancellationToken, TenantScope scope = default)
         where TState : class
     {
         cancellationToken.ThrowIfCancellationRequested();
         var aggregate = models.Now.Aggregate(typeof(TState));
-        var stream = aggregate.StreamOf(KeyText.Of(key));
-        if (KeyText.HasTwoSpellings(key))
-            stream = await Keys.OfAsync(aggregate, key, cancellationToken).ConfigureAwait(false);
+        var stream = await Keys.OfAsync(aggregate, key, scope, cancellationToken).ConfigureAwait(false);
         var (version, state) = await partitions.ReadStateAsync(stream, aggregate, at, cancellationToken).ConfigureAwait(false);
-        return new Aggregate<TState>(stream, version, (TState?)state);
+        return new Aggregate<TState>(scope.Local(stream), version, (TState?)state);
     }
 
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before, CancellationToken cancellationToken) =>

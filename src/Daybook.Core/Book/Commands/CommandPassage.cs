@@ -54,7 +54,8 @@ internal sealed partial class CommandPassage(
         try
         {
             outcome = await pipeline.Models.Objects.UseAsync(model.Behaviors[step], behavior => ((ICommandBehavior)behavior).HandleAsync(
-                command.Command, _id, options, changed => PassAsync(step + 1, changed), cancellationToken)).ConfigureAwait(false);
+                command.Command, _id, options, changed => PassAsync(step + 1, InSameScope(changed, options)), cancellationToken))
+                .ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -68,6 +69,10 @@ internal sealed partial class CommandPassage(
         var isDenied = outcome is Outcome.Rejected rejected && AccessDenial.IsSuggestedBy(rejected.Reason);
         return await OverruleAsync(step, options, outcome, !isDenied).ConfigureAwait(false) ?? outcome;
     }
+
+    /// <summary>A behavior that replaces the headers or the tenant must not move the command out of its tenant's scope.</summary>
+    private static CommandOptions InSameScope(CommandOptions? changed, CommandOptions options) =>
+        TenantScope.Of(options) is { IsNone: false } scope ? scope.Qualify(changed ?? CommandOptions.None) : changed!;
 
     /// <summary>What replaces the failure of a behavior; null when the failure stands.</summary>
     private async ValueTask<Outcome?> OverruleAsync(int step, CommandOptions options, object failure, bool isAllowed)

@@ -4,22 +4,23 @@ using Daybook.Core.Rpc;
 
 namespace Daybook;
 
-/// <summary>Finds the streams of keys that the two namings spell differently (decision 46). Other keys never come here.</summary>
+/// <summary>Finds the streams of keys, which the two namings may spell differently (decision 46).</summary>
 /// <param name="models">Remembers the naming of the book.</param>
 /// <param name="partitions">Knows that naming, and which streams exist.</param>
 internal sealed class KeyedStreams(CurrentModel models, IPartitionClient partitions)
 {
     /// <summary>The stream of a key.</summary>
-    /// <exception cref="DaybookException">It may mean two streams (<see cref="ErrorCode.InvalidArgument"/>).</exception>
-    public async ValueTask<StreamId> OfAsync(AggregateModel aggregate, object key, CancellationToken cancellationToken)
+    /// <exception cref="DaybookException">It is invalid, or may mean two streams (<see cref="ErrorCode.InvalidArgument"/>).</exception>
+    public async ValueTask<StreamId> OfAsync(AggregateModel aggregate, object key, TenantScope scope, CancellationToken cancellationToken)
     {
-        var (exact, preview) = (Under(KeyNaming.Exact), Under(KeyNaming.Preview));
+        var exact = Under(KeyNaming.Exact);
+        var preview = KeyText.HasTwoSpellings(key) ? Under(KeyNaming.Preview) : exact;
         if (exact.Stream == preview.Stream)
             return exact.Stream;
         var naming = await NamingAsync(exact.Stream, cancellationToken).ConfigureAwait(false);
         return (await ChooseAsync(naming, exact, preview, cancellationToken).ConfigureAwait(false)).Stream;
 
-        Target Under(KeyNaming spelling) => new(aggregate.StreamOf(KeyText.Of(key, spelling)), aggregate, false);
+        Target Under(KeyNaming spelling) => new Target(aggregate.StreamOf(KeyText.Of(key, spelling)), aggregate, false).In(scope);
     }
 
     /// <summary>Makes a command name the streams that its keys have in this book.</summary>

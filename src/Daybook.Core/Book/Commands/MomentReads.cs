@@ -7,13 +7,13 @@ namespace Daybook;
 /// <summary>Reads several aggregates at one moment: finds their streams, and asks for each of them once.</summary>
 /// <param name="models">Knows the state types.</param>
 /// <param name="partitions">Where the read goes.</param>
-/// <param name="keys">Finds the streams of keys with two spellings.</param>
+/// <param name="keys">Finds the streams of keys.</param>
 /// <param name="maxStreams">The most aggregates that a read may name.</param>
 internal sealed class MomentReads(CurrentModel models, IPartitionClient partitions, KeyedStreams keys, int maxStreams)
 {
     /// <inheritdoc cref="IDaybook.ReadTogetherAsync"/>
     public async ValueTask<IReadOnlyList<Aggregate<object>>> ReadAsync(
-        IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken)
+        IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken, TenantScope scope = default)
     {
         ArgumentNullException.ThrowIfNull(aggregates);
         cancellationToken.ThrowIfCancellationRequested();
@@ -22,9 +22,7 @@ internal sealed class MomentReads(CurrentModel models, IPartitionClient partitio
         {
             var (type, key) = aggregates[i];
             var aggregate = model.Aggregate(type ?? throw new ArgumentException($"Item {i} has no state type.", nameof(aggregates)));
-            var stream = aggregate.StreamOf(KeyText.Of(key));
-            if (KeyText.HasTwoSpellings(key))
-                stream = await keys.OfAsync(aggregate, key, cancellationToken).ConfigureAwait(false);
+            var stream = await keys.OfAsync(aggregate, key, scope, cancellationToken).ConfigureAwait(false);
             named[i] = new Target(stream, aggregate, Required: false);
         }
         if (named is [])
@@ -40,7 +38,7 @@ internal sealed class MomentReads(CurrentModel models, IPartitionClient partitio
         for (var i = 0; i < read.Length; i++)
         {
             var found = states[places?[i] ?? i];
-            read[i] = new Aggregate<object>(named[i].Stream, new StreamVersion(found.Version), found.State);
+            read[i] = new Aggregate<object>(scope.Local(named[i].Stream), new StreamVersion(found.Version), found.State);
         }
         return read;
     }

@@ -32,7 +32,7 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
     public async ValueTask<Outcome?> OfAsync(SentCommand command, CommandId id, CommandOptions options, bool checksSender,
         CancellationToken cancellationToken, bool requiresHeaders = false)
     {
-        if (await RequestOfAsync(command, id).ConfigureAwait(false) is not { } request)
+        if (await RequestOfAsync(command, id, options).ConfigureAwait(false) is not { } request)
             return null;
         var probe = new RetryProbe(request.First.Stream, id, checksSender ? options : TenantOf(options), request.Fingerprint, "",
             checksSender, requiresHeaders);
@@ -85,7 +85,7 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
     /// <summary>Whether a command must be sent under the id that earlier releases gave it, since its tenant has used that id.</summary>
     public async ValueTask<bool> HasUsedAsync(SentCommand command, CommandId former, CommandOptions options,
         CancellationToken cancellationToken) =>
-        await RequestOfAsync(command, former).ConfigureAwait(false) is { } request
+        await RequestOfAsync(command, former, options).ConfigureAwait(false) is { } request
         && await HasUsedAsync(request.First.Stream, request.Fingerprint, former, options, cancellationToken).ConfigureAwait(false);
 
     /// <summary>The same for an append.</summary>
@@ -129,11 +129,11 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
     }
 
     /// <summary>Null for a command that names no aggregate, and so cannot have been recorded.</summary>
-    private async ValueTask<WriteRequest?> RequestOfAsync(SentCommand command, CommandId id)
+    private async ValueTask<WriteRequest?> RequestOfAsync(SentCommand command, CommandId id, CommandOptions options)
     {
         try
         {
-            var request = command.Unprepared(id);
+            var request = command.Unprepared(id, TenantScope.Of(options));
             if (request.HasTwoSpellings)
                 await new KeyedStreams(models, partitions).RespellAsync(request).ConfigureAwait(false);
             return request;

@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Reactions;
 
@@ -7,7 +8,9 @@ namespace Daybook;
 /// What an adapter such as HTTP or MediatR needs beyond <see cref="IDaybook"/> to send commands. Mostly that concerns retries: if a
 /// retry fails before it reaches its partition, the recorded outcome of the first attempt takes precedence (decision 56).
 /// </summary>
-internal sealed class CommandGateway(BookClient client)
+/// <param name="client">Sends the commands.</param>
+/// <param name="scope">Where their keys and ids are.</param>
+internal sealed class CommandGateway(BookClient client, TenantScope scope = default)
 {
     /// <summary>The tenant, correlation and cause that the running reaction passes on to commands; null outside of a reaction.</summary>
     public static CommandOptions? AmbientOptions => CurrentReaction.Options;
@@ -23,6 +26,9 @@ internal sealed class CommandGateway(BookClient client)
     /// <inheritdoc cref="IBookHost.ConnectedAsync"/>
     public static async ValueTask<CommandGateway> OfAsync(IBookHost host, CancellationToken cancellationToken) =>
         (await host.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Gateway;
+
+    /// <summary>The gateway for the commands of a book that may be limited to a tenant.</summary>
+    public CommandGateway For(IDaybook book) => book is TenantBook own ? new(client, TenantScope.Named(own.Tenant)) : this;
 
     /// <summary>A condition that holds for a set of versions, like the preconditions of HTTP.</summary>
     /// <param name="allowed">The versions that satisfy it; null for all but the excluded ones.</param>
@@ -47,12 +53,12 @@ internal sealed class CommandGateway(BookClient client)
     /// <param name="id">Its id.</param>
     /// <param name="options">Its options.</param>
     /// <param name="cancellationToken">Has an effect until it is sent to its partition.</param>
-    public ValueTask<Outcome> SendAsync(string name, Func<BookCatalog, (Type Type, object Command)> read, CommandId id,
-        CommandOptions options, CancellationToken cancellationToken) => client.SendAsync(model =>
+    public async ValueTask<Outcome> SendAsync(string name, Func<BookCatalog, (Type Type, object Command)> read, CommandId id,
+        CommandOptions options, CancellationToken cancellationToken) => scope.Local(await client.SendAsync(model =>
     {
         var (type, command) = read(BookCatalog.Of(model));
         return SentCommand.Of(model, type, command);
-    }, id, options, name, cancellationToken);
+    }, scope.Qualify(id), scope.Qualify(options), name, cancellationToken).ConfigureAwait(false), id);
 
     /// <summary>Whether a command must be sent with its former id, because its tenant has used that id.</summary>
     public ValueTask<bool> HasUsedAsync<TCommand>(
@@ -65,11 +71,14 @@ internal sealed class CommandGateway(BookClient client)
         TCommand command, CommandId id, CommandOptions options, CancellationToken cancellationToken)
         where TCommand : notnull =>
         TryBind(command) is { } bound
-        && await client.Recorded.OfAsync(bound, id, options, checksSender: true, cancellationToken).ConfigureAwait(false) is not null;
+        && await client.Recorded.OfAsync(bound, scope.Qualify(id), scope.Qualify(options), checksSender: true, cancellationToken)
+            .ConfigureAwait(false) is not null;
 
     /// <summary>The recorded outcome of a command that cannot be created, found by its name; null if there is none.</summary>
-    public ValueTask<Outcome?> FindOutcomeAsync(string name, CommandId id, CommandOptions options, CancellationToken cancellationToken) =>
-        client.Recorded.OfNameAsync(name, id, options, cancellationToken);
+    public async ValueTask<Outcome?> FindOutcomeAsync(
+        string name, CommandId id, CommandOptions options, CancellationToken cancellationToken) =>
+        await client.Recorded.OfNameAsync(name, scope.Qualify(id), scope.Qualify(options), cancellationToken).ConfigureAwait(false)
+            is { } outcome ? scope.Local(outcome, id) : null;
 
     /// <summary>Runs the pipeline of another library. If it fails for a command that was accepted before, and not because access is
     /// denied, the command is sent again without it.</summary>

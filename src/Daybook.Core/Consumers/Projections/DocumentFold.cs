@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Projections;
 
 /// <summary>
@@ -14,8 +16,9 @@ public sealed partial class DocumentFold<TDocument>(
     private const int MaxKeysPerEvent = 100_000;
 
     private readonly Dictionary<string, DocumentSlot<TDocument>> _slots = new(StringComparer.Ordinal);
-    private readonly List<(ProjectedEvent Event, int End)> _events = [];
+    private readonly List<(RecordedEvent Recorded, ProjectedEvent Local, int PrefixLength, int End)> _events = [];
     private readonly List<DocumentSlot<TDocument>> _touches = [];
+    private readonly bool _separatesTenants = id.Name != TimerLedger.Table; // one queue holds the timers of all tenants
     private int _planned;
 
     /// <summary>Every document that was planned since the last <see cref="Clear"/>.</summary>
@@ -39,7 +42,6 @@ public sealed partial class DocumentFold<TDocument>(
             if (projected.Recorded.Position.Offset < checkpoint)
                 continue;
             PlanEvent(projected, added);
-            _events.Add((projected, _touches.Count));
         }
         return added;
     }
@@ -49,20 +51,21 @@ public sealed partial class DocumentFold<TDocument>(
     public void Apply()
     {
         var touch = 0;
-        foreach (var (projected, end) in _events)
+        foreach (var (recorded, local, prefixLength, end) in _events)
         {
             try
             {
                 for (; touch < end; touch++)
                 {
                     var slot = _touches[touch];
-                    slot.Document = projection.Apply(slot.Key, slot.Document, projected) is { } document ? form.Restore(document) : null;
-                    slot.ChangedBy = projected.Recorded;
+                    var document = projection.Apply(slot.Key[prefixLength..], slot.Document, local);
+                    slot.Document = document is null ? null : form.Restore(document);
+                    slot.ChangedBy = recorded;
                 }
             }
             catch (Exception error)
             {
-                throw Poison(projected.Recorded, error);
+                throw Poison(recorded, error);
             }
         }
     }
@@ -83,17 +86,19 @@ public sealed partial class DocumentFold<TDocument>(
         try
         {
             _planned++;
-            var keys = projection.KeysOf(projected) ?? throw BadKey("KeysOf returned null");
+            var (scope, local) = _separatesTenants ? TenantEvents.Open(projected) : (default, projected);
+            var keys = projection.KeysOf(local) ?? throw BadKey("KeysOf returned null");
             var count = 0;
             foreach (var key in keys)
             {
                 if (++count > MaxKeysPerEvent)
                     throw BadKey($"KeysOf returned more than {MaxKeysPerEvent} keys for one event");
-                var slot = SlotOf(key, added);
+                var slot = SlotOf(string.IsNullOrEmpty(key) ? key : scope.Prefix + key, added);
                 if (slot.PlannedFor != _planned)
                     _touches.Add(slot);
                 slot.PlannedFor = _planned;
             }
+            _events.Add((projected.Recorded, local, scope.Prefix.Length, _touches.Count));
         }
         catch (Exception error)
         {

@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook.Reactions;
@@ -10,6 +11,9 @@ internal interface IReactingBook : IDaybook
 
     /// <summary>Takes the events that reactions give up on.</summary>
     LocalDeadLetters DeadLetters { get; }
+
+    /// <summary>The book as the reactions to a scope's events see it.</summary>
+    IDaybook In(TenantScope scope);
 
     /// <summary>The stream that <see cref="RecordAsync"/> writes to in a partition.</summary>
     StreamId OwnStreamIn(PartitionId partition);

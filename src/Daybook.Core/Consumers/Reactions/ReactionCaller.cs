@@ -25,7 +25,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     {
         try
         {
-            return reaction.Concerns(projected);
+            return reaction.Concerns(TenantEvents.Open(projected).Local);
         }
         catch (Exception)
         {
@@ -40,7 +40,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         using var slot = await slots.TakeAsync(projected.Recorded.Stream, cancellationToken).ConfigureAwait(false);
         if (delivery.Attempts == 1)
             delivery.Began = time.GetTimestamp();
-        if (!reaction.Concerns(projected))
+        if (!reaction.Concerns(TenantEvents.Open(projected).Local))
             return;
         cancellationToken.ThrowIfCancellationRequested();
         var context = ContextOf(projected, delivery, book);
@@ -52,17 +52,20 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
 
     /// <summary>An operator's retry begins a new chain of commands: otherwise one that was stopped as endless could only be
     /// skipped.</summary>
-    private ReactionContext ContextOf(ProjectedEvent projected, Delivery delivery, IDaybook book)
+    private ReactionContext ContextOf(ProjectedEvent projected, Delivery delivery, IReactingBook whole)
     {
+        var (scope, local) = TenantEvents.Open(projected);
+        var book = whole.In(scope);
         var id = IdempotencyId.Of(name, projected.Recorded);
         var commands = delivery.Commands ??= new CommandAttempts(id, book);
         var attempt = commands.BeginAttempt();
-        var context = new ReactionContext(projected, id, book)
+        var context = new ReactionContext(local, id, book)
         {
             Attempt = delivery.Attempts, IsResumed = delivery.IsResumed, SendStep = SendStepAsync,
         };
         if (!context.IsResumed)
             context.FromEvent = context.FromEvent with { Headers = CommandChain.After(projected.Recorded.Metadata) };
+        context.FromEvent = scope.Qualify(context.FromEvent);
         return context;
 
         // The context may be used where the execution context of the reaction does not flow, or after the reaction has returned.

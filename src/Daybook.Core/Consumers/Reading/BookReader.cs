@@ -113,8 +113,9 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
             var (recorded, offset) = (events[i], events[i].Position.Offset);
             seen++;
             var isLast = i + 1 == events.Count || events[i + 1].Position.Offset != offset;
+            var after = isLast ? new ReadPlace(offset.Plus(1)) : new ReadPlace(offset, seen);
             if ((offset > begun.Next || seen > begun.Seen) && selection.Has(recorded))
-                yield return new BookEvent(recorded, before, isLast ? new ReadPlace(offset.Plus(1)) : new ReadPlace(offset, seen), Decode);
+                yield return new BookEvent(selection.Present(recorded), before, after, Decode);
             if (isLast)
                 seen = 0;
         }

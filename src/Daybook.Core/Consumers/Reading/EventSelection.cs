@@ -8,6 +8,7 @@ namespace Daybook.Core.Consumers;
 internal sealed class EventSelection
 {
     private readonly CurrentModel _models;
+    private readonly TenantScope _scope;
     private readonly string? _prefix;
     private readonly HashSet<string>? _types;
     private readonly PartitionId? _only;
@@ -17,8 +18,10 @@ internal sealed class EventSelection
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a condition that no event can fulfil.</exception>
     public EventSelection(EventFilter? filter, int partitions, CurrentModel models)
     {
+        if (filter?.Tenant is { } tenant)
+            _scope = TenantScope.Named(tenant);
         if (filter?.Category is { } category)
-            _prefix = Prefix(category);
+            _prefix = Prefix(category) + _scope.Prefix;
         if (filter?.Types is { } types)
             _types = types.Count > 0 && !types.Any(string.IsNullOrEmpty)
                 ? [.. types]
@@ -40,12 +43,15 @@ internal sealed class EventSelection
     /// <summary>Whether the reader gets one of the events that are counted.</summary>
     public bool Has(RecordedEvent recorded)
     {
-        if (_prefix is not null && !IsInCategory(recorded))
+        if ((_prefix is not null && !IsInCategory(recorded)) || !_scope.Contains(recorded.Stream))
             return false;
         if (_types is not null)
             return Expanded(_types).Contains(recorded.Type);
         return _includesEngineEvents || (_prefix is null ? !EngineEvents.Has(recorded.Type) : EngineEvents.IsShownInStream(recorded));
     }
+
+    /// <summary>One of its events as the reader gets it: a tenant sees its own names.</summary>
+    public RecordedEvent Present(RecordedEvent recorded) => _scope.Local(recorded);
 
     /// <summary>Whether it can continue from where another filter has read to: it is the same but for its types, and selects each type of
     /// the other that the program does not ignore.</summary>
@@ -70,7 +76,8 @@ internal sealed class EventSelection
         ? category + "/"
         : throw Bad($"'{category}' is not a valid category. A category is the part of a stream's name before the first '/'");
 
-    private string StreamsText => _prefix is null ? "all streams" : $"streams '{_prefix}…'";
+    private string StreamsText =>
+        _prefix is not null ? $"streams '{_prefix}…'" : _scope.IsNone ? "all streams" : $"streams of tenant '{_scope.Tenant}'";
 
     private string PartitionText => _only is null ? "" : $", partition {_only}";
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Projections;
 using Daybook.Reactions;
@@ -27,8 +28,9 @@ internal sealed class FailedTimers : IReaction
         }
         var command = ((TimersEnded)context.Event).Failed!;
         using var cause = CommandCause.Enter(((TimersEnded)context.Event).Timers[0].At); // an attempt may be older than this event
-        // Its headers only count the chain, and an operator's retry begins a new one.
-        await SendAsync(context.IsResumed ? command with { Headers = null } : command, context.Book, cancellationToken)
+        // An operator's retry begins a new chain, so of its headers only the scope stays.
+        var scope = TenantScope.Of(new CommandOptions { Headers = command.Headers }).Qualify(CommandOptions.None);
+        await SendAsync(context.IsResumed ? command with { Headers = scope.Headers } : command, context.Book, cancellationToken)
             .ConfigureAwait(false);
     }
 

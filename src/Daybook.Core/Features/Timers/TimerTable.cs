@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Projections;
 
@@ -62,7 +63,9 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
     private static StoredCommand CommandOf(CommandScheduled scheduled, RecordedEvent recorded)
     {
         var (id, from) = (CommandIdOf(recorded), recorded.Metadata);
-        return new StoredCommand(id, scheduled.Command, scheduled.Body, from.CommandId.ToString(), from.CorrelationId, from.Tenant,
-            CommandChain.AfterTimer(from, scheduled.At));
+        var options = TenantScope.Of(recorded.Stream)
+            .Qualify(new CommandOptions { Tenant = from.Tenant, Headers = CommandChain.AfterTimer(from, scheduled.At) });
+        return new StoredCommand(id, scheduled.Command, scheduled.Body, from.CommandId.ToString(), from.CorrelationId, options.Tenant,
+            options.Headers);
     }
 }

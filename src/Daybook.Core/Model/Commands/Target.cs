@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Daybook.Core.Model;
 
 /// <summary>One aggregate that a command names.</summary>
@@ -14,8 +16,28 @@ internal readonly record struct Target(StreamId Stream, AggregateModel Model, bo
     /// <summary>How its key is spelled in the name of its stream.</summary>
     public KeyNaming Naming { get => (KeyNaming)_naming; init => _naming = (byte)value; }
 
-    /// <summary>The text of its key.</summary>
-    public ReadOnlySpan<char> Key => Stream.Value.AsSpan(Model.Category.Length + 1);
+    /// <summary>The text of its key, without a tenant's prefix.</summary>
+    public ReadOnlySpan<char> Key => Stream.Value.AsSpan(Model.Category.Length + 1 + PrefixLength);
+
+    private byte PrefixLength { get; init; }
+
+    /// <summary>Replaces aggregates by those that their keys name in a scope.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a key is reserved or gets too long.</exception>
+    public static void MoveAll(List<Target> targets, TenantScope scope)
+    {
+        foreach (ref var target in CollectionsMarshal.AsSpan(targets))
+        {
+            if (!scope.IsNone || TenantScope.IsMarked(target.Key))
+                target = target.In(scope);
+        }
+    }
+
+    /// <summary>The aggregate that its key names in a scope.</summary>
+    /// <inheritdoc cref="MoveAll"/>
+    public Target In(TenantScope scope) => scope.IsNone || !Model.Category.Contains('/', StringComparison.Ordinal)
+        ? this with { Stream = scope.Qualify(Stream), PrefixLength = (byte)scope.Prefix.Length }
+        : throw new DaybookException(ErrorCode.InvalidArgument,
+            $"A tenant cannot use '{Model.StateType}', because its category '{Model.Category}' contains '/'. Choose one without.");
 
     /// <summary>The index of a stream among targets; -1 if it is not there.</summary>
     public static int IndexOf(StreamId stream, ReadOnlySpan<Target> targets)
@@ -27,5 +49,7 @@ internal readonly record struct Target(StreamId Stream, AggregateModel Model, bo
     }
 
     /// <summary>Whether a key of a decision means this aggregate.</summary>
-    public bool IsNamedBy(object key) => key is StreamId stream ? stream == Stream : Key.SequenceEqual(KeyText.Of(key, Naming));
+    public bool IsNamedBy(object key) => key is StreamId stream
+        ? stream == (PrefixLength == 0 ? Stream : TenantScope.Of(Stream).Local(Stream))
+        : Key.SequenceEqual(KeyText.Of(key, Naming));
 }

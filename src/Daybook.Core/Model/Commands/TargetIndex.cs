@@ -14,7 +14,7 @@ internal sealed class TargetIndex
         for (var i = 0; i < targets.Length; i++)
         {
             _hasPreviewNames |= targets[i].Naming == KeyNaming.Preview;
-            var key = targets[i].Stream.Value[(targets[i].Model.Category.Length + 1)..];
+            var key = targets[i].Key.ToString();
             if (_byKey.TryGetValue(key, out var same))
                 same.Add(i);
             else

@@ -28,6 +28,7 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
         try
         {
             binding.Collect(command, targets, KeyNaming.Exact);
+            Target.MoveAll(targets, TenantScope.Of(options));
             if (targets.Count == 0)
                 throw new DaybookException(ErrorCode.InvalidArgument, $"The command '{typeof(TCommand).Name}' names no aggregate.");
             _first = targets[0];
@@ -55,6 +56,7 @@ internal sealed class CommandRequest<TCommand> : WriteRequest
     {
         var targets = new List<Target>();
         _binding.Collect(_command, targets, naming);
+        Target.MoveAll(targets, TenantScope.Of(Options));
         return [.. targets];
     }
 

@@ -30,7 +30,7 @@ internal abstract class SentCommand
 
     /// <summary>A request that has its aggregates and its fingerprint, but cannot be decided.</summary>
     /// <exception cref="DaybookException">It names none, or one by a bad key (<see cref="ErrorCode.InvalidArgument"/>).</exception>
-    public abstract WriteRequest Unprepared(CommandId id);
+    public abstract WriteRequest Unprepared(CommandId id, TenantScope scope);
 
     /// <summary>Its outcome, with the result as the handler returned it.</summary>
     public abstract Outcome Open(Outcome outcome);
@@ -55,7 +55,8 @@ internal sealed class SentCommand<TCommand>(CommandBinding<TCommand> binding, TC
     public override WriteRequest Request(CommandId id, CommandOptions options, ulong? fingerprint) =>
         new CommandRequest<TCommand>(binding.For(command, options), command, id, options, fingerprint);
 
-    public override WriteRequest Unprepared(CommandId id) => new CommandRequest<TCommand>(binding, command, id, CommandOptions.None);
+    public override WriteRequest Unprepared(CommandId id, TenantScope scope) =>
+        new CommandRequest<TCommand>(binding, command, id, scope.Qualify(CommandOptions.None));
 
     public override Outcome Open(Outcome outcome) => binding.Result?.Open(outcome) ?? outcome;
 }

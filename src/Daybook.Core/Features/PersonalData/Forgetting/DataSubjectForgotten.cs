@@ -1,3 +1,5 @@
+using Daybook.Projections;
+
 namespace Daybook;
 
 /// <summary>
@@ -7,7 +9,11 @@ namespace Daybook;
 /// <param name="Subject">The name of the subject, such as <c>customer/17</c>.</param>
 /// <param name="At">When its key was erased.</param>
 [EventType(Type, ChangesState = false)]
-public sealed record DataSubjectForgotten(string Subject, DateTimeOffset At)
+public sealed record DataSubjectForgotten(string Subject, DateTimeOffset At) : IAboutName
 {
     internal const string Type = "daybook.data-subject-forgotten.v1";
+
+    StreamId IAboutName.Name() => new(Subject);
+
+    object IAboutName.About(StreamId name) => this with { Subject = name.Value };
 }

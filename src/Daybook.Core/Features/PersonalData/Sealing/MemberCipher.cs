@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using Daybook.Core.Model;
 using Daybook.Subjects;
 
 namespace Daybook.Core.Features;
@@ -101,7 +102,8 @@ internal sealed class MemberCipher(SubjectKeyRing? keys)
         try
         {
             return type.Subjects[subject] is not { } read ? stream.Value
-                : read(@event) ?? throw new DaybookException(ErrorCode.InvalidArgument, "It is null.");
+                : read(@event) is { } name ? TenantScope.Of(stream).Qualify(new StreamId(name)).Value
+                : throw new DaybookException(ErrorCode.InvalidArgument, "It is null.");
         }
         catch (DaybookException e)
         {

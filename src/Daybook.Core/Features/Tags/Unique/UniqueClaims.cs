@@ -32,6 +32,7 @@ internal sealed class UniqueClaims(DecisionDraft draft)
     /// <summary>An invalid value that is stored already has no claim, and may stay or be replaced.</summary>
     private void AddChanges(UniqueProperties unique, AggregateModel model, string by, object? before, object? after)
     {
+        var scope = TenantScope.Of(new StreamId(by));
         foreach (var rule in unique.Rules)
         {
             var (old, value) = (rule.ValueOf(before, out var failedBefore), rule.ValueOf(after, out var failure));
@@ -40,12 +41,12 @@ internal sealed class UniqueClaims(DecisionDraft draft)
                     $"The [Unique] property '{rule.Property}' of '{model.StateType}' failed: {ExceptionText.Of(failure)}", failure);
             if (value == old)
                 continue;
-            if (value is not null && rule.FlawOf(value) is { } flaw)
+            if (value is not null && rule.FlawOf(value, scope) is { } flaw)
                 throw new DaybookException(ErrorCode.InvalidArgument, flaw);
-            if (old is not null && rule.FlawOf(old) is null)
-                _changes.Add(new Change(rule, model, by, old, rule.ClaimOf(model, old), IsTaken: false));
+            if (old is not null && rule.FlawOf(old, scope) is null)
+                _changes.Add(new Change(rule, model, by, old, rule.ClaimOf(model, old, scope), IsTaken: false));
             if (value is not null)
-                _changes.Add(new Change(rule, model, by, value, rule.ClaimOf(model, value), IsTaken: true));
+                _changes.Add(new Change(rule, model, by, value, rule.ClaimOf(model, value, scope), IsTaken: true));
         }
     }
 
@@ -64,7 +65,7 @@ internal sealed class UniqueClaims(DecisionDraft draft)
         {
             Check(change, claim, state);
             // 0.1.0 named all claims by their value, and so does a release that does not mark the data as personal.
-            if (change.Model.HoldsPersonalData && change.Rule.ClearClaimOf(change.Value) is var clear)
+            if (change.Model.HoldsPersonalData && change.Rule.ClearClaimOf(change.Value, TenantScope.Of(claim.Stream)) is var clear)
                 Check(change, clear, Consult(clear));
             events.Add(Taken(claim, change.By));
             state = new UniqueValue(change.By);

@@ -16,8 +16,6 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
 
     public AggregateModel Claims => claims;
 
-    private int MaxLength => StreamId.MaxLength - claims.Category.Length - 1;
-
     /// <summary>The value of a state, valid or not; null for none.</summary>
     /// <param name="state">The state as the application sees it.</param>
     /// <param name="failure">What the property has thrown; null if it has returned.</param>
@@ -40,12 +38,14 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
     }
 
     /// <summary>Why a value cannot be claimed; null if it can. The text does not quote the value, which may be personal.</summary>
-    public string? FlawOf(string value)
+    public string? FlawOf(string value, TenantScope scope)
     {
         if (value.Length == 0)
             return $"The {property} is empty. A [Unique] value needs at least one character; use null for no value.";
-        if (value.Length > MaxLength)
-            return $"The {property} has {value.Length} characters. This [Unique] value can have at most {MaxLength}.";
+        if (TenantScope.IsMarked(value))
+            return $"The {property} starts with '{TenantScope.Mark}', which a [Unique] value cannot.";
+        if (StreamId.MaxLength - claims.Category.Length - 1 - scope.Prefix.Length is var most && value.Length > most)
+            return $"The {property} has {value.Length} characters. This [Unique] value can have at most {most}.";
         for (var i = 0; i < value.Length; i++)
         {
             if (char.IsControl(value[i]) || (char.IsSurrogate(value[i]) && !char.IsSurrogatePair(value, i++)))
@@ -56,22 +56,26 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
 
     /// <summary>The claim of a valid value. If the aggregate holds personal data, it is named by a keyed hash of the value.</summary>
     /// <exception cref="DaybookException">The key of the hash is not loaded.</exception>
-    public Target ClaimOf(AggregateModel aggregate, string value) =>
-        ClearClaimOf(aggregate.HoldsPersonalData ? $"#{aggregate.Codec.Personal.Keys!.HashOf($"{claims.Category}/{value}")}" : value);
+    public Target ClaimOf(AggregateModel aggregate, string value, TenantScope scope) => ClearClaimOf(
+        aggregate.HoldsPersonalData ? $"#{aggregate.Codec.Personal.Keys!.HashOf($"{claims.Category}/{scope.Prefix}{value}")}" : value,
+        scope);
 
     /// <summary>Whether a claim is named by a hash.</summary>
     public bool IsHashed(StreamId claim) =>
-        claim.Value[(claims.Category.Length + 1)..] is ['#', .. { Length: 32 } hash] && hash.All(char.IsAsciiHexDigitLower);
+        claim.Value[(claims.Category.Length + 1 + TenantScope.Of(claim).Prefix.Length)..] is ['#', .. { Length: 32 } hash]
+        && hash.All(char.IsAsciiHexDigitLower);
 
     /// <summary>The claim that is named by the value itself.</summary>
-    public Target ClearClaimOf(string value) => new(StreamId.For(claims.Category, value), claims, Required: false);
+    public Target ClearClaimOf(string value, TenantScope scope) =>
+        new Target(StreamId.For(claims.Category, value), claims, Required: false).In(scope);
 
     /// <summary>
     /// The next link in a claim's chain. A backfill that finds several aggregates with one value notes each further one in such a link. Its
     /// name is derived from the previous one, so it is as secret as that, and is marked as hashed only if that is.
     /// </summary>
-    public Target NextLinkOf(StreamId claim) =>
-        ClearClaimOf((IsHashed(claim) ? "#" : "~") + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(claim.Value)), 0, 16));
+    public Target NextLinkOf(StreamId claim) => ClearClaimOf(
+        (IsHashed(claim) ? "#" : "~") + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(claim.Value)), 0, 16),
+        TenantScope.Of(claim));
 
     /// <summary>The rejection of a value that another aggregate has. It is recorded, so it does not quote personal data.</summary>
     public Rejection Refuse(AggregateModel aggregate, string value) => Decision.Reject(reason, aggregate.HoldsPersonalData

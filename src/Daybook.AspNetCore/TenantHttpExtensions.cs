@@ -1,0 +1,22 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Daybook.AspNetCore;
+
+/// <summary>Gives an application's own endpoints the tenant's part of the book.</summary>
+public static class TenantHttpExtensions
+{
+    /// <summary>Returns the book as the request's tenant sees it.</summary>
+    /// <param name="context">A request to an endpoint of a group that separates tenants
+    /// (<see cref="DaybookHttpOptions.SeparateTenants"/>).</param>
+    /// <exception cref="HttpProblemException">403: the request has no valid tenant.</exception>
+    /// <exception cref="InvalidOperationException">The endpoint is not in such a group.</exception>
+    public static TenantBook GetTenantBook(this HttpContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        return ServedBook.OptionsOf(context) is { SeparatesTenants: true }
+            ? (TenantBook)ServedBook.Of(context)
+            : throw new InvalidOperationException(
+                $"This endpoint has no tenant. Map it on the group that {nameof(DaybookEndpoints.MapDaybook)} returns, and call " +
+                $"{nameof(DaybookHttpOptions.SeparateTenants)} in that group's options.");
+    }
+}

@@ -1,0 +1,69 @@
+using System.Runtime.CompilerServices;
+using Daybook.Core.Consumers;
+using Daybook.Core.Model;
+using Daybook.Core.Rpc;
+
+namespace Daybook;
+
+/// <summary>The event store of one tenant.</summary>
+internal sealed class TenantStreams(IEventStore all, IBookHost host, TenantScope scope) : IEventStore
+{
+    private const int MaxNameLength = 60;
+
+    /// <summary>Starts the stored names of its subscriptions. It is a hash, since those names are short and allow few characters.</summary>
+    private string NamePrefix => field ??= $"tenant-{NameBasedId.Of(TenantScope.Header, scope.Prefix):N}-";
+
+    public async ValueTask<Outcome> AppendAsync(
+        StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options = null,
+        CancellationToken cancellationToken = default) => scope.Local(
+        await all.AppendAsync(scope.Qualify(stream), expected, events, scope.Qualify(id), TenantBook.OptionsIn(scope, options),
+            cancellationToken).ConfigureAwait(false), id);
+
+    public IAsyncEnumerable<RecordedEvent> ReadAsync(
+        StreamId stream, StreamVersion? from = null, ReadDirection direction = ReadDirection.Forwards,
+        CancellationToken cancellationToken = default) =>
+        all.ReadAsync(scope.Qualify(stream), from, direction, cancellationToken).Select(recorded => scope.Local(recorded));
+
+    public IAsyncEnumerable<BookEvent> ReadAllAsync(
+        BookPosition? from = null, EventFilter? filter = null, CancellationToken cancellationToken = default) =>
+        all.ReadAllAsync(from, Limited(filter), cancellationToken);
+
+    public IAsyncEnumerable<BookEvent> SubscribeAsync(
+        BookPosition? from = null, EventFilter? filter = null, CancellationToken cancellationToken = default) =>
+        all.SubscribeAsync(from, Limited(filter), cancellationToken);
+
+    public IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
+        string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default) =>
+        all.SubscribeAsync(Stored(name), Limited(filter), from, cancellationToken);
+
+    public async ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
+        [.. (await all.ParkedAsync(Stored(name), cancellationToken).ConfigureAwait(false)).Select(one => one with { Subscription = name })];
+
+    public ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
+        all.ReplayAsync(Stored(parked), cancellationToken);
+
+    public ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
+        all.DropAsync(Stored(parked), cancellationToken);
+
+    public ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default) => all.HeadAsync(cancellationToken);
+
+    public async IAsyncEnumerable<StreamSummary> StreamsAsync(
+        string category, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        var prefix = EventSelection.Prefix(category) + scope.Prefix;
+        var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
+        await foreach (var summary in client.Partitions.StreamsAsync(prefix, cancellationToken).ConfigureAwait(false))
+            yield return summary with { Stream = scope.Local(summary.Stream) };
+    }
+
+    private EventFilter Limited(EventFilter? filter) => (filter ?? new EventFilter()) with { Tenant = scope.Tenant };
+
+    private string Stored(string name) => name is { Length: > 0 and <= MaxNameLength } ? NamePrefix + name : throw new DaybookException(
+        ErrorCode.InvalidArgument, $"The name of a tenant's subscription must have 1 to {MaxNameLength} characters.");
+
+    private ParkedEvent Stored(ParkedEvent parked)
+    {
+        ArgumentNullException.ThrowIfNull(parked);
+        return parked with { Subscription = Stored(parked.Subscription) };
+    }
+}

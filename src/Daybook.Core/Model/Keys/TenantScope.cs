@@ -1,0 +1,114 @@
+using System.Buffers;
+
+namespace Daybook.Core.Model;
+
+/// <summary>
+/// The part of a book that belongs to one tenant; the default value is the part that belongs to none. The tenant is in the name of each
+/// stream, so whatever has an event or a stream knows its scope: <c>order/17</c> is stored as <c>order/@tenant:north/17</c>.
+/// </summary>
+internal readonly record struct TenantScope
+{
+    /// <summary>Names the tenant whose scope the keys of a command are in.</summary>
+    public const string Header = "daybook.scope";
+
+    /// <summary>What the stored keys of all tenants start with, and no other key may.</summary>
+    public const string Mark = "@tenant:";
+
+    private const int MaxNameLength = 64;
+
+    private static readonly SearchValues<char> s_nameCharacters =
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.");
+
+    private readonly string? _prefix;
+
+    private TenantScope(string prefix) => _prefix = prefix;
+
+    public bool IsNone => _prefix is null;
+
+    /// <summary>What the stored keys of the scope start with; empty for none.</summary>
+    public string Prefix => _prefix ?? "";
+
+    public string? Tenant => _prefix?[Mark.Length..^1];
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the text cannot name a tenant.</exception>
+    public static TenantScope Named(string tenant) => IsName(tenant) ? new($"{Mark}{tenant}/") : throw new DaybookException(
+        ErrorCode.InvalidArgument, $"A tenant's name must have 1 to {MaxNameLength} ASCII letters, digits, '-', '_' or '.'.");
+
+    public static TenantScope Of(CommandOptions options) =>
+        options.Headers?.GetValueOrDefault(Header) is { } tenant ? Named(tenant) : default;
+
+    public static TenantScope Of(StreamId stream)
+    {
+        var key = KeyOf(stream.Value);
+        return IsMarked(key) && key.IndexOf('/') is var end and > 0 && end + 1 < key.Length && IsName(key[Mark.Length..end])
+            ? new(key[..(end + 1)].ToString())
+            : default;
+    }
+
+    public static bool IsMarked(ReadOnlySpan<char> key) => key is ['@', ..] && key.StartsWith(Mark, StringComparison.Ordinal);
+
+    /// <summary>Whether a stream is the tenant's. Every stream is in the default scope.</summary>
+    public bool Contains(StreamId stream) => _prefix is null || KeyOf(stream.Value).StartsWith(_prefix, StringComparison.Ordinal);
+
+    /// <summary>The stored name of a stream that the application names in this scope.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is reserved, has no key, or gets too
+    /// long.</exception>
+    public StreamId Qualify(StreamId stream)
+    {
+        var key = KeyOf(stream.Value);
+        if (IsMarked(key))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"A key cannot start with '{Mark}'. To reach a tenant's data, call ForTenant and use the key without that prefix.");
+        if (_prefix is null)
+            return stream;
+        return key.IsEmpty
+            ? throw new DaybookException(ErrorCode.InvalidArgument, "A tenant's stream must be named CATEGORY/KEY, such as 'order/17'.")
+            : new StreamId(stream.Value.Insert(stream.Value.Length - key.Length, _prefix));
+    }
+
+    /// <summary>The id under which a command of the tenant is recorded. A time-ordered id keeps its time. Stored books depend on
+    /// these ids.</summary>
+    public CommandId Qualify(CommandId id)
+    {
+        if (_prefix is null || id.IsEmpty)
+            return id;
+        var hashed = NameBasedId.Of(Header, _prefix, id.ToString());
+        if (id.Value.Version != 7)
+            return new CommandId(hashed);
+        var bytes = hashed.ToByteArray(bigEndian: true);
+        id.Value.ToByteArray(bigEndian: true).AsSpan(0, 6).CopyTo(bytes);
+        bytes[6] = (byte)(0x70 | (bytes[6] & 0x0F));
+        return new CommandId(new Guid(bytes, bigEndian: true));
+    }
+
+    /// <summary>The options of a command whose keys are in this scope.</summary>
+    public CommandOptions Qualify(CommandOptions options) =>
+        Tenant is not { } tenant || (options.Tenant == tenant && options.Headers?.GetValueOrDefault(Header) == tenant)
+            ? options
+            : options.With(Header, tenant) with { Tenant = tenant };
+
+    /// <summary>The name by which the tenant knows one of its streams.</summary>
+    public StreamId Local(StreamId stream) => _prefix is null ? stream : new StreamId(Local(stream.Value));
+
+    /// <summary>One of the tenant's events, as it would be in a book of its own.</summary>
+    public RecordedEvent Local(RecordedEvent recorded) => _prefix is null ? recorded
+        : recorded with { Stream = Local(recorded.Stream), Tags = recorded.Tags?.Select(Local).ToArray() };
+
+    /// <summary>An outcome with the id and the names that the tenant used.</summary>
+    public Outcome Local(Outcome outcome, CommandId id) => _prefix is null ? outcome : outcome switch
+    {
+        Outcome.Accepted accepted => new Outcome.Accepted(id, accepted.Position, accepted.Version) { Result = accepted.Result },
+        Outcome.Rejected rejected =>
+            new Outcome.Rejected(id, rejected.Reason, rejected.Detail?.Replace(_prefix, "", StringComparison.Ordinal)),
+        Outcome.Conflict conflict => new Outcome.Conflict(id, Local(conflict.Stream), conflict.Actual),
+        _ => new Outcome.InDoubt(id, ((Outcome.InDoubt)outcome).Cause),
+    };
+
+    private static ReadOnlySpan<char> KeyOf(string stream) =>
+        stream.IndexOf('/', StringComparison.Ordinal) is var slash and >= 0 ? stream.AsSpan(slash + 1) : [];
+
+    private static bool IsName(ReadOnlySpan<char> text) =>
+        text.Length is > 0 and <= MaxNameLength && !text.ContainsAnyExcept(s_nameCharacters);
+
+    private string Local(string stream) => stream.Remove(stream.Length - KeyOf(stream).Length, Prefix.Length);
+}

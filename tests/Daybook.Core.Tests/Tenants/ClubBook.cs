@@ -1,0 +1,64 @@
+using Daybook.Memory;
+using Daybook.Subjects;
+using Daybook.Testing.Simulation;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Daybook.Core.Tests.Tenants;
+
+/// <summary>The club in simulated time. One tenant's name starts with the other's.</summary>
+internal sealed class ClubBook
+{
+    private readonly SimulatedScheduler _scheduler = new(seed: 1);
+    private readonly MemoryLedgerStore _ledgers;
+    private readonly MemoryCoordinator _coordinator;
+    private readonly MemorySubjectKeyStore _keys = new();
+    private readonly Action<DaybookBuilder>? _configure;
+    private IServiceProvider? _services;
+
+    private ClubBook(Action<DaybookBuilder>? configure) =>
+        (_ledgers, _coordinator, _configure) = (new() { Scheduler = _scheduler }, new() { Scheduler = _scheduler }, configure);
+
+    public Book Book { get; private set; } = null!;
+
+    public TenantBook North => Book.ForTenant("north");
+
+    public TenantBook Other => Book.ForTenant("north-2");
+
+    public static void Run(Func<ClubBook, Task> test, Action<DaybookBuilder>? configure = null, object? service = null)
+    {
+        var club = new ClubBook(configure);
+        if (service is not null)
+            club._services = new ServiceCollection().AddSingleton(service.GetType(), service).BuildServiceProvider();
+        club._scheduler.Run(async () =>
+        {
+            await club.ReopenAsync();
+            await test(club);
+            await club.Book.DisposeAsync();
+        });
+    }
+
+    public static async Task<List<int>> PointsAsync(string member, params IDaybook[] books) =>
+        await books.ToAsyncEnumerable().Select(async (book, token) => await book.ReadAsync<Member>(member, null, token))
+            .Select(read => read.State?.Points ?? -1).ToListAsync();
+
+    public async Task ReopenAsync()
+    {
+        if (Book is not null)
+            await Book.DisposeAsync();
+        var builder = new DaybookBuilder().UseScheduler(_scheduler).UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator))
+            .UseSubjectKeys(_keys).AddHandlers(typeof(ClubHandlers)).AddTimers().AddProjection<Standings, Standing>()
+            .Configure(options => options.Partitions = 4);
+        _configure?.Invoke(builder);
+        Book = await builder.OpenAsync(_services, _scheduler.Time);
+    }
+
+    public CommandId NewId() => new(_scheduler.NewId());
+
+    public async Task AcceptAsync(IDaybook book, params object[] commands)
+    {
+        foreach (var command in commands)
+            Assert.IsType<Outcome.Accepted>(await book.SendAsync(command, NewId()));
+    }
+
+    public async Task PassAsync(int seconds) => await _scheduler.DelayAsync(TimeSpan.FromSeconds(seconds), _scheduler.Time, default);
+}
