@@ -85,7 +85,7 @@ internal static class DaybookTool
     internal static Command Create(Func<string, string?> variable, TimeProvider? time)
     {
         var tool = new Command("daybook",
-            "Commands for the operators of books. They return 0 on success, 1 when something needs attention or a search finds nothing, " +
+            "Inspect, check, repair and copy books. Exits with 0 on success, 1 if something needs attention or a search finds nothing, " +
             "and 2 on failure.")
         {
             new HelpOption(),

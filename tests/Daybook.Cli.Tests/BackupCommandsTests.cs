@@ -16,9 +16,9 @@ public sealed class BackupCommandsTests : IDisposable
     public async Task Book_that_was_lost_comes_back()
     {
         await FillAsync("book", 100);
-        Assert.Contains("is whole", await ExpectAsync(0, "backup", "--book", _folder["book"], "--to", _folder["backups"]),
+        Assert.Contains("is complete", await ExpectAsync(0, "backup", "--book", _folder["book"], "--to", _folder["backups"]),
             StringComparison.Ordinal);
-        Assert.Contains("All checksums are right.", await ExpectAsync(0, "verify", "--book", _folder["book"]), StringComparison.Ordinal);
+        Assert.Contains("All checksums match.", await ExpectAsync(0, "verify", "--book", _folder["book"]), StringComparison.Ordinal);
         Directory.Delete(_folder["book"], recursive: true);
         Assert.Contains("ends at position", await ExpectAsync(0, "restore", "--from", _folder["backups"], "--book", _folder["book"]),
             StringComparison.Ordinal);
@@ -72,7 +72,7 @@ public sealed class BackupCommandsTests : IDisposable
     [InlineData("holds no book", "verify", "--book", "nothing")]
     [InlineData("does not exist", "verify", "--from", "nothing")]
     [InlineData("does not exist", "restore", "--from", "nothing", "--book", "book")]
-    [InlineData("Name a book by --book", "verify")]
+    [InlineData("Specify either a book with --book", "verify")]
     public async Task Folder_that_was_mistyped_is_an_error_and_is_not_made(string error, params string[] words)
     {
         Assert.Contains(error,

@@ -86,7 +86,7 @@ public sealed class DaybookToolTests
     [Theory]
     [InlineData("frobnicate", "frobnicate")]
     [InlineData("backups", "--help")]
-    [InlineData("projections status", "Name the database of the read models")]
+    [InlineData("projections status", "Specify the read model database")]
     [InlineData("projections status --postgres", "--postgres")]
     [InlineData("projections frobnicate --postgres Host=127.0.0.1", "frobnicate")]
     [InlineData("projections status --postgres Host=127.0.0.1 --schema 1x", "Schema")]

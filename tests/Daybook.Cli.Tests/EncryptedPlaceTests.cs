@@ -24,8 +24,8 @@ public sealed class EncryptedPlaceTests : IDisposable
         await FillAsync();
         var under = $"encrypted:{_folder["under"]}";
         await File.WriteAllTextAsync(_folder["keys"], $"2:{Convert.ToBase64String(new byte[16])}\n{Keys}\n");
-        await ExpectAsync(0, "All checksums are right", _folder["keys"], "verify", "--book", _folder["book"], "--under", under);
-        await ExpectAsync(0, "is whole", Keys, "backup", "--book", _folder["book"], "--under", under, "--to",
+        await ExpectAsync(0, "All checksums match", _folder["keys"], "verify", "--book", _folder["book"], "--under", under);
+        await ExpectAsync(0, "is complete", Keys, "backup", "--book", _folder["book"], "--under", under, "--to",
             $"encrypted:{_folder["backups"]}");
         await ExpectAsync(0, "Restored", Keys, "restore", "--from", $"encrypted:{_folder["backups"]}", "--book", _folder["restored"]);
         await ExpectAsync(2, "or it is encrypted", Keys, "restore", "--from", _folder["backups"], "--book", _folder["other"]);

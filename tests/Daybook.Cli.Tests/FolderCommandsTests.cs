@@ -102,7 +102,7 @@ public sealed class FolderCommandsTests : IDisposable
     {
         var (code, _, error) = await ToolAsync("doctor", "--book", _folder["nothing"]);
         Assert.Equal(2, code);
-        Assert.Contains("holds no ledgers", error, StringComparison.Ordinal);
+        Assert.Contains("has no ledgers", error, StringComparison.Ordinal);
         Assert.False(Directory.Exists(_folder["nothing"]));
     }
 

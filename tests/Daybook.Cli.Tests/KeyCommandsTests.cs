@@ -15,7 +15,7 @@ public sealed class KeyCommandsTests : IDisposable
     {
         await new SqliteSubjectKeyStore(_folder["subject-keys.db"]).AddAsync([new SubjectKey("customer/17", new byte[] { 1, 2, 3 })]);
         var (code, output) = await ToolAsync("--from", _folder["subject-keys.db"], "--to", _folder["safe/keys.db"]);
-        Assert.Equal((0, "The keys of 1 data subjects were copied, with a note of each that was erased."), (code, output.Trim()));
+        Assert.Equal((0, "The keys of 1 data subjects were copied, including the records of erased keys."), (code, output.Trim()));
         Assert.Equal(new byte[] { 1, 2, 3 },
             Assert.Single(await new SqliteSubjectKeyStore(_folder["safe/keys.db"]).FindAsync(["customer/17"])).Key.ToArray());
     }

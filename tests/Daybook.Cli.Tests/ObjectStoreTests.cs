@@ -38,9 +38,9 @@ public sealed class ObjectStoreTests : IDisposable
     }
 
     [Theory]
-    [InlineData("s3://attic/books", "'s3://attic/books' names no whole bucket or container. Write s3://NAME.")]
-    [InlineData("s3://", "names no whole bucket or container")]
-    [InlineData("gs://attic", "'gs://attic' is no place for objects. Name a folder, s3://BUCKET or azure://CONTAINER.")]
+    [InlineData("s3://attic/books", "'s3://attic/books' must name a whole bucket or container. Use s3://NAME.")]
+    [InlineData("s3://", "must name a whole bucket or container")]
+    [InlineData("gs://attic", "'gs://attic' is not a valid storage location. Specify a folder, s3://BUCKET or azure://CONTAINER.")]
     public async Task Place_that_cannot_be_understood_is_refused(string place, string expected)
     {
         using var output = new StringWriter();

@@ -27,7 +27,7 @@ public sealed class ProgressBarTests : IDisposable
         var piped = await Tool.RunAsync("sh", ["-c", $"{verify} 2>&1"]);
 
         Assert.Contains("entries/s", seen.Output, StringComparison.Ordinal);
-        Assert.Contains("All checksums are right.", seen.Output, StringComparison.Ordinal);
-        Assert.Equal("All checksums are right.", piped.Output.Trim());
+        Assert.Contains("All checksums match.", seen.Output, StringComparison.Ordinal);
+        Assert.Equal("All checksums match.", piped.Output.Trim());
     }
 }

@@ -22,7 +22,7 @@ public sealed class RepartitionCommandTests : IDisposable
         for (var lines = 1; lines <= 3 && !isDone; lines++)
             isDone = await RunUntilKilledAsync(lines);
         if (!isDone)
-            Assert.Contains("with 3 as the option Partitions", (await ToolAsync(Words(3))).Output, StringComparison.Ordinal);
+            Assert.Contains("with Partitions set to 3", (await ToolAsync(Words(3))).Output, StringComparison.Ordinal);
         await using (var book = await Book("new", 3).OpenAsync())
         {
             for (var i = 0; i < Streams; i++)
@@ -55,7 +55,7 @@ public sealed class RepartitionCommandTests : IDisposable
         {
             var read = await process.StandardOutput.ReadLineAsync();
             Assert.NotNull(read);
-            if (read.StartsWith("The book goes on", StringComparison.Ordinal))
+            if (read.StartsWith("The book has moved", StringComparison.Ordinal))
                 break; // the only line when the run before had left just the last step
         }
         process.Kill();

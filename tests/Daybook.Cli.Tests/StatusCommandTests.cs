@@ -40,7 +40,7 @@ public sealed class StatusCommandTests : IDisposable
 
     [Theory]
     [InlineData("Option '--book' is required", new string[0])]
-    [InlineData("is no place of a book", new[] { "--book", "ftp://a" })]
+    [InlineData("is not a valid book location", new[] { "--book", "ftp://a" })]
     [InlineData("or a node as http://", new[] { "--book", "localhost:5080" })]
     [InlineData("holds no book", new[] { "--book", "nowhere" })]
     public async Task What_names_no_book_is_refused(string expected, string[] words)

@@ -31,7 +31,7 @@ public sealed class TieredBookTests : IDisposable
         await ExpectAsync(0, "status", "--book", _folder["book"]);
         foreach (var command in new[] { "verify", "doctor" })
         {
-            Assert.Contains("has left for its under-store. Name that by --under PLACE.",
+            Assert.Contains("was offloaded to an under-store. Specify its location with --under PLACE.",
                 await ExpectAsync(2, command, "--book", _folder["book"]), StringComparison.Ordinal);
             await ExpectAsync(0, command, "--book", _folder["book"], "--under", _folder["under"]);
         }
@@ -43,7 +43,7 @@ public sealed class TieredBookTests : IDisposable
         await FillAsync(after: TimeSpan.FromDays(1));
         await ExpectAsync(0, "backup", "--book", _folder["book"], "--to", _folder["backups"]);
         await ExpectAsync(0, "restore", "--from", _folder["backups"], "--book", _folder["clone"], "--clone");
-        Assert.Contains("Name that by --under PLACE.", await ExpectAsync(2, "status", "--book", _folder["clone"]),
+        Assert.Contains("its location with --under PLACE.", await ExpectAsync(2, "status", "--book", _folder["clone"]),
             StringComparison.Ordinal);
         await ExpectAsync(0, "status", "--book", _folder["clone"], "--under", _folder["backups"]);
     }

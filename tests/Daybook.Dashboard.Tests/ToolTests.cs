@@ -45,7 +45,7 @@ public sealed class ToolTests
             open.Add(await ToolAsync([.. words, "--book", node]));
         var status = await RowsAsync("status", "--json", "--book", node);
         Assert.Equal(0, (await RunAsync("leases", "list", "--book", node)).Code);
-        Assert.Contains("Or ask it: name it as http://", await ToolAsync("status", "--book", shop.Folder), StringComparison.Ordinal);
+        Assert.Contains("you can use --book http://", await ToolAsync("status", "--book", shop.Folder), StringComparison.Ordinal);
 
         await shop.CloseAsync();
 
@@ -212,8 +212,8 @@ public sealed class ToolTests
     [InlineData("is a node. Specify a folder", "backup --to backups")]
     [InlineData("is a node. Specify a folder", "ledgers list")]
     [InlineData("is a node. Specify a folder", "doctor")]
-    [InlineData("is no folder", "repair")]
-    [InlineData("Name the database of the read models by --postgres", "projections verify levels")]
+    [InlineData("is not a folder", "repair")]
+    [InlineData("Specify the read model database with --postgres", "projections verify levels")]
     [InlineData("Set ActionPolicy", "projections retry levels 0")]
     [InlineData("There is no dashboard at", "status /elsewhere")]
     public async Task What_a_node_cannot_answer_is_refused_with_the_place_that_can(string expected, string line)

@@ -15,12 +15,12 @@ internal static class AggregateCommands
 
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable) =>
-        new("aggregates", "Look at the states of aggregates, now and at earlier versions.") { Show(variable), Diff(variable) };
+        new("aggregates", "Show the current and earlier states of aggregates.") { Show(variable), Diff(variable) };
 
     private static Command Show(Func<string, string?> variable)
     {
         var version = new Option<long?>("--version") { HelpName = "N",
-            Description = "The state after N events; the last one if it is not given." };
+            Description = "Show the state at this version. Default: the latest." };
         return Folding(variable, "show", "Print the state of an aggregate as JSON.", [version], async (statesAt, words) =>
         {
             var state = (await statesAt([words.GetValue(version)]).ConfigureAwait(false))[0];
@@ -32,10 +32,10 @@ internal static class AggregateCommands
     private static Command Diff(Func<string, string?> variable)
     {
         var from = new Argument<long>("from") { Description = "The earlier version." };
-        var to = new Argument<long?>("to") { Description = "The later version; the last one if it is not given.",
+        var to = new Argument<long?>("to") { Description = "The later version. Default: the latest.",
             Arity = ArgumentArity.ZeroOrOne };
         var report = new Report<JsonChange>((JsonChange change) => $"{change}");
-        var command = Folding(variable, "diff", "Show what changed between two versions of an aggregate; return 1 if something did.",
+        var command = Folding(variable, "diff", "Compare two versions of an aggregate. Exits with 1 if they differ.",
             [from, to], async (statesAt, words) =>
         {
             var states = await statesAt([words.GetValue(from), words.GetValue(to)]).ConfigureAwait(false);
@@ -51,9 +51,9 @@ internal static class AggregateCommands
         Func<StatesAt, ParseResult, Task<int>> run)
     {
         var place = new ViewedPlace(variable);
-        var key = new Argument<string>("aggregate") { Description = "Its category and key, such as order/42." };
+        var key = new Argument<string>("aggregate") { Description = "The category and key, such as order/42." };
         var application = new Option<string?>("--app") { HelpName = "DLL",
-            Description = "The assembly that holds its state and events, beside what that needs. A node has them itself." };
+            Description = "The assembly with the state and event types, in its build or publish folder. Not needed for a node." };
         var command = new Command(name, description) { key, application };
         foreach (var argument in more.OfType<Argument>())
             command.Arguments.Add(argument);

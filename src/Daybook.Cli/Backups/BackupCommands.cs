@@ -29,7 +29,7 @@ internal static class BackupCommands
         {
             if (place.Find(words) is BookAddress.InFolder own && UnderPlace.LiesIn(words.GetRequiredValue(to), own.Folder))
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"A backup in the book's own folder '{own.Folder}' would be lost with it. Name another place by --to.");
+                    $"A backup in the book's own folder '{own.Folder}' would be lost with it. Specify another location with --to.");
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var under = UnderPlace.Open(words.GetRequiredValue(to));
             var reactions = await SinkProgress.TryReadAsync(words, book, place.Find(words)!, token).ConfigureAwait(false);
@@ -44,7 +44,7 @@ internal static class BackupCommands
                 }.RunAsync(under, token).AsTask();
             }).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(
-                string.Create(CultureInfo.InvariantCulture, $"Backup {made.Name} is whole. {made.CopiedBytes:N0} bytes were copied."))
+                string.Create(CultureInfo.InvariantCulture, $"Backup {made.Name} is complete. {made.CopiedBytes:N0} bytes copied."))
                 .ConfigureAwait(false);
         });
         return command;
@@ -52,13 +52,13 @@ internal static class BackupCommands
 
     public static Command Restore()
     {
-        var (from, name, cluster) = (Place("--from", "Where the backups are."), Name(), new ClusterOptions());
-        var to = Place("--book", $"Where the new book goes: {AddressSchemes.Stores}.");
+        var (from, name, cluster) = (Place("--from", "The backup location."), Name(), new ClusterOptions());
+        var to = Place("--book", $"The location of the new book: {AddressSchemes.Stores}.");
         var at = new Option<string?>("--at") { HelpName = "PLACE",
-            Description = "A time (2026-12-22T06:30:00Z) or position at which the new book ends." };
+            Description = "Restore up to this time (2026-12-22T06:30:00Z) or position." };
         var clone = new Option<bool>(
-            "--clone") { Description = "Read the ledgers where they are. The new book needs the place of the backups as its under-store." };
-        var command = new Command("restore", "Make a new book from a backup.") { from, to, name, at, clone };
+            "--clone") { Description = "Read the backup's ledgers in place. The clone needs the backup location as its under-store." };
+        var command = new Command("restore", "Create a new book from a backup.") { from, to, name, at, clone };
         cluster.AddTo(command);
         command.SetAction(async (words, token) =>
         {
@@ -77,12 +77,12 @@ internal static class BackupCommands
     public static Command Verify()
     {
         var (place, name) = (new BookPlace { IsOptional = true }, Name());
-        var from = Place("--from", "Where the backups are that are to be read.");
+        var from = Place("--from", "The backup location to verify.");
         from.Required = false;
         var command = new Command("verify",
-            "Read all of a book, or of backups, and compare the checksums; return 1 if something is damaged.") { from, name };
+            "Verify the checksums of a book or of backups. Exits with 1 if something is damaged.") { from, name };
         var report = new Report<DamageReport>(
-            all => all.Count == 0 ? "All checksums are right." : string.Join(Environment.NewLine, all.Select(each => each.Problem)));
+            all => all.Count == 0 ? "All checksums match." : string.Join(Environment.NewLine, all.Select(each => each.Problem)));
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>
@@ -90,7 +90,7 @@ internal static class BackupCommands
             var isBook = place.Find(words) is not null;
             if (isBook == words.GetValue(from) is not null)
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    "Name a book by --book, or the place of backups by --from.");
+                    "Specify either a book with --book or a backup location with --from.");
             var under = isBook ? null : UnderPlace.Existing(words.GetRequiredValue(from));
             var found = under is null
                 ? await VerifyAsync(place, words, token).ConfigureAwait(false)
@@ -106,10 +106,10 @@ internal static class BackupCommands
 
     public static Command Backups()
     {
-        var (from, dropped) = (Place("--from", "Where the backups are."),
+        var (from, dropped) = (Place("--from", "The backup location."),
             new Argument<string>("name") { Description = "The name of the backup." });
-        var report = new Report<BackupReport>(each => $"{each.Name}  {each.Position ?? "under way, or broken off"}");
-        var list = new Command("list", "Show the backups in a place.") { from };
+        var report = new Report<BackupReport>(each => $"{each.Name}  {each.Position ?? "in progress or interrupted"}");
+        var list = new Command("list", "List the backups in a location.") { from };
         report.AddTo(list);
         list.SetAction(async (words, token) =>
         {
@@ -123,7 +123,7 @@ internal static class BackupCommands
         var drop = new Command("drop", "Delete a backup, and the ledgers that no other one needs.") { from, dropped };
         drop.SetAction((words, token) =>
             new BackupPlace(UnderPlace.Existing(words.GetRequiredValue(from))).DropAsync(words.GetRequiredValue(dropped), token).AsTask());
-        return new Command("backups", "Look at backups and drop old ones.") { list, drop };
+        return new Command("backups", "List and delete backups.") { list, drop };
     }
 
     private static async Task<IReadOnlyList<string>> VerifyAsync(BookPlace place, ParseResult words, CancellationToken cancellationToken)

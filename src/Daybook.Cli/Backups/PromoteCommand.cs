@@ -12,16 +12,16 @@ internal static class PromoteCommand
     {
         var from = new BookPlace { IsWritable = true };
         var to = new Option<string>("--to") { HelpName = "PLACE", Required = true,
-            Description = $"Where it goes: {PostgresAddress.Form} or zookeeper://HOST:PORT,…/ROOT." };
+            Description = $"The target: {PostgresAddress.Form} or zookeeper://HOST:PORT,…/ROOT." };
         var command = new Command("promote",
-            "Move a closed book from its folder, or any book from PostgreSQL, to larger stores. It stays the same book.") { to };
+            "Move a book from a closed folder or from PostgreSQL to a larger store. It keeps its id and positions.") { to };
         from.AddTo(command);
         command.SetAction(async (words, token) =>
         {
             var (source, target) = (from.Find(words)!, from.Find(words, words.GetRequiredValue(to)));
             if (target is BookAddress.InFolder)
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"A book moves to PostgreSQL or to bookies. Name them by --to {PostgresAddress.Form} or --to zookeeper://HOST:PORT.");
+                    $"The target must be PostgreSQL or BookKeeper. Use --to {PostgresAddress.Form} or --to zookeeper://HOST:PORT.");
             await using var book = await from.OpenAsync(words, token).ConfigureAwait(false);
             await book.Stored.CountPartitionsAsync(token).ConfigureAwait(false); // empty stores would be given an id, and be moved
             var reactions = await SinkProgress.ReadAsync(words, book, source, token).ConfigureAwait(false);

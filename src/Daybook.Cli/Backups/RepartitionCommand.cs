@@ -18,12 +18,12 @@ internal static class RepartitionCommand
     {
         var from = new BookPlace { IsWritable = true };
         var to = new Option<string>("--to") { HelpName = "PLACE", Required = true,
-            Description = $"Where the new book goes: {AddressSchemes.Stores}." };
+            Description = $"The location of the new book: {AddressSchemes.Stores}." };
         var partitions = new Option<int>("--partitions") { HelpName = "NUMBER", Required = true,
-            Description = "How many partitions the new book has." };
+            Description = "The partition count of the new book." };
         var database = new ReadModelOptions(variable);
         var command = new Command("repartition",
-            "Make a book with another number of partitions of this one, and end this one. When it was interrupted, run it again.")
+            "Replace a book with a copy that has a different partition count. If it is interrupted, run it again.")
         {
             to, partitions, database.Connection, database.Schema,
         };
@@ -48,7 +48,7 @@ internal static class RepartitionCommand
                 return meter.Done;
             }).ConfigureAwait(false);
             await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-                $"The book goes on in '{Passwords.Hide(place)}'. Open it there, with {count} as the option Partitions.{advice}"))
+                $"The book has moved to '{Passwords.Hide(place)}'. Open it there with Partitions set to {count}.{advice}"))
                 .ConfigureAwait(false);
         });
         return command;
@@ -74,7 +74,7 @@ internal static class RepartitionCommand
             if (tenth <= _written)
                 return;
             _written = tenth;
-            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{value.Records:N0} of {value.Total:N0} records were placed."));
+            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{value.Records:N0} of {value.Total:N0} records copied."));
         }
     }
 }

@@ -54,5 +54,5 @@ internal static class AddressSchemes
         : throw Unknown(text);
 
     private static DaybookException Unknown(string text) =>
-        new(ErrorCode.InvalidArgument, $"'{text}' is no place of a book. Name {Stores}, or a node as http://HOST:PORT.");
+        new(ErrorCode.InvalidArgument, $"'{text}' is not a valid book location. Specify {Stores}, or a node as http://HOST:PORT.");
 }

@@ -69,7 +69,7 @@ internal sealed record AttachedBook(StoredBook Stored) : IAsyncDisposable
         {
             if (await Own.TryOpenAsync(ledger, cancellationToken).ConfigureAwait(false) is null)
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"Ledger {ledger} of this book has left for its under-store. Name that by --under PLACE.");
+                    $"Ledger {ledger} was offloaded to an under-store. Specify its location with --under PLACE.");
         }
     }
 

@@ -27,5 +27,5 @@ internal static class BookFolder
         Directory.Exists(Path.Combine(folder, "ledgers")) || Directory.Exists(Path.Combine(folder, "coordination"))
             ? new(ErrorCode.Corrupted, $"Folder '{folder}' holds only a part of a book. 'daybook doctor' shows what is missing.")
             : new(ErrorCode.InvalidArgument,
-                $"Folder '{folder}' holds no book; name the folder that was passed to UseEmbedded, or a node as http://HOST:PORT.");
+                $"Folder '{folder}' holds no book. Specify the folder that was passed to UseEmbedded, or a node as http://HOST:PORT.");
 }

@@ -15,7 +15,7 @@ internal static class BookOption
         book.Validators.Add(words =>
         {
             if (words.Tokens is [var place] && !AddressSchemes.IsFolder(place.Value))
-                words.AddError($"'{place.Value}' is no folder, and only a book in a folder can be repaired. On a server, " +
+                words.AddError($"'{place.Value}' is not a folder, and only a book in a folder can be repaired. On a server, " +
                     "'daybook doctor' and 'daybook verify' find damage; restore the whole database, or a backup with 'daybook restore'.");
         });
         return book;

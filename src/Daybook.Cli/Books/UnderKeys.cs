@@ -30,7 +30,7 @@ internal static class UnderKeys
 
     private static string ReadFile(string path) => File.Exists(path)
         ? TextFile.Read(path)
-        : throw Invalid($"{Variable} names the file '{path}', which does not exist. Name a file that has the keys, or give them as " +
+        : throw Invalid($"{Variable} names the file '{path}', which does not exist. Specify a file that has the keys, or pass them as " +
             "ID:BASE64.");
 
     private static EncryptionKey KeyOf(string text)

@@ -28,7 +28,7 @@ internal static class UnderPlace
         place.StartsWith(Encrypted, StringComparison.Ordinal) ? Under.Encrypted(Existing(place[Encrypted.Length..]), UnderKeys.Read(place))
         : place.Contains("://", StringComparison.Ordinal) || Directory.Exists(place) ? Open(place)
         : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"Folder '{Path.GetFullPath(place)}' does not exist. Mount it, or name another one.");
+            $"Folder '{Path.GetFullPath(place)}' does not exist. Mount it, or specify another one.");
 
     /// <summary>A place that is written; a folder is made.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: something about the service is missing.</exception>
@@ -44,7 +44,7 @@ internal static class UnderPlace
                 Whole(place, Azure));
         return place.Contains("://", StringComparison.Ordinal)
             ? throw new DaybookException(ErrorCode.InvalidArgument,
-                $"'{place}' is no place for objects. Name a folder, {S3}BUCKET or {Azure}CONTAINER.")
+                $"'{place}' is not a valid storage location. Specify a folder, {S3}BUCKET or {Azure}CONTAINER.")
             : Under.Folder(place);
     }
 
@@ -58,5 +58,5 @@ internal static class UnderPlace
     private static string Whole(string place, string service) =>
         place[service.Length..].TrimEnd('/') is { Length: > 0 } name && !name.Contains('/')
         ? name
-        : throw new DaybookException(ErrorCode.InvalidArgument, $"'{place}' names no whole bucket or container. Write {service}NAME.");
+        : throw new DaybookException(ErrorCode.InvalidArgument, $"'{place}' must name a whole bucket or container. Use {service}NAME.");
 }

@@ -39,7 +39,7 @@ internal static class CompletionCommands
     {
         var shell = new Argument<string>("shell") { Description = "The shell." };
         shell.AcceptOnlyFromAmong([.. s_scripts.Keys]);
-        var command = new Command("completion", "Print a script with which a shell completes the words of this tool.") { shell };
+        var command = new Command("completion", "Print a shell completion script.") { shell };
         command.SetAction((words, _) => words.InvocationConfiguration.Output.WriteLineAsync(s_scripts[words.GetRequiredValue(shell)]));
         return command;
     }

@@ -8,7 +8,7 @@ namespace Daybook.Cli.Databases;
 /// <summary><c>daybook failover</c>: the words of <see cref="PostgresFailover"/>.</summary>
 internal static class FailoverCommands
 {
-    public static Command Create() => new("failover", "Continue a book that has stopped because PostgreSQL may have lost commits.")
+    public static Command Create() => new("failover", "Resume a book that stopped because PostgreSQL may have lost commits.")
     {
         Resuming("accept-loss", "Continue with what the server has. The book gets a new id, as after a restore.",
             PostgresFailover.AcceptLossAsync, "The loss is accepted, and the book has a new id. Restart all of its processes."),
@@ -25,7 +25,7 @@ internal static class FailoverCommands
         {
             var address = AddressSchemes.Parse(words.GetRequiredValue(book)) as BookAddress.InPostgres
                 ?? throw new DaybookException(ErrorCode.InvalidArgument,
-                    $"Only a book in PostgreSQL stops after a failover. Name it as {PostgresAddress.Form}.");
+                    $"Only a book in PostgreSQL stops after a failover. Specify it as {PostgresAddress.Form}.");
             var wasStopped = await resume(address.Database.Options, token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output
                 .WriteLineAsync(wasStopped ? done : "No failover has stopped this book. Nothing was changed.").ConfigureAwait(false);

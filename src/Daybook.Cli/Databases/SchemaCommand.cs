@@ -11,13 +11,13 @@ internal static class SchemaCommand
     {
         var schema = new Option<string>("--schema")
         {
-            HelpName = "NAME", Description = "The schema of the book, as UsePostgres takes it.",
+            HelpName = "NAME", Description = "The book's schema, as passed to UsePostgres.",
             DefaultValueFactory = _ => new PostgresOptions().Schema,
         };
         var role = new Option<string?>("--role")
         {
             HelpName = "ROLE",
-            Description = "The application's role, which gets the rights that it needs. Omit it if that role runs the SQL.",
+            Description = "The application's role, to grant permissions to. Omit it if that role runs the SQL.",
         };
         var command = new Command("schema", "Print the SQL that creates or migrates the schemas of a book in PostgreSQL.") { schema, role };
         command.SetAction((words, _) =>

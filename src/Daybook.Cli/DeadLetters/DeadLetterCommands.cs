@@ -32,7 +32,7 @@ internal sealed class DeadLetterCommands
     private Command List(ViewedPlace place)
     {
         var reaction = new Argument<string?>("reaction") { Description = "Only this reaction.", Arity = ArgumentArity.ZeroOrOne };
-        var list = new Command("list", "Show them; return 1 if there are any.") { reaction };
+        var list = new Command("list", "List dead letters. Exits with 1 if there are any.") { reaction };
         place.AddTo(list);
         _report.AddTo(list);
         list.SetAction(async (words, token) =>
@@ -46,17 +46,17 @@ internal sealed class DeadLetterCommands
     }
 
     private Command Replay(NodePlace node) => Acting(
-        new Command("replay", "Deliver them again, each stream in order until one fails. Show what is left; return 1 if anything is."),
+        new Command("replay", "Redeliver dead letters, each stream in order until one fails. Exits with 1 if any remain."),
         node, "Replayed", ReplayAsync);
 
     private Command Drop(NodePlace node)
     {
         var all = new Option<bool>("--all") { Description = "Drop all dead letters of the reaction." };
-        var drop = new Command("drop", "Delete them for good, without delivering their events.") { all };
+        var drop = new Command("drop", "Delete dead letters without delivering their events.") { all };
         drop.Validators.Add(words =>
         {
             if (words.GetValue(all) == words.GetResult(_stream) is { Tokens.Count: > 0 })
-                words.AddError("Name either a stream, or --all.");
+                words.AddError("Specify either a stream or --all.");
         });
         return Acting(drop, node, "Dropped", DropAsync);
     }

@@ -24,7 +24,7 @@ internal static class BenchCommand
         var place = new BookPlace();
         var report = new Report<Measure>(each => string.Create(CultureInfo.InvariantCulture, $"{each.Name}: {each.Value:N2} {each.Unit}"));
         var command = new Command("bench",
-            "Measure for a few seconds how fast the place of a book takes durable writes. The book stays as it is.");
+            "Measure the speed of durable writes to a book's store. It takes a few seconds and does not change the book.");
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>

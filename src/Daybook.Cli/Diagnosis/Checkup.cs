@@ -44,7 +44,7 @@ internal sealed class Checkup
         {
             await using var stores = await address.ChooseExisting().Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
             await BookDoctor.RehearseAsync(stores, cancellationToken).ConfigureAwait(false);
-            return "made, written, taken over and deleted";
+            return "created, written, taken over and deleted";
         });
 }
 

@@ -41,10 +41,10 @@ internal static class ClusterDoctor
         var ahead = created.Stat.Created < before ? before - created.Stat.Created
             : created.Stat.Created > after ? after - created.Stat.Created : TimeSpan.Zero;
         return ahead.Duration() <= s_tolerated
-            ? "answers, and its clock agrees with that of this machine"
+            ? "responds, and its clock matches this machine's"
             : throw new DaybookException(ErrorCode.InvalidArgument, string.Create(CultureInfo.InvariantCulture,
                 $"the clock of this machine is {ahead.Duration().TotalSeconds:N0} s {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} " +
-                $"that of the server. Set both by NTP."));
+                $"the server's. Synchronize both with NTP."));
     }
 
     private static async Task<string> BookiesAsync(BookKeeperOptions servers, CancellationToken cancellationToken)

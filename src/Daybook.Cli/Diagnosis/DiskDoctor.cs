@@ -14,7 +14,7 @@ internal static class DiskDoctor
         return free >= LeastFree
             ? Task.FromResult(string.Create(CultureInfo.InvariantCulture, $"{free >> 20:N0} MiB free"))
             : throw new DaybookException(ErrorCode.InvalidArgument, string.Create(CultureInfo.InvariantCulture,
-                $"{free >> 20:N0} MiB are free. A book stops when its disk is full. Make room, or move old ledgers to cheaper storage by " +
+                $"{free >> 20:N0} MiB are free. A book stops when its disk is full. Free some space, or offload old ledgers with " +
                 $"WithTiers."));
     });
 }

@@ -24,8 +24,8 @@ internal static class FolderCommands
     {
         var (place, postgres) = (new BookPlace { IsOptional = true }, new ReadModelOptions(variable));
         var command = new Command("doctor",
-            "Check what a book needs: a closed book's folder and disk, its PostgreSQL, or the servers of a cluster, and the database of " +
-            "the read models. Return 1 if something is wrong.")
+            "Check a book's store (a closed folder, PostgreSQL or a cluster) and the read model database. " +
+            "Exits with 1 if something is wrong.")
         {
             postgres.Connection,
         };
@@ -37,7 +37,7 @@ internal static class FolderCommands
             var (address, readModels) = (place.Find(words), postgres.Find(words));
             if (address is null && readModels is null)
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    "Name what to check: a book by --book PLACE, a database by --postgres CONNECTION, or both.");
+                    "Specify a book with --book PLACE, a database with --postgres CONNECTION, or both.");
             var checkup = new Checkup();
             if (address is BookAddress.InFolder { Folder: var folder })
             {
@@ -61,9 +61,9 @@ internal static class FolderCommands
     public static Command Repair()
     {
         var (data, under) = (BookOption.Create(), UnderPlace.Option());
-        var apply = new Option<bool>("--apply") { Description = "Write the records." };
+        var apply = new Option<bool>("--apply") { Description = "Write the rebuilt records." };
         var command = new Command("repair",
-            "Show the records that the ledgers of a closed book yield, and what would be lost; return 1 if it needs them.")
+            "Show which coordination records of a closed book can be rebuilt from its ledgers. Exits with 1 if it needs repair.")
         {
             data, under, apply,
         };
@@ -78,7 +78,7 @@ internal static class FolderCommands
         var data = Path.GetFullPath(folder);
         if (!File.Exists(Path.Combine(data, "ledgers", "FORMAT")))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Folder '{data}' holds no ledgers; name the folder that was passed to UseEmbedded.");
+                $"Folder '{data}' has no ledgers. Specify the folder that was passed to UseEmbedded.");
         var records = Path.Combine(data, "coordination");
         var isLost = !apply && !File.Exists(Path.Combine(records, "FORMAT"));
         await using var stores = new AttachedBook(await StoredBook.AttachAsync(

@@ -8,7 +8,7 @@ internal static class EventCommands
 {
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable) =>
-        new("events", "Look at the events of all streams.") { Find(variable), Tail(variable) };
+        new("events", "Search or follow the events of all streams.") { Find(variable), Tail(variable) };
 
     private static Command Find(Func<string, string?> variable)
     {
@@ -16,7 +16,7 @@ internal static class EventCommands
         var most = new Option<int>("--limit") { HelpName = "N", Description = "Stop after N events.",
             DefaultValueFactory = _ => int.MaxValue };
         var command = new Command("find",
-            "Show the events that fulfil all conditions, partition by partition; return 1 if there is none.") { most };
+            "Show the events that match all filters, partition by partition. Exits with 1 if there are none.") { most };
         query.AddTo(command);
         lines.AddTo(command);
         place.AddTo(command);
@@ -33,11 +33,11 @@ internal static class EventCommands
     private static Command Tail(Func<string, string?> variable)
     {
         var (place, query, lines) = (new ViewedPlace(variable), new EventQuery(), new EventLines());
-        var last = new Option<int>("--last") { HelpName = "N", Description = "How many of the last events.",
+        var last = new Option<int>("--last") { HelpName = "N", Description = "The number of events to show.",
             DefaultValueFactory = _ => 10 };
         var follow = new Option<bool>(
-            "--follow") { Description = "Go on with each event that is recorded, until Ctrl+C. Not for a book in a folder." };
-        var command = new Command("tail", "Show the last events that fulfil all conditions, in the order of their times.") { last, follow };
+            "--follow") { Description = "Keep printing new events until Ctrl+C. Not available for a folder." };
+        var command = new Command("tail", "Show the latest events that match all filters, in time order.") { last, follow };
         query.AddTo(command);
         lines.AddTo(command);
         place.AddTo(command);
@@ -45,8 +45,8 @@ internal static class EventCommands
         {
             if (words.GetValue(follow) && place.IsClosed(words))
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    "A book in a folder is closed while it is looked at, so nothing is recorded. Leave --follow out, or name the node " +
-                    "that has it open as http://HOST:PORT.");
+                    "--follow needs a running book, but the tool reads a folder only while it is closed. Omit --follow, or specify " +
+                    "the running node as http://HOST:PORT.");
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var events = await book.TailAsync(words.GetValue(last), query.Of(words), words.GetValue(follow), token).ConfigureAwait(false);
             await lines.WriteAsync(words, events).ConfigureAwait(false);

@@ -7,7 +7,7 @@ namespace Daybook.Cli.Events;
 /// <summary>The options that choose events. An event has to fulfil all that are given.</summary>
 internal sealed class EventQuery
 {
-    private readonly Option<string?> _stream = new("--stream") { HelpName = "PREFIX", Description = "Only streams whose names begin so." };
+    private readonly Option<string?> _stream = new("--stream") { HelpName = "PREFIX", Description = "Only streams with this prefix." };
     private readonly Option<string?> _type = new("--type") { HelpName = "NAME", Description = "Only this event type, by its stored name." };
     private readonly Option<Guid?> _command = new("--command") { HelpName = "ID",
         Description = "Only events of the command with this id." };

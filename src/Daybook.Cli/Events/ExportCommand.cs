@@ -15,9 +15,9 @@ internal static class ExportCommand
     public static Command Create(Func<string, string?> variable)
     {
         var (place, query) = (new ViewedPlace(variable), new EventQuery());
-        var to = new Option<string?>("--to") { HelpName = "FILE", Description = "Where to; the standard output if it is not given." };
+        var to = new Option<string?>("--to") { HelpName = "FILE", Description = "The output file. Default: standard output." };
         var command = new Command("export",
-            "Write the events of a book as lines of JSON, partition by partition, each stream in order.") { to };
+            "Export events as JSON lines, partition by partition, each stream in order.") { to };
         query.AddTo(command);
         place.AddTo(command);
         command.SetAction(async (words, token) =>

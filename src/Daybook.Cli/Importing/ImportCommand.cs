@@ -16,22 +16,22 @@ internal static class ImportCommand
 
     public static Command Create()
     {
-        var from = new Option<string>("--from") { HelpName = "CONNECTION", Description = "The database of Marten.", Required = true };
+        var from = new Option<string>("--from") { HelpName = "CONNECTION", Description = "Marten's database.", Required = true };
         var schema = new Option<string>("--from-schema") { HelpName = "NAME", Description = "The schema of the events.",
             DefaultValueFactory = _ => "public" };
         var map = new Option<string>("--map")
         {
-            HelpName = "FILE", Description = "What event types and streams are called in the book. The first run writes it if it does " +
-                "not exist.", Required = true,
+            HelpName = "FILE", Required = true,
+            Description = "Maps event types and streams to their names in the book. The first run creates it if it does not exist.",
         };
         var data = new Option<string>("--book") { HelpName = "PLACE", Required = true,
             Description = $"The book: a folder or {PostgresAddress.Form}. No process may have it open." };
-        var partitions = new Option<int>("--partitions") { HelpName = "N", Description = "For a new book.",
+        var partitions = new Option<int>("--partitions") { HelpName = "N", Description = "The partition count of a new book.",
             DefaultValueFactory = _ => new DaybookOptions().Partitions };
         var report = new Option<string?>("--report") { HelpName = "FILE",
-            Description = "Where to write a line for each stream: events and checksums of both sides." };
-        var marten = new Command("marten", "Copy a Marten event store into a closed book. Run it again to go on, or to copy what is new. " +
-            "It returns 1 when both sides differ or the mapping file was written.") { from, schema, map, data, partitions, report };
+            Description = "A file for the event counts and checksums of each stream, in Marten and in the book." };
+        var marten = new Command("marten", "Copy a Marten event store into a closed book. Run it again to resume or to copy new events. " +
+            "Exits with 1 if the two differ, or if it created the mapping file.") { from, schema, map, data, partitions, report };
         marten.SetAction((words, _) => RunAsync(
             new MartenSource(PostgresAddress.Parse(words.GetRequiredValue(from)), words.GetRequiredValue(schema)),
             words.GetRequiredValue(map),
@@ -42,7 +42,7 @@ internal static class ImportCommand
     private static BookAddress.Stored AddressOf(string text) =>
         AddressSchemes.Parse(text) is BookAddress.Stored address and not BookAddress.OnCluster ? address
         : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"Import into a folder or into {PostgresAddress.Form}. 'daybook promote' moves the book on to a cluster.");
+            $"Import into a folder or into {PostgresAddress.Form}. Then move the book to a cluster with 'daybook promote'.");
 
     /// <exception cref="DaybookException">The import failed; the message names why.</exception>
     private static async Task<int> RunAsync(MartenSource from, string file, BookTarget to, ParseResult words)
@@ -62,8 +62,8 @@ internal static class ImportCommand
         catch (Exception error) when (error is NpgsqlException or ArgumentException or FormatException)
         {
             throw new DaybookException(ErrorCode.Unavailable,
-                $"The database of Marten could not be read: {error.Message.TrimEnd('.')}. What was copied stays; run the same command " +
-                "again to go on.", error);
+                $"Marten's database could not be read: {error.Message.TrimEnd('.')}. The copied events are kept. Run the same command " +
+                "again to resume.", error);
         }
     }
 

@@ -61,7 +61,7 @@ internal sealed record ImportMap(IReadOnlyDictionary<string, string> Events, IRe
                 $"The mapping file has no name for: {string.Join(", ", missing)}. Add each to \"events\" or \"streams\".");
         if (Streams.FirstOrDefault(s => s.Value?.Contains(Id, StringComparison.Ordinal) == false) is { Key: not null } whole)
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"In the mapping file, the streams of '{whole.Key}' are called '{whole.Value}', without {Id}: all would be one.");
+                $"In the mapping file, the streams of '{whole.Key}' are called '{whole.Value}', without {Id}, so they would be merged.");
     }
 
     public StreamId NameOf(MartenStream stream) => new(Streams[stream.Type]

@@ -98,7 +98,7 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook 
         {
             if (await append.ConfigureAwait(false) is not Outcome.Accepted and var other)
                 throw new DaybookException(ErrorCode.VersionMismatch,
-                    $"the book answered {other}. Run the same command again; it goes on where this one ended.");
+                    $"the book returned {other}. Run the same command again to resume.");
         }
         catch (DaybookException error)
         {

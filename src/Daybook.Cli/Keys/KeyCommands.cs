@@ -13,10 +13,10 @@ internal static class KeyCommands
 {
     public static Command Create()
     {
-        var (from, to) = (Place("--from", "Where the keys are"), Place("--to", "Where they go"));
+        var (from, to) = (Place("--from", "The source"), Place("--to", "The target"));
         var schema = new Option<string?>("--schema") { HelpName = "SCHEMA",
-            Description = "Their schema in PostgreSQL. The default is the book's schema with _keys, such as daybook_keys." };
-        var copy = new Command("copy", "Copy the keys under which personal data are encrypted. The book may be in use.") { from, to,
+            Description = "The keys' schema in PostgreSQL. The default is the book's schema with _keys, such as daybook_keys." };
+        var copy = new Command("copy", "Copy the encryption keys of personal data. The book may be in use.") { from, to,
             schema };
         copy.SetAction(async (words, token) =>
         {
@@ -29,7 +29,7 @@ internal static class KeyCommands
                 .CopyToAsync(Open(words.GetRequiredValue(to), place, isReadOnly: false), token).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(
                 string.Create(CultureInfo.InvariantCulture,
-                    $"The keys of {count:N0} data subjects were copied, with a note of each that was erased.")).ConfigureAwait(false);
+                    $"The keys of {count:N0} data subjects were copied, including the records of erased keys.")).ConfigureAwait(false);
         });
         return new Command("keys", "Copy the keys of personal data.") { copy };
     }

@@ -10,12 +10,12 @@ namespace Daybook.Cli.Ledgers;
 internal static class LedgerCommands
 {
     public static Command Create() =>
-        new("ledgers", "Look at the ledgers of a book; restore missing copies.") { List(), Show(), ReplicateCommand.Create() };
+        new("ledgers", "Inspect ledgers and restore missing copies.") { List(), Show(), ReplicateCommand.Create() };
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book is not on a cluster.</exception>
     public static BookAddress.OnCluster ClusterOf(BookPlace place, ParseResult words) => place.Find(words) as BookAddress.OnCluster
         ?? throw new DaybookException(ErrorCode.InvalidArgument,
-            "Only a book on bookies has copies on them. Name it as zookeeper://HOST:PORT/ROOT.");
+            "This command needs a book in BookKeeper. Specify it as zookeeper://HOST:PORT/ROOT.");
 
     private static Command List()
     {
@@ -27,7 +27,7 @@ internal static class LedgerCommands
             ("bookies", each => each.Bookies is { } bookies ? string.Join(", ", bookies) : null),
             ("gone", each => each.Gone is { Count: > 0 } gone ? string.Join(", ", gone) : null),
             ("missing copies", each => each.MissingCopies));
-        var command = new Command("list", "Show the ledgers of all partitions; return 1 if a bookie is gone or copies are missing.");
+        var command = new Command("list", "List the ledgers. Exits with 1 if a bookie is down or copies are missing.");
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>
@@ -45,13 +45,13 @@ internal static class LedgerCommands
     private static Command Show()
     {
         var place = new BookPlace();
-        var ledger = new Argument<long>("ledger") { Description = "Its id, as 'daybook ledgers list' shows it." };
+        var ledger = new Argument<long>("ledger") { Description = "The ledger id, as 'daybook ledgers list' shows it." };
         var report = new Report<FragmentRow>(
             ("first entry", each => each.First), ("bookies", each => string.Join(", ", each.Bookies)),
             ("gone", each => each.Gone.Count > 0 ? string.Join(", ", each.Gone) : null),
             ("lacking", each => each.Lacking.Count > 0 ? string.Join(", ", each.Lacking) : null),
             ("missing copies", each => each.MissingCopies));
-        var command = new Command("show", "Show which bookies hold which entries of a ledger; return 1 if copies are missing.") { ledger };
+        var command = new Command("show", "Show which bookies store a ledger's entries. Exits with 1 if copies are missing.") { ledger };
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>

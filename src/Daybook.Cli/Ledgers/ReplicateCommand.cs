@@ -14,13 +14,13 @@ internal static class ReplicateCommand
         var bookie = new Argument<string?>("bookie")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "One bookie, as 'daybook ledgers list' shows it. If it is not running, other bookies take its place for good.",
+            Description = "One bookie, as 'daybook ledgers list' shows it. If it is down, other bookies replace it permanently.",
         };
         var recover = new Option<bool>("--recover-open")
         {
             Description = "Close open ledgers that cannot be completed otherwise. Their partitions continue in new ledgers.",
         };
-        var command = new Command("replicate", "Restore missing copies of entries; return 1 if something is left.") { bookie, recover };
+        var command = new Command("replicate", "Restore missing copies of entries. Exits with 1 if any remain.") { bookie, recover };
         place.AddTo(command);
         command.SetAction(async (words, token) =>
         {
@@ -40,7 +40,7 @@ internal static class ReplicateCommand
 
     private static (string[] Lines, bool IsComplete) Describe(ReplicationReport done) => (
     [
-        string.Create(CultureInfo.InvariantCulture, $"{done.Ledgers:N0} ledgers named it. {done.Entries:N0} entries were copied."),
+        string.Create(CultureInfo.InvariantCulture, $"{done.Ledgers:N0} ledgers used this bookie. {done.Entries:N0} entries were copied."),
         .. done.LeftToWriters.Select(ledger =>
             $"Ledger {ledger} is open. Its writer replaces the bookie with its next entry; --recover-open closes it now."),
         .. done.Failures.Select(Line),
@@ -53,7 +53,7 @@ internal static class ReplicateCommand
         .. done.Failures.Select(Line),
         .. done.Failures.Where(each => each.Error.Error is BookKeeperError.BookieUnavailable or BookKeeperError.Timeout)
             .Select(each => each.Error.Bookie).OfType<BookieId>().Distinct().Select(bookie =>
-                $"Bookie {bookie} does not answer. Start it; or, if it is lost, name it in this command once its registration is gone."),
+                $"Bookie {bookie} does not respond. Start it. If it is lost, pass it to this command once its registration is gone."),
     ], done.IsComplete);
 
     private static string Line(ReplicationFailure failure) => $"Ledger {failure.Ledger}: {failure.Error.Message}";

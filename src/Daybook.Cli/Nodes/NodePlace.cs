@@ -25,5 +25,5 @@ internal sealed class NodePlace(Func<string, string?> variable, string? orElse =
     public BookOperations Connect(ParseResult words) => Find(words) is BookAddress.AtNode node
         ? BookOperations.Of(node.Page, _token.Find(words))
         : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The ledgers of a book do not show this. Name a node that runs it as http://HOST:PORT{orElse}.");
+            $"This command needs a running node. Specify it as http://HOST:PORT{orElse}.");
 }

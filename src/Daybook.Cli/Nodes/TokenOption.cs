@@ -11,7 +11,7 @@ internal sealed class TokenOption(Func<string, string?> variable)
     public Option<string?> Option { get; } = new("--token")
     {
         HelpName = "TOKEN",
-        Description = $"A bearer token for a node that asks for one; or the variable {BookOperations.TokenVariable}.",
+        Description = $"A bearer token for the node. Default: the variable {BookOperations.TokenVariable}.",
     };
 
     public string? Find(ParseResult words) => words.GetValue(Option) ?? variable(BookOperations.TokenVariable);

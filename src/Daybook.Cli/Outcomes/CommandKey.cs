@@ -16,6 +16,10 @@ internal sealed class CommandKey
         HelpName = "USER", Description = "The authenticated user who sent the Idempotency-Key: the subject claim, or else the name.",
     };
     private readonly Option<string?> _tenant = new("--tenant") { HelpName = "TENANT", Description = "The tenant of the HTTP request." };
+    private readonly Option<string?> _scope = new("--scope")
+    {
+        HelpName = "TENANT", Description = "The tenant in whose scope the command was sent. Use it instead of --tenant.",
+    };
     private readonly Option<string?> _source = new("--source")
     {
         HelpName = "SOURCE", Description = "The first argument of CommandId.From(source, messageId).",
@@ -26,15 +30,18 @@ internal sealed class CommandKey
     public void AddTo(Command command)
     {
         command.Arguments.Add(_key);
-        foreach (var option in (Option[])[_user, _tenant, _source, _sentAt])
+        foreach (var option in (Option[])[_user, _tenant, _scope, _source, _sentAt])
             command.Options.Add(option);
     }
 
     /// <summary>Whether the id is computed from a key, so that a wrong scope gives another id.</summary>
-    public bool IsDerived(ParseResult words) => words.GetValue(_source) is not null || !Guid.TryParse(words.GetValue(_key), out _);
+    public bool IsDerived(ParseResult words) =>
+        (words.GetValue(_source) ?? words.GetValue(_scope)) is not null || !Guid.TryParse(words.GetValue(_key), out _);
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a text is empty, or the options conflict.</exception>
-    public CommandId IdOf(ParseResult words)
+    public CommandId IdOf(ParseResult words) => words.GetValue(_scope) is { } scope ? SentIdOf(words).InScopeOf(scope) : SentIdOf(words);
+
+    private CommandId SentIdOf(ParseResult words)
     {
         var (key, user, tenant) = (words.GetRequiredValue(_key), words.GetValue(_user), words.GetValue(_tenant));
         return (words.GetValue(_source), words.GetValue(_sentAt)) switch

@@ -12,7 +12,7 @@ internal static class PluginCommands
 {
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable) =>
-        new("plugins", "Look at the plugins of a book, and prepare new ones.") { List(variable), Sign() };
+        new("plugins", "List and sign plugins.") { List(variable), Sign() };
 
     private static Command List(Func<string, string?> variable)
     {
@@ -21,7 +21,7 @@ internal static class PluginCommands
             ("plugin", each => each.Name), ("version", each => each.Version), ("commands", each => string.Join(", ", each.Commands)),
             ("quarantined", each => each.Quarantined.Count == 0 ? null
                 : string.Join("; ", each.Quarantined.Select(failed => $"{failed.Key}: {failed.Value.ReplaceLineEndings(" ")}"))));
-        var list = new Command("list", "Show the plugins that serve in a process; return 1 if a command of theirs is quarantined.");
+        var list = new Command("list", "List a node's plugins. Exits with 1 if one of their commands is quarantined.");
         foreach (var option in place.Options)
             list.Options.Add(option);
         report.AddTo(list);

@@ -42,7 +42,7 @@ internal sealed class NodeProjections(BookOperations node, TextWriter output) : 
     private async Task ResumeAsync(string projection, int? partition, long? skip, CancellationToken cancellationToken)
     {
         await node.ResumeAsync(projection, partition, skip, cancellationToken).ConfigureAwait(false);
-        var where = partition is null ? "wherever it was parked" : $"in partition {partition}";
-        await output.WriteLineAsync($"{projection} goes on {where}.").ConfigureAwait(false);
+        var where = partition is null ? "in all parked partitions" : $"in partition {partition}";
+        await output.WriteLineAsync($"{projection} resumed {where}.").ConfigureAwait(false);
     }
 }

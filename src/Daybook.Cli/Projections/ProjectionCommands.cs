@@ -12,12 +12,12 @@ internal sealed class ProjectionCommands
     private readonly Argument<string> _name = new("name") { Description = "The projection." };
     private readonly Option<int?> _version = new("--version")
     {
-        HelpName = "N", Description = "A version of the projection; the shown one if it is not given.",
+        HelpName = "N", Description = "The projection version. Default: the current one.",
     };
-    private readonly Option<int?> _build = new("--build") { HelpName = "N", Description = "One of its builds, as the status shows them." };
+    private readonly Option<int?> _build = new("--build") { HelpName = "N", Description = "The build number, as 'status' shows it." };
     private readonly Option<bool> _behind = new("--behind")
     {
-        Description = "Show it also if it has not caught up. Readers then go back in time.",
+        Description = "Switch even if the build has not caught up. Readers then see older data.",
     };
 
     private ProjectionCommands(ReadModelPlace place) => _place = place;
@@ -28,7 +28,7 @@ internal sealed class ProjectionCommands
     private Command All()
     {
         var command = new Command("projections",
-            "Watch projections, resume parked ones, and rebuild, switch and verify read models in PostgreSQL, while the book runs.")
+            "Monitor and resume projections, and rebuild, switch or verify read models in PostgreSQL, while the book runs.")
         {
             Status(), Rebuild(), Switch(), Back(), Drop(), Verify(), Skip(), Retry(), Unpark(), Accept(),
         };
@@ -56,31 +56,31 @@ internal sealed class ProjectionCommands
 
     private Command Rebuild()
     {
-        var manual = new Option<bool>("--manual") { Description = "Do not show the build before 'projections switch'." };
-        var noWait = new Option<bool>("--no-wait") { Description = "Return once it is ordered." };
+        var manual = new Option<bool>("--manual") { Description = "Keep the old build until 'projections switch'." };
+        var noWait = new Option<bool>("--no-wait") { Description = "Do not wait for the rebuild to finish." };
         return Running(
-            new Command("rebuild", "Fill a new build beside the old one, and show it once it has caught up.") { _name, _version, manual,
+            new Command("rebuild", "Create a new build, and switch to it once it has caught up.") { _name, _version, manual,
                 noWait },
             (operations, words, token) => operations.RebuildAsync(
                 words.GetRequiredValue(_name), words.GetValue(_version), words.GetValue(manual), waits: !words.GetValue(noWait), token),
             (node, words, token) => words.GetValue(_version) is null && !words.GetValue(manual)
                 ? node.RebuildAsync(words.GetRequiredValue(_name), token)
                 : throw new DaybookException(ErrorCode.InvalidArgument,
-                    "A node fills the version that it runs, and shows the build once it has caught up. For --version and --manual name the " +
-                    "database of the read models by --postgres."));
+                    "A node always rebuilds its own version and then switches. For --version and --manual, specify the " +
+                    "read model database with --postgres."));
     }
 
     private Command Switch() => Running(
-        new Command("switch", "Show a build that has caught up.") { _name, _version, _build, _behind },
+        new Command("switch", "Switch readers to a build that has caught up.") { _name, _version, _build, _behind },
         (operations, words, token) => operations.SwitchAsync(
             words.GetRequiredValue(_name), words.GetValue(_version), words.GetValue(_build), words.GetValue(_behind), token));
 
     private Command Back() => Running(
-        new Command("back", "Show the build that was shown before.") { _name, _behind },
+        new Command("back", "Switch readers back to the previous build.") { _name, _behind },
         (operations, words, token) => operations.BackAsync(words.GetRequiredValue(_name), words.GetValue(_behind), token));
 
     private Command Drop() => Running(
-        new Command("drop", "Drop a build, or a whole version, that is not shown.") { _name, _version, _build },
+        new Command("drop", "Drop a build or a whole version that readers do not use.") { _name, _version, _build },
         (operations, words, token) => operations.DropAsync(
             words.GetRequiredValue(_name), words.GetValue(_version), words.GetValue(_build), token));
 
@@ -90,7 +90,7 @@ internal sealed class ProjectionCommands
         {
             HelpName = "P%", Description = "Compare P % of the keys.", DefaultValueFactory = _ => 100, CustomParser = PercentOf,
         };
-        var command = new Command("verify", "Fold the journal again and compare the rows; return 1 if they differ.")
+        var command = new Command("verify", "Replay the events and compare the rows. Exits with 1 if they differ.")
         {
             _name, _version, _build, sample,
         };
@@ -108,10 +108,10 @@ internal sealed class ProjectionCommands
     {
         var position = new Argument<Position>("position")
         {
-            Description = "The event, as the status shows it: 2@57.", CustomParser = PositionOf,
+            Description = "The event's position, as 'status' shows it, such as 2@57.", CustomParser = PositionOf,
         };
         return Running(
-            new Command("skip", "Skip the event that it is parked at or retrying, and go on.") { _name, position, _build },
+            new Command("skip", "Skip the failing event and continue.") { _name, position, _build },
             (operations, words, token) => operations.SkipAsync(
                 words.GetRequiredValue(_name), words.GetValue(position), words.GetValue(_build), token),
             (node, words, token) => node.SkipAsync(words.GetRequiredValue(_name), words.GetValue(position), token));
@@ -119,23 +119,23 @@ internal sealed class ProjectionCommands
 
     private Command Retry()
     {
-        var partition = new Argument<int>("partition") { Description = "Where it is parked." };
+        var partition = new Argument<int>("partition") { Description = "The parked partition." };
         return Running(
-            new Command("retry", "Retry the event that it is parked at.") { _name, partition, _build },
+            new Command("retry", "Retry the failing event of one partition.") { _name, partition, _build },
             (operations, words, token) => operations.RetryAsync(
                 words.GetRequiredValue(_name), new PartitionId(words.GetValue(partition)), words.GetValue(_build), token),
             (node, words, token) => node.RetryAsync(words.GetRequiredValue(_name), words.GetValue(partition), token));
     }
 
     private Command Unpark() => Running(
-        new Command("unpark", "Retry wherever it is parked.") { _name },
+        new Command("unpark", "Retry in all parked partitions.") { _name },
         (operations, words, token) => operations.RetryAsync(words.GetRequiredValue(_name), cancellationToken: token),
         (node, words, token) => node.RetryAsync(words.GetRequiredValue(_name), null, token));
 
     private Command Accept() => Running(
-        new Command("accept", "Accept that its read model lacks events that were truncated or have expired.") { _name },
+        new Command("accept", "Accept that the read model lacks truncated or expired events.") { _name },
         (_, _, _) => throw new DaybookException(ErrorCode.InvalidArgument,
-            "The book records this, not the database of the read models. Name a node with --book http://HOST:PORT."),
+            "This is stored in the book, not in the read model database. Specify a node with --book http://HOST:PORT."),
         (node, words, token) => node.AcceptAsync(words.GetRequiredValue(_name), token));
 
     /// <param name="command">The command.</param>
@@ -169,7 +169,7 @@ internal sealed class ProjectionCommands
     {
         var text = words.Tokens[0].Value;
         if (!int.TryParse(text.TrimEnd('%'), NumberStyles.None, CultureInfo.InvariantCulture, out var percent))
-            words.AddError($"'{text}' is not a whole number of per cent.");
+            words.AddError($"'{text}' is not a whole percentage.");
         return percent;
     }
 }

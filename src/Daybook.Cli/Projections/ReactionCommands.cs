@@ -19,13 +19,13 @@ internal static class ReactionCommands
             await report.WriteAsync(words, runs, "No reactions found.").ConfigureAwait(false);
             return RunReport.ExitCodeOf(runs);
         });
-        return new Command("reactions", "Look at the reactions of a book, and retire old ones.") { list, Retire() };
+        return new Command("reactions", "List reactions and retire removed ones.") { list, Retire() };
     }
 
     private static Command Retire()
     {
         var (place, name) = (new BookPlace { IsWritable = true }, new Argument<string>("name") { Description = "The reaction or outlet." });
-        var retire = new Command("retire", "Give up the events that a removed reaction has not handled, so that they can be deleted.")
+        var retire = new Command("retire", "Retire a removed reaction, so that the events it has not handled can be deleted.")
         {
             name,
         };

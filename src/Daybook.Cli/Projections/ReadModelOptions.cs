@@ -17,11 +17,11 @@ internal sealed class ReadModelOptions(Func<string, string?> variable)
     public Option<string?> Connection { get; } = new("--postgres")
     {
         HelpName = "CONNECTION",
-        Description = $"The database of the read models, as a connection string or {PostgresAddress.Form}; or the variable {Variable}.",
+        Description = $"The read model database: a connection string or {PostgresAddress.Form}. Default: the variable {Variable}.",
     };
 
     public Option<string?> Schema { get; } =
-        new("--schema") { HelpName = "NAME", Description = $"Their schema; {s_defaultSchema} by default." };
+        new("--schema") { HelpName = "NAME", Description = $"The read model schema. Default: {s_defaultSchema}." };
 
     /// <returns>Null if no database is named.</returns>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: its address is malformed.</exception>

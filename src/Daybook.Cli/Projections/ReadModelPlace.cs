@@ -12,7 +12,7 @@ namespace Daybook.Cli.Projections;
 internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvider? time)
 {
     private readonly ReadModelOptions _database = new(variable);
-    private readonly NodePlace _node = new(variable, ", or the address of a book in PostgreSQL, or the database by --postgres");
+    private readonly NodePlace _node = new(variable, ", or a book in PostgreSQL, or the read model database with --postgres");
 
     /// <summary>Adds them to a command and those below it.</summary>
     public void AddTo(Command command)
@@ -35,11 +35,11 @@ internal sealed class ReadModelPlace(Func<string, string?> variable, TimeProvide
     {
         if (IsNode(words))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                "A node does not do this. Name the database of the read models by --postgres, and leave --book out.");
+                "A node cannot run this command. Specify the read model database with --postgres, and omit --book.");
         var options = _node.Find(words) is BookAddress.InPostgres book && words.GetValue(_database.Connection) is null
             ? _database.At(book.Database, words)
             : _database.Find(words) ?? throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Name the database of the read models, with --postgres or the variable {ReadModelOptions.Variable}.");
+                $"Specify the read model database with --postgres or the variable {ReadModelOptions.Variable}.");
         return new ProjectionOperations(options, words.InvocationConfiguration.Output, time);
     }
 

@@ -14,7 +14,7 @@ internal static class LeaseCommands
         var place = new ViewedPlace(variable);
         var report = new Report<LeaseRow>(
             ("partition", each => each.Partition), ("epoch", each => each.Epoch), ("owner", each => each.Owner));
-        var list = new Command("list", "Show who holds the lease of each partition, and its epoch; return 1 if nobody holds one of them.");
+        var list = new Command("list", "Show the owner and epoch of each partition. Exits with 1 if one has no owner.");
         place.AddTo(list);
         report.AddTo(list);
         list.SetAction(async (words, token) =>
@@ -25,7 +25,7 @@ internal static class LeaseCommands
             await report.WriteAsync(words, leases).ConfigureAwait(false);
             return leases.All(lease => lease.Owner is not null) ? 0 : 1;
         });
-        return new Command("leases", "Look at the leases of the partitions.") { list };
+        return new Command("leases", "Show partition leases.") { list };
     }
 
     private sealed record LeaseRow(int Partition, string? Owner, long? Epoch);

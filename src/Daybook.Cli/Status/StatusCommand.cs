@@ -16,7 +16,7 @@ internal static class StatusCommand
             ("partition", each => each.Partition), ("epoch", each => each.Epoch), ("first record", each => each.First),
             ("next record", each => each.Next),
             ("ledgers", each => each.Ledgers), ("to replay", each => each.Replayed), ("owner", each => each.Owner));
-        var command = new Command("status", "Show the owners of the partitions of a book, and how far their journals are.");
+        var command = new Command("status", "Show the owner and journal range of each partition.");
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>

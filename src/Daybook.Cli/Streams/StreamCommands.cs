@@ -11,16 +11,16 @@ internal static class StreamCommands
 {
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable) =>
-        new("streams", "Look at single streams.") { List(variable), Read(variable) };
+        new("streams", "List and read streams.") { List(variable), Read(variable) };
 
     private static Command List(Func<string, string?> variable)
     {
         var place = new ViewedPlace(variable);
-        var prefix = new Argument<string>("prefix") { Description = "What their names begin with, such as order/.",
+        var prefix = new Argument<string>("prefix") { Description = "A prefix of the stream names, such as order/.",
             DefaultValueFactory = _ => "" };
         var report = new Report<StreamReport>(("stream", each => each.Stream), ("version", each => each.Version),
             ("partition", each => each.Partition));
-        var command = new Command("list", "Show the streams by name, with the number of their events.") { prefix };
+        var command = new Command("list", "List streams and their event counts.") { prefix };
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>
@@ -37,11 +37,11 @@ internal static class StreamCommands
     private static Command Read(Func<string, string?> variable)
     {
         var (place, lines) = (new ViewedPlace(variable), new EventLines());
-        var name = new Argument<string>("stream") { Description = "Its name, such as order/42." };
+        var name = new Argument<string>("stream") { Description = "The stream name, such as order/42." };
         var from = new Option<long>("--from") { HelpName = "VERSION", Description = "The first event to show.",
             DefaultValueFactory = _ => 1 };
         var last = new Option<int?>("--last") { HelpName = "N", Description = "Only the last N events." };
-        var command = new Command("read", "Show the events of a stream, oldest first; return 1 if it has none.") { name, from, last };
+        var command = new Command("read", "Show a stream's events, oldest first. Exits with 1 if it has none.") { name, from, last };
         place.AddTo(command);
         lines.AddTo(command);
         command.SetAction(async (words, token) =>

@@ -23,28 +23,28 @@ internal sealed class TransactionCommands
 
     /// <param name="variable">Looks up an environment variable.</param>
     public static Command Create(Func<string, string?> variable) =>
-        new("transactions", "Look at the transactions in doubt: prepared in a partition that has not recorded their end.")
+        new("transactions", "Inspect and resolve in-doubt transactions, which are prepared but not yet committed or aborted.")
         {
             new TransactionCommands(variable).List(), new TransactionCommands(variable).Show(),
             new TransactionCommands(variable).Resolve(),
         };
 
-    private Command List() => Command(new Command("list", "Show them; return 1 if there are any."),
+    private Command List() => Command(new Command("list", "List in-doubt transactions. Exits with 1 if there are any."),
         (book, _, token) => FindAsync(book, null, token));
 
     private Command Show()
     {
-        var id = new Argument<string>("transaction") { Description = "Its id." };
-        return Command(new Command("show", "Show one of them, in each partition that has prepared it; return 1 if it is in doubt.") { id },
+        var id = new Argument<string>("transaction") { Description = "The transaction id." };
+        return Command(new Command("show", "Show a transaction in each partition that prepared it. Exits with 1 if it is in doubt.") { id },
             (book, words, token) => FindAsync(book, words.GetRequiredValue(id), token));
     }
 
     private Command Resolve()
     {
-        var id = new Argument<string?>("transaction") { Description = "One of them, by its id; all if it is not given.",
+        var id = new Argument<string?>("transaction") { Description = "The transaction id. Default: all.",
             Arity = ArgumentArity.ZeroOrOne };
         return Command(
-            new Command("resolve", "Have their partitions ask again how they ended, and show what is left; return 1 if something is.")
+            new Command("resolve", "Ask the coordinators for their decisions now. Exits with 1 if any transactions remain.")
             {
                 id,
             },
@@ -62,7 +62,7 @@ internal sealed class TransactionCommands
             await _report.WriteAsync(words, found.Transactions, "No in-doubt transactions found.").ConfigureAwait(false);
             foreach (var partition in found.Silent)
                 await words.InvocationConfiguration.Error.WriteLineAsync(
-                    $"daybook: Partition {partition} has no owner, so nobody knows its transactions.").ConfigureAwait(false);
+                    $"daybook: Partition {partition} has no owner, so its transactions are unknown.").ConfigureAwait(false);
             return found.Transactions.Count + found.Silent.Count == 0 ? 0 : 1;
         });
         return command;

@@ -9,7 +9,7 @@ namespace Daybook.Cli.Views;
 /// <param name="variable">Looks up an environment variable.</param>
 internal sealed class ViewedPlace(Func<string, string?> variable)
 {
-    private readonly BookPlace _place = new(", or http://HOST:PORT for one that a node there shows on its dashboard");
+    private readonly BookPlace _place = new(", or http://HOST:PORT for a running node that serves the dashboard");
     private readonly TokenOption _token = new(variable);
 
     public void AddTo(Command command)
@@ -30,7 +30,7 @@ internal sealed class ViewedPlace(Func<string, string?> variable)
         }
         catch (DaybookException e) when (e.Code == ErrorCode.AlreadyInUse)
         {
-            throw new DaybookException(e.Code, $"{e.Message} Or ask it: name it as http://HOST:PORT, if it serves the dashboard.", e);
+            throw new DaybookException(e.Code, $"{e.Message} If it serves the dashboard, you can use --book http://HOST:PORT.", e);
         }
     }
 

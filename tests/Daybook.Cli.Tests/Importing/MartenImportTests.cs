@@ -141,7 +141,7 @@ public sealed class MartenImportTests(SharedPostgres postgres) : IClassFixture<S
         var (code, output, error) = await ImportAsync("large");
 
         Assert.Equal(2, cut.Code);
-        Assert.Contains("run the same command again to go on", cut.Error, StringComparison.Ordinal);
+        Assert.Contains("Run the same command again to resume", cut.Error, StringComparison.Ordinal);
         Assert.True(code == 0, output + error);
         Assert.DoesNotContain("30,000 events were copied", output, StringComparison.Ordinal);
         Assert.Contains("All 300 streams have the same events on both sides", output, StringComparison.Ordinal);

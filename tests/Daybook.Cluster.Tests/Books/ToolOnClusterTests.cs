@@ -33,7 +33,7 @@ public sealed class ToolOnClusterTests : IDisposable
             Assert.Contains($"{Environment.ProcessId}", partition.GetProperty("owner").GetString(), StringComparison.Ordinal));
         Assert.Equal(400, (await ToolAsync("export", "--book",
             cluster.Place)).Split('\n', StringSplitOptions.RemoveEmptyEntries).Length);
-        Assert.Contains("is whole", await ToolAsync("backup", "--book", cluster.Place, "--to", _folder["backups"]),
+        Assert.Contains("is complete", await ToolAsync("backup", "--book", cluster.Place, "--to", _folder["backups"]),
             StringComparison.Ordinal);
         await ToolAsync("restore", "--from", _folder["backups"], "--book", _folder["laptop"]);
         Assert.Equal(400, (await ToolAsync("export", "--book",
