@@ -7,7 +7,12 @@ namespace Bank.Entries;
 [EventType("bank.entry-recorded.v1")]
 public sealed record EntryRecorded(
     JournalEntryId Entry, DateOnly Date, string Description,
-    [property: JsonPropertyName(Posting.JsonName)] IReadOnlyList<Posting> Postings);
+    [property: JsonPropertyName(Posting.JsonName)] IReadOnlyList<Posting> Postings)
+{
+    /// <summary>Its index among the entries of one command, which all have the same time.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Index { get; init; }
+}
 
 /// <summary>
 /// A journal entry. It never changes. Because it is an aggregate, it can never be posted twice, even when the

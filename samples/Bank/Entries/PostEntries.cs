@@ -26,7 +26,7 @@ public static class PostEntriesHandler
     {
         var current = new Dictionary<AccountId, Account?>(accounts);
         var all = Decision.Nothing;
-        foreach (var post in command.Posts.DistinctBy(post => post.Entry))
+        foreach (var (index, post) in command.Posts.DistinctBy(post => post.Entry).Index())
         {
             var one = PostHandler.Handle(post, entries[post.Entry], current);
             if (one.IsRejected)
@@ -34,7 +34,7 @@ public static class PostEntriesHandler
             for (var i = 0; i < one.Count; i++)
             {
                 var (key, body) = one[i];
-                all = all.On(key!).Emit(body);
+                all = all.On(key!).Emit(body is EntryRecorded recorded ? recorded with { Index = index } : body);
                 if (key is AccountId id)
                     current[id] = body is Opened opened ? Account.Create(opened) : current[id]!.Apply((Posted)body);
             }

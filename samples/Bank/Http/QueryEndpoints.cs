@@ -26,7 +26,14 @@ internal static class QueryEndpoints
 
     private static async Task<IResult> OutcomeAsync(Guid id, IDaybook book, CancellationToken cancellationToken) =>
         new OutcomeResult(await book.OutcomeOfAsync(new CommandId(id), cancellationToken: cancellationToken)
+            ?? await OutcomeOfEntryAsync(new JournalEntryId(id), book, cancellationToken)
             ?? throw HttpProblemException.NotFound($"No command '{id}' has taken place. Sending it (again) is safe."));
+
+    /// <summary>Clients use an entry's id as its command id, even if the import posted it in one command with others.</summary>
+    private static async Task<Outcome?> OutcomeOfEntryAsync(JournalEntryId entry, IDaybook book, CancellationToken cancellationToken) =>
+        await book.Streams.ReadAsync(entry.Stream, cancellationToken: cancellationToken)
+            .Select(recorded => new Outcome.Accepted(new CommandId(entry.Value), recorded.Position, recorded.Version))
+            .FirstOrDefaultAsync(cancellationToken);
 
     private static async Task<EntriesPage> EntriesAsync(
         IReadModel<RecentEntry> entries, CancellationToken cancellationToken, string? limit = null, string? before = null)

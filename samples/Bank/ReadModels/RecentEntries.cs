@@ -35,8 +35,9 @@ public sealed partial class RecentEntries : IDocumentProjection<RecentEntry>
         if (!Movements.IsFirstOf(projected.Body))
             return [];
         var metadata = projected.Recorded.Metadata;
-        var date = (projected.Body as EntryRecorded)?.Date ?? DateOf(metadata);
-        return [string.Create(CultureInfo.InvariantCulture, $"{date:yyyy-MM-dd}-{metadata.Time.UtcTicks:D19}-{Movements.IdOf(projected)}")];
+        var (date, index) = projected.Body is EntryRecorded entry ? (entry.Date, entry.Index) : (DateOf(metadata), 0);
+        var ticks = metadata.Time.UtcTicks + index; // keeps the entries of one command in order
+        return [string.Create(CultureInfo.InvariantCulture, $"{date:yyyy-MM-dd}-{ticks:D19}-{Movements.IdOf(projected)}")];
     }
 
     /// <inheritdoc/>

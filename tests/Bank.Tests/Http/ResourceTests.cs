@@ -1,4 +1,9 @@
+using Bank.Entries;
+using Bank.Import;
+using Bank.Tests.Import;
 using Bank.Tests.Running;
+using Daybook;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Bank.Tests.Http;
 
@@ -109,5 +114,36 @@ public sealed class ResourceTests : IAsyncLifetime
             before = page.GetProperty("before").GetString() is { } next ? $"&before={next}" : null;
         }
         Assert.Equal(["2031-01-01", "2024-03-01", "2024-02-29", "1999-12-31"], dates);
+    }
+
+    [Fact]
+    public async Task Imported_entries_of_one_day_are_listed_in_reverse_file_order()
+    {
+        var ids = await ImportAsync(70);
+        await _bank.SeesAsync("/entries?limit=100", body => body.GetProperty("entries").GetArrayLength() == ids.Length);
+
+        var listed = (await _bank.GetAsync("/entries?limit=100")).Body.GetProperty("entries").EnumerateArray();
+        Assert.Equal(ids, listed.Select(entry => entry.GetProperty("id").GetGuid()).Reverse());
+    }
+
+    [Fact]
+    public async Task The_id_of_an_imported_entry_has_the_outcome_of_a_command()
+    {
+        var book = _bank.Services.GetRequiredService<IDaybook>();
+        foreach (var id in await ImportAsync(3))
+        {
+            var recorded = await book.Streams.ReadAsync(new JournalEntryId(id).Stream).SingleAsync();
+            var answer = await _bank.GetAsync($"/commands/{id}");
+            Assert.Equal((200, $$"""{"commandId":"{{id}}","outcome":"accepted","version":1,"position":"{{recorded.Position}}"}"""),
+                (answer.Status, answer.Body.GetRawText()));
+        }
+    }
+
+    private async Task<Guid[]> ImportAsync(int count)
+    {
+        var rows = Enumerable.Range(1, count).SelectMany(i => new[] { $"{i} A {i} U", $"{i} B -{i} U" });
+        var file = await Journal.BeancountAsync([.. rows]);
+        await _bank.Services.GetRequiredService<Importer>().ImportAsync([file]);
+        return [.. file.Entries.Select(entry => entry.Post.Entry.Value)];
     }
 }
