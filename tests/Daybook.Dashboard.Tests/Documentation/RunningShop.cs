@@ -100,6 +100,7 @@ internal sealed class RunningShop : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await _app.StopAsync(); // or its dashboard keeps listening to the metrics of other tests
         await _app.DisposeAsync();
         await _postgres.DisposeAsync();
         await _cluster.DisposeAsync();
