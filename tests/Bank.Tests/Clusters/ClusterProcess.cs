@@ -27,6 +27,9 @@ internal sealed class ClusterProcess : IAsyncDisposable
     /// <summary>Whether the shipped journal is in the book.</summary>
     public bool IsImported { get; private set; }
 
+    /// <summary>How many of its entries are.</summary>
+    public long ImportedEntries { get; private set; }
+
     /// <summary>How many entries that journal has.</summary>
     public long Entries { get; private set; }
 
@@ -63,6 +66,14 @@ internal sealed class ClusterProcess : IAsyncDisposable
     {
         while (!condition())
             Take(await Process.ReadLineAsync().WaitAsync(s_patience));
+    }
+
+    /// <summary>Reads the rest of the current table: the program responds to an unknown command only between two tables.</summary>
+    public async Task ReadTableAsync()
+    {
+        await Process.WriteLineAsync("mark");
+        while (await Process.ReadLineAsync().WaitAsync(s_patience) is var line && line != "'mark' is not a command.")
+            Take(line);
     }
 
     /// <summary>Waits until the dashboard shows some silos that own all partitions together.</summary>
@@ -105,7 +116,10 @@ internal sealed class ClusterProcess : IAsyncDisposable
         if (words is ["silo", var number, ..])
             _silos[number] = line;
         if (words is [("Importing" or "Imported") and var state, ..])
-            (IsImported, Entries, Commands) = (state == "Imported", Number(words[3]), Number(words[^3]));
+        {
+            (IsImported, ImportedEntries) = (state == "Imported", Number(words[1]));
+            (Entries, Commands) = (Number(words[3]), Number(words[^3]));
+        }
         if (words is ["Dashboard:", var address])
             Dashboard = new Uri($"{address}/");
         if (words is ["PostgreSQL", "shows", _, "accounts", "and", var movements, "movements", ..])

@@ -14,15 +14,20 @@ public sealed class LocalClusterTests
     public async Task Killed_silo_stops_neither_commands_nor_the_import_and_the_trial_balance_stays_zero(bool hasJava, int silos)
     {
         await using var cluster = await (hasJava ? ClusterProcess.StartAsync() : ClusterProcess.StartWithoutJavaAsync());
-        await cluster.DashboardShowsAsync(silos);
+        await cluster.ShowsAsync(() => cluster.Dashboard is not null);
         await using var trial = new TrialBalanceWatch(cluster.Dashboard!);
+        await cluster.ShowsAsync(() => cluster.ImportedEntries > 0);
         await cluster.Process.WriteLineAsync("kill 2");
-        await cluster.ShowsAsync(() => cluster.Silo(2).Contains("ended 137", StringComparison.Ordinal) && cluster.IsOwned);
+        await cluster.ShowsAsync(() => cluster.Silo(2).Contains("ended 137", StringComparison.Ordinal));
+        await cluster.ReadTableAsync();
+        Assert.False(cluster.IsImported, "The import ended before the silo was killed.");
+        await cluster.ShowsAsync(() => cluster.IsOwned);
         await cluster.DashboardShowsAsync(silos - 1);
         await cluster.ShowsAsync(() => cluster.IsImported);
         await cluster.ShowsAsync(() => cluster.ShownMovements >= cluster.Entries);
         await cluster.Process.WriteLineAsync("add");
         await cluster.ShowsAsync(() => cluster.Silo(4).Contains(':', StringComparison.Ordinal) && cluster.IsOwned);
+        await cluster.DashboardShowsAsync(silos);
         var before = cluster.Commands;
         await cluster.ShowsAsync(() => cluster.Commands > before + 100);
         await trial.ExpectZeroThroughoutAsync();

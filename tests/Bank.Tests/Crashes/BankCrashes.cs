@@ -61,20 +61,22 @@ public abstract partial class BankCrashes : IAsyncLifetime
         var expected = await ShippedJournal.BalancesAsync();
 
         await PrepareAsync();
-        var acknowledged = 0;
+        var (acknowledged, firstLate) = (0, ImportKills);
         for (var kill = 0; kill < ImportKills; kill++)
         {
             await using var bank = await StartAsync("import", file, "--exit");
             var tenth = kill * 10 / ImportKills;
             await bank.SaidAsync(tenth == 0 ? "Importing" : $" {tenth * 10}%");
-            await KillOthersAsync();
+            await bank.FreezeDuringAsync(KillOthersAsync);
             await RandomPauseAsync();
             await bank.KillAsync();
+            firstLate = bank.HasImported ? Math.Min(firstLate, kill) : firstLate;
             acknowledged = Math.Max(acknowledged, AcknowledgedBy(bank.Output));
             if (kill % 5 == 4)
                 await AssertSoundAsync();
         }
 
+        Assert.True(firstLate >= ImportKills / 2, $"Only {firstLate} of {ImportKills} kills came before the end of the import.");
         var last = await RunAsync("import", file, "--exit");
         Assert.True(last.ExitCode == 0, last.Output + last.Error);
         Assert.InRange(PresentAccordingTo(last.Output), acknowledged, int.MaxValue);

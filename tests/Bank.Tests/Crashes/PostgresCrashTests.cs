@@ -35,9 +35,11 @@ public sealed class PostgresCrashTests : IDisposable
     {
         await DebianTool.RequireAsync("bean-query", "beancount");
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
+        var firstLate = Kills;
         for (var kill = 0; kill < Kills; kill++)
-            await ImportUntilKilledAsync(server, kill);
+            firstLate = await ImportUntilKilledAsync(server, kill) ? firstLate : Math.Min(firstLate, kill);
 
+        Assert.True(firstLate >= Kills / 2, $"Only {firstLate} of {Kills} kills came before the end of the import.");
         var last = await BankProcess.RunAsync(_folder.Path, "import", Journal("csv"), "--exit", "--postgres", server.ConnectionString);
         Assert.True(last.ExitCode == 0, last.Output + last.Error);
         var expected = await ReferenceBalances.OfBeancountAsync(Journal("beancount"));
@@ -50,6 +52,7 @@ public sealed class PostgresCrashTests : IDisposable
     private async Task AssertSoundAsync(string postgres, SortedDictionary<string, decimal> expected)
     {
         var balances = await BankProcess.RunOnAsync(postgres, _folder.Path, "balances", "--csv");
+        Assert.True(balances.ExitCode == 0, balances.Output + balances.Error);
         Assert.Equal(expected, await ReferenceBalances.OfBankAsync(balances.Output));
         var audit = await BankProcess.RunOnAsync(postgres, _folder.Path, "audit");
         Assert.True(audit.ExitCode == 0, audit.Output + audit.Error);
@@ -60,19 +63,25 @@ public sealed class PostgresCrashTests : IDisposable
         Assert.Empty(Directory.EnumerateFiles(_folder.Path, "*.db", SearchOption.AllDirectories));
     }
 
-    private async Task ImportUntilKilledAsync(PostgresServer server, int kill)
+    /// <returns>Whether the import was still running at the kill.</returns>
+    private async Task<bool> ImportUntilKilledAsync(PostgresServer server, int kill)
     {
         await using var bank = BankProcess.Start(_folder.Path, "import", Journal("csv"), "--exit", "--postgres", server.ConnectionString);
         await bank.SaidAsync(kill < 2 ? "Importing" : $" {Math.Min(10, kill - 1) * 10}%");
         // The random point between two lines of the program's output; no check depends on its length.
         await Task.Delay(_random.Next(0, 40));
+        var isImporting = !bank.HasImported;
         if (kill % 3 != 0)
-            await server.KillAsync();
+        {
+            await bank.FreezeDuringAsync(server.KillAsync);
+            await Task.Delay(_random.Next(0, 40)); // the bank works without its server
+        }
         if (kill % 3 != 1)
             await bank.KillAsync();
         if (!server.IsRunning)
-            await server.RestartAsync();
+            await bank.FreezeDuringAsync(server.RestartAsync);
         await Task.Delay(_random.Next(0, 200)); // a bank that still runs goes on against the server that came back
+        return isImporting;
     }
 
     private static string Journal(string kind) => Path.Combine(AppContext.BaseDirectory, "journals", $"household-2018-2024.{kind}");

@@ -41,6 +41,18 @@ public sealed class PostgresReadModelTests : IDisposable
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]
+    public async Task Balances_fails_and_prints_no_table_while_its_database_is_down()
+    {
+        await using var server = await PostgresServer.StartAsync();
+        await server.KillAsync();
+
+        var run = await _folder.BankAsync("balances", "--postgres", server.ConnectionString);
+
+        Assert.Equal((1, ""), (run.ExitCode, run.Output));
+        Assert.StartsWith("bank: ", run.Error, StringComparison.Ordinal);
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Projections_command_shows_and_rebuilds_the_read_models_of_a_running_bank()
     {
         await using var server = await PostgresServer.StartAsync();

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace Bank.Tests.Running;
@@ -9,6 +10,9 @@ internal sealed record BankRun(int ExitCode, string Output, string Error);
 /// <summary>The real program in a separate process.</summary>
 internal sealed class BankProcess : IAsyncDisposable
 {
+    private const int Continue = 18;
+    private const int Stop = 19;
+
     private readonly Process _process;
     private readonly StringBuilder _output = new();
     private readonly StringBuilder _error = new();
@@ -34,6 +38,9 @@ internal sealed class BankProcess : IAsyncDisposable
     public string Output => Text(_output);
 
     public string Error => Text(_error);
+
+    /// <summary>Whether the program has reported the last entry of its import.</summary>
+    public bool HasImported => Output.Contains("100%", StringComparison.Ordinal);
 
     /// <summary>Starts the program in a folder.</summary>
     public static BankProcess Start(string folder, params string[] args) => StartOn(null, folder, args);
@@ -93,6 +100,14 @@ internal sealed class BankProcess : IAsyncDisposable
     /// <summary>Waits for the end.</summary>
     public Task EndAsync() => _process.WaitForExitAsync();
 
+    /// <summary>Suspends the program during a slow step of the test, so that its import cannot finish meanwhile.</summary>
+    public async Task FreezeDuringAsync(Func<Task> step)
+    {
+        Signal(Stop);
+        await step();
+        Signal(Continue);
+    }
+
     /// <summary>SIGKILL: no handler, no flush, no goodbye.</summary>
     public async Task KillAsync()
     {
@@ -121,6 +136,16 @@ internal sealed class BankProcess : IAsyncDisposable
     {
         lock (text)
             return text.ToString();
+    }
+
+    [DllImport("libc")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int kill(int pid, int signal);
+
+    private void Signal(int signal)
+    {
+        if (!_process.HasExited)
+            _ = kill(_process.Id, signal);
     }
 
     private void OnOutput(string? line)
