@@ -13,8 +13,8 @@ public sealed partial class PageTests
         var browser = await shared.BlankAsync();
         await using var shop = await StartWithMembersAsync(partitions: 1);
         await SendAsync(shop, new Order("ink", 1), new Order("pen", 1), new Join("ann", "ann@example.org"), new Remind("ann", "renew", 30),
-            new Remind("ann", "trial", 5), new Remind("ann", "survey", 1), new Remind("ann", "renew", 9), new Silence("ann", "survey"),
-            new Take("ink", 1000));
+            new Remind("ann", "trial", 5), new Remind("ann", "survey", 1), new Remind("ann", "renew", 9), new Silence("ann", "survey"));
+        var rejected = await shop.SendAsync(new Take("ink", 1000));
 
         var page = await browser.OpenAsync(new Uri(shop.Address, "#/streams"));
         await Expect(page.Locator(".groups h2")).ToHaveTextAsync(["member", "stock"]);
@@ -23,8 +23,13 @@ public sealed partial class PageTests
         await Expect(page.Locator(".names a")).ToHaveTextAsync(["member.email/ann@example.org"]);
 
         await FollowAsync(page, "Commands");
-        await Expect(page.Locator("[aria-label='Rejected or failed'] tbody tr", new() { HasText = "Takerejected" })).ToBeVisibleAsync();
+        await Expect(page.Locator("[aria-label$='by type'] tbody tr", new() { HasText = "Takerejected" })).ToBeVisibleAsync();
         await Expect(page.Locator(".recent a")).ToContainTextAsync(["cancelled", "shop.joined.v1", "shop.ordered.v1", "shop.ordered.v1"]);
+        await Expect(page.Locator(".rejected tbody tr")).ToContainTextAsync($"Take{rejected.CommandId.Value}sold-out");
+        await page.Locator(".rejected a").ClickAsync();
+        await Expect(page.Locator(".lead")).ToHaveTextAsync("It was rejected: sold-out.");
+        await page.GotoAsync($"{page.Url}/personal");
+        await Expect(page.Locator(".lead")).ToHaveTextAsync("It was rejected. The detail contains personal data.");
 
         await FollowAsync(page, "Timers");
         await Expect(page.Locator(".lead")).ToHaveTextAsync("2 pending timers.");

@@ -102,8 +102,9 @@ public sealed partial class PageTests(SharedBrowser shared) : IClassFixture<Shar
         await SendAsync(shop, new Join(name, "x@example.org"), new Remind(name, name, 1));
         await shop.SendAsync(new Order(name, 5));
         await shop.SendAsync(new Order(name, 13));
+        await shop.SendAsync(new Take($"no{name}", 1));
         foreach (var (address, seen) in new[] { ("", ".troubles li"), ("#/streams", ".names a"),
-            ($"#/streams/stock%2F{name}", ".state .new"), ("#/commands", ".recent a"), ("#/timers", "td"),
+            ($"#/streams/stock%2F{name}", ".state .new"), ("#/commands", "main:has(.rejected a) .recent a"), ("#/timers", "td"),
             ("#/partitions/0", "td") })
         {
             var page = await browser.OpenAsync(new Uri(shop.Address, address), width);

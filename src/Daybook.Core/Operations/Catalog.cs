@@ -27,6 +27,7 @@ internal static class Catalog
         RecordPage.OfPartition,
         OutcomeReport.OfCommand,
         TrailSearch.Trail,
+        RejectedReport.OfPartition,
         TransactionsReport.InDoubt,
         LetterQueries.List,
     ];
@@ -40,6 +41,7 @@ internal static class Catalog
         OwnerQueries.Register(AcceptQuery.Number, AcceptQuery.Read);
         OwnerQueries.Register(ResumeQuery.Number, ResumeQuery.Read);
         OwnerQueries.Register(LockWaitsQuery.Number, LockWaitsQuery.Read);
+        OwnerQueries.Register(RejectedQuery.Number, RejectedQuery.Read);
         OwnerQueries.Register(DeadLettersQuery.Number, DeadLettersQuery.Read);
         OwnerQueries.Register(ReplayLetterQuery.Number, ReplayLetterQuery.Read);
         OwnerQueries.Register(DropLetterQuery.Number, DropLetterQuery.Read);

@@ -1,14 +1,22 @@
 import { ago, each, el, eventPath, fetchJson, number, row, tableOf, text, when } from './dom.js';
 import { isEngineEvent } from './engine.js';
-import { recentEvents } from './recent.js';
+import { recentEvents, recentRejections } from './recent.js';
 
-const MaxCommands = 30, Interval = 5000;
+const MaxCommands = 30, MaxRejected = 20, Interval = 5000;
 
-const rejectionColumns = [
+const countColumns = [
   { name: 'Command', class: 'wrap', show: r => r.command },
   { name: 'Outcome', class: 'wrap', show: r => el(['rejected', 'conflict'].includes(r.outcome) ? 'span' : 'span.bad', null, r.outcome.replace('in_doubt', 'in doubt')) },
   { name: 'Count', class: 'n', show: r => number(r.count) },
   { name: 'Last', class: 'n', show: r => ago(r.last), title: r => when(r.last) },
+];
+
+const lines = (first, ...more) => el('div', null, first, more.filter(Boolean).map(line => el('div.soft', null, line)));
+
+const rejectedColumns = [
+  { name: 'Command', class: 'wrap', show: r => lines(r.type ?? 'Unknown type', el('a.mono', { href: `#/commands/${r.id}${r.hasPersonalDetail ? '/personal' : ''}` }, r.id)), title: r => r.id },
+  { name: 'Reason', class: 'wrap', show: r => lines(r.reason, r.stream, r.hasPersonalDetail ? 'The detail contains personal data.' : r.detail) },
+  { name: 'When', class: 'n', show: r => ago(r.time), title: r => when(r.time) },
 ];
 
 const andMore = names => names.length > 1 ? `${names[0]} and ${names.length - 1} more` : names[0];
@@ -22,26 +30,49 @@ const commandColumns = [
   { name: 'When', class: 'n', show: events => ago(events[0].time), title: events => when(events[0].time) },
 ];
 
-const section = (title, note, table) => el('section', { 'aria-label': title }, el('div.head', null, el('h2', null, title), note), table);
+function section(title, columns, className = '') {
+  const { table, body } = tableOf(columns), note = el('p');
+  Object.assign(table, { className, hidden: true });
+  return {
+    node: el('section', { 'aria-label': title }, el('div.head', null, el('h2', null, title), note), table),
+    show(items, keyOf, remark) {
+      text(note, remark);
+      each(body, items, keyOf, item => row(columns, item));
+      table.hidden = items.length === 0;
+    },
+  };
+}
 
 /** The commands that were rejected, and those that most recently recorded events. */
 export function activity() {
-  const rejected = tableOf(rejectionColumns), recent = tableOf(commandColumns), rejectedNote = el('p'), recentNote = el('p');
+  const counts = section('Rejected or failed, by type', countColumns), rejected = section('Recently rejected', rejectedColumns, 'rejected');
+  const recent = section('Recent', commandColumns, 'recent');
   let loadedAt = -Infinity;
-  rejected.table.hidden = recent.table.hidden = true;
-  recent.table.className = 'recent';
-  return { node: el('div', null, section('Rejected or failed', rejectedNote, rejected.table), section('Recent', recentNote, recent.table)), refresh };
+  return { node: el('div', null, counts.node, rejected.node, recent.node), refresh };
 
   async function refresh() {
-    const { rejections, hasPaused } = await fetchJson('api/history');
-    text(rejectedNote, `${rejections.length ? 'In' : 'None in'} this process since it started.${hasPaused ? ' Under heavy load, only some were counted.' : ''}`);
-    each(rejected.body, rejections, r => `${r.command}/${r.outcome}`, r => row(rejectionColumns, r));
-    rejected.table.hidden = rejections.length === 0;
+    await showCounts();
     if (performance.now() - loadedAt < Interval) return;
-    const { events, limit } = await recentEvents(), commands = [...Map.groupBy(events, event => event.commandId).values()].slice(0, MaxCommands);
+    await Promise.all([showRejected(), showRecent()]);
     loadedAt = performance.now();
-    text(recentNote, `${commands.length ? 'Commands that recorded events, from all processes.' : 'No recent command has recorded events.'} ${limit}`);
-    each(recent.body, commands, its => its[0].commandId, its => row(commandColumns, its));
-    recent.table.hidden = commands.length === 0;
+  }
+
+  /** Failures, and rejections by a behavior, leave no record. Only the metric has them. */
+  async function showCounts() {
+    const { rejections, hasPaused } = await fetchJson('api/history');
+    counts.show(rejections, r => `${r.command}/${r.outcome}`,
+      `${rejections.length ? 'In' : 'None in'} this process since it started.${hasPaused ? ' Under heavy load, only some were counted.' : ''}`);
+  }
+
+  async function showRejected() {
+    // Re-partitioning copies a rejection to several partitions.
+    const { items, limit } = await recentRejections(), commands = [...Map.groupBy(items, r => r.id).values()].slice(0, MaxRejected).map(copies => copies[0]);
+    rejected.show(commands, r => r.id, `${commands.length ? 'Recorded rejections and conflicts, from all processes.' : 'None in the latest records.'} ${limit}`);
+  }
+
+  async function showRecent() {
+    const { items, limit } = await recentEvents(), commands = [...Map.groupBy(items, event => event.commandId).values()].slice(0, MaxCommands);
+    recent.show(commands, its => its[0].commandId,
+      `${commands.length ? 'Commands that recorded events, from all processes.' : 'No recent command has recorded events.'} ${limit}`);
   }
 }

@@ -3,7 +3,7 @@ import { el, fetchJson, plural, text, when } from './dom.js';
 
 const isId = value => /^[0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12}$/i.test(value);
 
-const outcomeOf = found => found.outcome ? `It was ${found.outcome}.`
+const outcomeOf = found => found.outcome ? `It was ${found.outcome.replace(/\.$/, '')}.`
   : found.commands.length ? 'Its outcome has expired.'
   : 'No command with this id was found. If it is older than the command window, open it from one of its events.';
 
@@ -15,7 +15,9 @@ const eventItem = event => el('div.did', null,
   el('pre', null, event.body));
 
 /** What a command has done, and what followed from it. */
-export function commands(main, [id = '', at]) {
+export function commands(main, [id = '', suffix]) {
+  // The lookup decrypts the detail of a rejection, so the list marks the links whose detail is personal.
+  const hidesDetail = suffix === 'personal', at = hidesDetail ? null : suffix;
   const note = el('p.lead', { role: 'status' }), trail = el('ol.trail', { 'aria-label': 'The command and the commands that it caused' });
   const input = el('input', {
     type: 'search', 'aria-label': 'Command id', placeholder: 'Find a command by its id', spellcheck: 'false', autocomplete: 'off',
@@ -42,7 +44,7 @@ export function commands(main, [id = '', at]) {
       const found = await fetchJson(`api/commands/${id}${at ? `?at=${encodeURIComponent(at)}` : ''}`);
       const events = found.commands.reduce((sum, command) => sum + command.events.length, 0);
       note.replaceChildren(
-        outcomeOf(found),
+        hidesDetail && found.outcome ? 'It was rejected. The detail contains personal data.' : outcomeOf(found),
         events ? ` ${plural(events, 'event')}` : '', found.commands.length > 1 ? ` by ${plural(found.commands.length, 'command')}` : '', events ? '.' : '',
         found.isComplete ? '' : ' The search reached its limit, so there may be more.',
         found.cause ? el('span', null, ' Caused by ', isId(found.cause) ? el('a', { href: `#/commands/${found.cause}` }, 'another command') : found.cause, '.') : '');

@@ -2,10 +2,7 @@
 import { fetchJson } from './dom.js';
 import { isEngineStream } from './engine.js';
 
-const MaxPartitions = 64, MaxRecords = 1024, MaxPerPartition = 64, AtOnce = 4;
-
-/** The end of each journal as it was last read. It is read again only if it has grown. */
-let tails = new Map();
+const MaxPartitions = 64, AtOnce = 4;
 
 /** Runs `work` for each item, a few at a time. */
 export function inParallel(items, work) {
@@ -26,27 +23,33 @@ export async function eventsBetween(partition, from, to) {
   return events;
 }
 
-async function tailOf({ partition, head }, count) {
-  if (tails.get(partition)?.head === head) return tails.get(partition);
-  const { start, end } = await fetchJson(`api/records/${partition}`), events = await eventsBetween(partition, Math.max(start, end - count), end);
-  return {
-    head,
-    events: events.filter(event => !isEngineStream(event.stream)).map(({ stream, version, type, time, commandId, offset }) =>
-      ({ stream, version, type, time, commandId, position: `${partition}@${offset}` })),
+/** Makes a function that returns what `readTail` finds in the last records of the busiest partitions, newest first. */
+function tailReader({ maxRecords, maxPerPartition }, readTail) {
+  let tails = new Map(); // a journal is read again only if it has grown
+  const tailOf = async ({ partition, head }, records) =>
+    tails.get(partition)?.head === head ? tails.get(partition) : { head, items: await readTail(partition, records) };
+  return async () => {
+    const { count, rows } = await fetchJson('api/partitions');
+    const chosen = rows.filter(row => row.owner && row.head > 0).sort((a, b) => b.recorded - a.recorded || b.head - a.head).slice(0, MaxPartitions);
+    const records = Math.min(maxPerPartition, Math.floor(maxRecords / chosen.length)), read = new Map();
+    // A partition that fails is counted as not read.
+    await inParallel(chosen, row => tailOf(row, records).then(tail => read.set(row.partition, tail), () => {}));
+    tails = read;
+    const covered = read.size + rows.filter(row => row.owner && row.head === 0).length;
+    return {
+      items: [...read.values()].flatMap(tail => tail.items).sort((a, b) => new Date(b.time) - new Date(a.time)),
+      limit: covered < count ? `Only ${covered} of ${count} partitions were read.` : '',
+    };
   };
 }
 
-/** The events in the last records of the busiest partitions, newest first and without their bodies. */
-export async function recentEvents() {
-  const { count, rows } = await fetchJson('api/partitions');
-  const chosen = rows.filter(row => row.owner && row.head > 0).sort((a, b) => b.recorded - a.recorded || b.head - a.head).slice(0, MaxPartitions);
-  const records = Math.min(MaxPerPartition, Math.floor(MaxRecords / chosen.length)), read = new Map();
-  // A partition that fails is counted as not read.
-  await inParallel(chosen, row => tailOf(row, records).then(tail => read.set(row.partition, tail), () => {}));
-  tails = read;
-  const covered = read.size + rows.filter(row => row.owner && row.head === 0).length;
-  return {
-    events: [...read.values()].flatMap(tail => tail.events.toReversed()).sort((a, b) => new Date(b.time) - new Date(a.time)),
-    limit: covered < count ? `Only ${covered} of ${count} partitions were read.` : '',
-  };
-}
+/** The latest events, without their bodies. */
+export const recentEvents = tailReader({ maxRecords: 1024, maxPerPartition: 64 }, async (partition, records) => {
+  const { start, end } = await fetchJson(`api/records/${partition}`), events = await eventsBetween(partition, Math.max(start, end - records), end);
+  return events.filter(event => !isEngineStream(event.stream)).toReversed().map(({ stream, version, type, time, commandId, offset }) =>
+    ({ stream, version, type, time, commandId, position: `${partition}@${offset}` }));
+});
+
+/** The latest rejections and conflicts. The owners do the search, so it can go further back. */
+export const recentRejections = tailReader({ maxRecords: 16_384, maxPerPartition: 1024 }, async (partition, records) =>
+  (await fetchJson(`api/rejections/${partition}?records=${records}`)).commands);

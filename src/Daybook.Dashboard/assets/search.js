@@ -72,7 +72,7 @@ export function search(main) {
       }
       if (!from || before) return;
       // Streams are listed in no order, so the newest of a large book come from the ends of its journals.
-      const { events } = await recentEvents();
+      const { items: events } = await recentEvents();
       await learnCategories(events);
       if (isStale()) return;
       for (const { stream, version, time } of events) if (stream.startsWith(prefix)) add({ stream, version, last: time });

@@ -43,6 +43,8 @@ public sealed class RequestFuzzTests
         await FuzzAsync(book, new TransactionRpc(default), TransactionRpc.Read);
         await FuzzAsync(book, new InDoubtQuery(default, false), InDoubtQuery.Read);
         await FuzzAsync(book, new LockWaitsQuery(default), LockWaitsQuery.Read);
+        await book.Send(new Change("a", -1000));
+        await FuzzAsync(book, new RejectedQuery(default, 10), RejectedQuery.Read);
         await FuzzAsync(book, new RangeRpc(default), RangeRpc.Read);
         await FuzzAsync(book, new NamingRpc(default), NamingRpc.Read);
     }

@@ -16,6 +16,7 @@ public sealed class OwnerQueryTests
         Assert.Equal("0E01", BytesOf(new StatusQuery(s_second)));
         Assert.Equal("0F01700106", BytesOf(new ResumeQuery("p", s_second, new JournalOffset(5))));
         Assert.Equal("1001", BytesOf(new LockWaitsQuery(s_second)));
+        Assert.Equal("490105", BytesOf(new RejectedQuery(s_second, 5)));
         Assert.Equal("110100", BytesOf(new InDoubtQuery(s_second, asksAgain: false)));
 
         var letter = new LetterAddress(s_second, "r", new StreamId("s"), new StreamVersion(2));
@@ -36,6 +37,26 @@ public sealed class OwnerQueryTests
         Assert.Equal(default, Assert.Single(here.Partitions, status => status.IsOwned).Partition);
         Assert.Equal(s_second, Assert.Single(there.Partitions, status => status.IsOwned).Partition);
         Assert.Empty(await partitions.QueryAsync(new LockWaitsQuery(s_second), default));
+    }
+
+    [Fact]
+    public async Task Latest_rejections_come_from_the_owner_newest_first()
+    {
+        await using var books = await TwoProcesses.StartAsync(typeof(WalletHandlers), typeof(WalletHandlers));
+        var (wallet, ids) = (TwoProcesses.KeyIn(1, "wallet"), new List<Guid>());
+        await books[1].Send(new Open(wallet, 100));
+        for (var i = 0; i <= RejectedQuery.MaxCommands; i++)
+        {
+            await Task.WhenAll(Enumerable.Range(0, 9).Select(_ => books[1].Send(new Change(wallet, 0)).AsTask()));
+            ids.Insert(0, (await books[1].Send(new Change(wallet, -1))).CommandId.Value);
+        }
+
+        var here = await books[1].Client.Partitions.QueryAsync(new RejectedQuery(s_second, 1000), default);
+        var there = await books[0].Client.Partitions.QueryAsync(new RejectedQuery(s_second, 1000), default);
+
+        Assert.Equal(ids[..^1], here.Select(command => command.Id));
+        Assert.Equal(here, there);
+        Assert.Equal(here.Take(1), await books[0].Client.Partitions.QueryAsync(new RejectedQuery(s_second, 5), default));
     }
 
     private static string BytesOf(RpcRequest request)

@@ -1,0 +1,72 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Daybook.Core.Features;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>The latest rejections and conflicts in the journal of a partition.</summary>
+/// <param name="Commands">The commands, newest first.</param>
+internal sealed record RejectedReport(IReadOnlyList<RejectedCommand> Commands)
+{
+    /// <summary>Searches the last <c>records</c> records; at most <see cref="RejectedQuery.MaxRecords"/>.</summary>
+    public static Query<RejectedReport> OfPartition { get; } =
+        Query.OfRunningBook("api/rejections/{partition:int}?[records]", RejectedJson.Default.RejectedReport, FindAsync);
+
+    private static async Task<RejectedReport> FindAsync(RunningBook book, QueryArguments arguments, CancellationToken cancellationToken)
+    {
+        var records = arguments.Optional<int>("records") ?? RejectedQuery.MaxRecords;
+        if (records < 1)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"'records' must be at least 1, but is {records}.");
+        var query = new RejectedQuery(new PartitionId(arguments.Required<int>("partition")), records);
+        var found = await book.QueryAsync(query, cancellationToken).ConfigureAwait(false);
+        var model = (await book.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Models.Now;
+        return new RejectedReport([.. found.Select(command => command with { Type = TypeOf(command.Fingerprint, model) })]);
+    }
+
+    private static string? TypeOf(ulong fingerprint, BookModel model) =>
+        model.NameOf(fingerprint) is var name && CommandFingerprint.IsOf(name, fingerprint) ? name : null;
+}
+
+/// <summary>A command that was rejected, or that found its stream at an unexpected version.</summary>
+/// <param name="Id">Its id.</param>
+/// <param name="Time">When it was decided.</param>
+/// <param name="Fingerprint">Its <see cref="CommandFingerprint"/>, which is all that the record says about its type.</param>
+/// <param name="Reason">The reason of the rejection, or <c>conflict</c>.</param>
+/// <param name="Detail">The start of the detail; null if there is none, or if it is encrypted.</param>
+/// <param name="Stream">The stream in conflict. The record of a rejection names none.</param>
+/// <param name="HasPersonalDetail">Whether the detail is left out because it is encrypted.</param>
+internal sealed record RejectedCommand(
+    Guid Id, DateTimeOffset Time, [property: JsonIgnore] ulong Fingerprint, string Reason, string? Detail, string? Stream,
+    bool HasPersonalDetail)
+{
+    private const int MaxTextLength = 200;
+
+    /// <summary>The name of its type; null if this process does not know the type.</summary>
+    public string? Type { get; init; }
+
+    /// <returns>Null for a record of another kind.</returns>
+    public static RejectedCommand? Of(in JournalRecord record)
+    {
+        if (!record.HasOutcome || record.IsAccepted)
+            return null;
+        var (id, time, fingerprint) = (record.Command.Id.Value, record.Command.Time, record.Command.Fingerprint);
+        var outcome = record.Outcome(default);
+        if (outcome is Outcome.Conflict conflict)
+            return new(id, time, fingerprint, "conflict", $"The stream was at version {conflict.Actual}.", conflict.Stream.Value, false);
+        var rejected = (Outcome.Rejected)outcome;
+        var isPersonal = rejected.Detail is not null && SealedBody.Is(Encoding.UTF8.GetBytes(rejected.Detail));
+        var detail = isPersonal || rejected.Detail is null ? null : Shorten(rejected.Detail);
+        return new(id, time, fingerprint, Shorten(rejected.Reason), detail, null, isPersonal);
+    }
+
+    private static string Shorten(string text) => text.Length <= MaxTextLength
+        ? text
+        : $"{text[..(char.IsLowSurrogate(text[MaxTextLength]) ? MaxTextLength - 1 : MaxTextLength)]}…";
+}
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(RejectedReport))]
+internal sealed partial class RejectedJson : JsonSerializerContext;
