@@ -49,7 +49,7 @@ internal sealed partial class ProgressLog(IBookHost host, TimeProvider time, ILo
         }
     }
 
-    [LoggerMessage(2010, LogLevel.Warning, "The progress check fails for {Count} parts of the book: {Reasons}")]
+    [LoggerMessage(2010, LogLevel.Warning, "The progress check fails ({Count} stuck): {Reasons}")]
     private static partial void LogStuck(ILogger logger, int count, string reasons);
 
     [LoggerMessage(2011, LogLevel.Information, "The progress check passes again after {Duration}")]

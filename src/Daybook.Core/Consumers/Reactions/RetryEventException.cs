@@ -10,7 +10,7 @@ namespace Daybook.Reactions;
 /// <param name="inner">The failure.</param>
 internal sealed class RetryEventException(ProjectionId reaction, RecordedEvent recorded, int failures, RetryPolicy policy, Exception inner)
     : DaybookException(ErrorCode.Unavailable,
-        $"{reaction.Label} did not get through with event '{recorded.Type}' at {recorded.Position} of stream '{recorded.Stream}': " +
+        $"{reaction.Label} failed to handle event '{recorded.Type}' at {recorded.Position} of stream '{recorded.Stream}': " +
         ExceptionText.Of(inner), inner)
 {
     public RecordedEvent Recorded { get; } = recorded;
