@@ -25,15 +25,19 @@ public sealed record Post(JournalEntryId Entry, DateOnly Date, string Descriptio
 /// <summary>Decides <see cref="Post"/>.</summary>
 public static class PostHandler
 {
-    /// <summary>Refused as <c>no-legs</c>, <c>unbalanced</c>, <c>invalid-name</c> or <c>amount-overflow</c>.</summary>
+    /// <summary>Rejects with <c>entry-exists</c>, <c>no-legs</c>, <c>unbalanced</c>, <c>invalid-name</c> or
+    /// <c>amount-overflow</c>.</summary>
     public static Decision Handle(Post command, Entry? entry, IReadOnlyDictionary<AccountId, Account?> accounts)
     {
         if (entry is not null)
-            return Decision.Nothing;
+            return IsSame(command, entry) ? Decision.Nothing : Decision.Reject("entry-exists", "Another entry has this id.");
         if (command.Postings.Count == 0)
             return Decision.Reject("no-legs", "A journal entry needs at least one posting.");
         return Residuals.Refusal(command.Postings) ?? Book(command, accounts);
     }
+
+    private static bool IsSame(Post command, Entry entry) =>
+        (command.Date, command.Description) == (entry.Date, entry.Description) && command.Postings.SequenceEqual(entry.Postings);
 
     private static Decision Book(Post command, IReadOnlyDictionary<AccountId, Account?> accounts)
     {

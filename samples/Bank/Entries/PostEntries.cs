@@ -28,7 +28,7 @@ public static class PostEntriesHandler
         var all = Decision.Nothing;
         foreach (var (index, post) in command.Posts.DistinctBy(post => post.Entry).Index())
         {
-            var one = PostHandler.Handle(post, entries[post.Entry], current);
+            var one = entries[post.Entry] is null ? PostHandler.Handle(post, null, current) : Decision.Nothing;
             if (one.IsRejected)
                 return one;
             for (var i = 0; i < one.Count; i++)

@@ -62,7 +62,9 @@ public sealed class PostTests
     {
         var post = PostOf(new Posting(Alice, 10, Eur), new Posting(Bob, -10, Eur));
         var entry = Entry.Create(new EntryRecorded(post.Entry, post.Date, post.Description, post.Postings));
-        Assert.Equal(0, PostHandler.Handle(post, entry, Accounts()).Count);
+        Assert.Same(Daybook.Decision.Nothing, PostHandler.Handle(post, entry, Accounts()));
+        var other = post with { Postings = [new Posting(Alice, 11, Eur), new Posting(Bob, -11, Eur)] };
+        Assert.Equal("entry-exists", PostHandler.Handle(other, entry, Accounts()).Reason);
     }
 
     [Fact]
