@@ -39,7 +39,8 @@ internal static class ProjectionHealth
         if (status.Error?.TrimEnd('.') is { } error)
             yield return status.State == ProjectionState.Retrying ? $"is retrying: {error}" : $"reports: {error}";
         if (status.Skipped > 0)
-            yield return $"is missing {status.Skipped} skipped events{(IsReaction(status.Projection) ? "" : " until it is rebuilt")}";
+            yield return $"is missing {status.Skipped} skipped {(status.Skipped == 1 ? "event" : "events")}" +
+                (IsReaction(status.Projection) ? "" : " until it is rebuilt");
         if (status.DeadLetters > 0)
             yield return $"has {status.DeadLetters} dead letters to replay or drop";
     }

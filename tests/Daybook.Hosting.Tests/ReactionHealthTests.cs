@@ -38,7 +38,7 @@ public sealed class ReactionHealthTests
         await ExpectAsync(host, HealthStatus.Unhealthy, "status 402");
 
         host.Projections.Skip("reaction:payments", put.Position);
-        await ExpectAsync(host, HealthStatus.Degraded, "lacks 1 events");
+        await ExpectAsync(host, HealthStatus.Degraded, "is missing 1 skipped event");
     }
 
     [Fact]

@@ -48,7 +48,7 @@ public sealed class RepartitionTests
         await _load.ExpectOnceAsync(repartitioned);
         Assert.Equal(2, await DaybookTool.RunAsync(Repartition(Place("/daybook"), Place("/other"), 8), _ => null, output, output));
         Assert.Equal(2, await DaybookTool.RunAsync(Repartition("http://localhost:5000", Place("/other"), 8), _ => null, output, output));
-        Assert.Contains("This needs the ledgers of the book", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains("This command needs direct access to the store", output.ToString(), StringComparison.Ordinal);
     }
 
     [SkippableFact(typeof(MissingToolException)), Soak]

@@ -29,7 +29,7 @@ public sealed class LetterLimitTests
         await book.Projections.WaitForAsync(parked.Projection.Name, parked.ParkedAt.Position);
         Assert.Equal([3, 4], (await book.DeadLetters.ListAsync()).Select(letter => letter.Version.Value));
 
-        static bool IsWarning(string line) => line.Contains("take 2 of 2 places", StringComparison.Ordinal);
+        static bool IsWarning(string line) => line.Contains("use 2 of 2 slots", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class DamageTests
     {
         { "number", [.. Enumerable.Repeat((byte)0x80, 10)], "at byte 10: a number of more than ten bytes" },
         { "count", s_minusOne, "at byte 10: the count -1" },
-        { "items", [5, 0, 0], "at byte 1: 5 things in 2 bytes" },
+        { "items", [5, 0, 0], "at byte 1: 5 items in 2 bytes" },
         { "time", s_minusOne, "at byte 8: the time -1" },
         { "bytes", [5, 0], "at byte 1: 5 bytes wanted where 1 are left" },
         { "stream", [0], "damaged: A stream name" },

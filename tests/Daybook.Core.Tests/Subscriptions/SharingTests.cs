@@ -122,7 +122,7 @@ public sealed class SharingTests
         var refused = await Assert.ThrowsAsync<DaybookException>(
             () => shared.Owner.Streams.SubscribeAsync("mails", mails with { Types = null }).FirstAsync().AsTask());
         Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
-        Assert.Contains("'mails' is of streams 'order/…', types 'a', 'b', not of streams 'order/…'", refused.Message,
+        Assert.Contains("'mails' was created for streams 'order/…', types 'a', 'b', not for streams 'order/…'", refused.Message,
             StringComparison.Ordinal);
     }, seeds: 1);
 

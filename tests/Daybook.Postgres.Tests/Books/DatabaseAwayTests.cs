@@ -71,7 +71,7 @@ public sealed class DatabaseAwayTests(SharedPostgres postgres) : IDisposable
         var health = await again.HealthAsync();
 
         Assert.Equal(HealthStatus.Degraded, health.Status);
-        Assert.Contains("lacks 1 events", string.Join(' ', health.Data.Values), StringComparison.Ordinal);
+        Assert.Contains("is missing 1 skipped event", string.Join(' ', health.Data.Values), StringComparison.Ordinal);
         Assert.Equal(1, again.Projections.Status.Sum(s => s.Skipped));
         Assert.StartsWith("'talk.said.v1' at ", await Sql.QueryAsync(database, "select event from daybook.skips"),
             StringComparison.Ordinal);

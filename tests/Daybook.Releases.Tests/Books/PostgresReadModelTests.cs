@@ -43,7 +43,7 @@ public sealed class PostgresReadModelTests(SharedPostgres postgres) : IClassFixt
         var readOnly = $"{fixture.Sample.Postgres};Options=-c default_transaction_read_only=on";
         string[] place = ["--postgres", readOnly, "--schema", PostgresDump.Schema];
         var beforeUpgrade = await InProcessTool.RunAsync(["projections", "status", .. place], highest: 2);
-        Assert.Matches($"{Balances.Name}|has format [0-9]+, older than", beforeUpgrade);
+        Assert.Matches($"{Balances.Name}|has format [0-9]+, but this version needs", beforeUpgrade);
 
         await (await fixture.Sample.OpenAsync()).DisposeAsync();
 
