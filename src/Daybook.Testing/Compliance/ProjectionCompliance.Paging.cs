@@ -156,14 +156,21 @@ public abstract partial class ProjectionCompliance
         Expect.True(all.Next is null && cursor is null, $"no cursor on the last page of {what}", statement);
     }
 
-    private static async Task ExpectInvalidAsync(
-        string words, DocumentQuery<Offer> query, int size = 1, string? cursor = null, [CallerMemberName] string statement = "")
+    private static Task ExpectInvalidAsync(
+        string words, DocumentQuery<Offer> query, int size = 1, string? cursor = null, [CallerMemberName] string statement = "") =>
+        ExpectErrorAsync(error => error is DaybookException { Code: ErrorCode.InvalidArgument }, words,
+            () => query.PageAsync(size, cursor).AsTask(), statement);
+
+    private static Task ExpectUnsupportedAsync(string words, DocumentQuery<Offer> query, [CallerMemberName] string statement = "") =>
+        ExpectErrorAsync(error => error is ArgumentException, words, () => query.PageAsync(1).AsTask(), statement);
+
+    private static async Task ExpectErrorAsync(Func<Exception, bool> isExpected, string words, Func<Task> run, string statement)
     {
         try
         {
-            await query.PageAsync(size, cursor);
+            await run();
         }
-        catch (DaybookException error) when (error.Code == ErrorCode.InvalidArgument)
+        catch (Exception error) when (isExpected(error))
         {
             Expect.True(error.Message.Contains(words, StringComparison.Ordinal), $"'{words}' in '{error.Message}'", statement);
             return;

@@ -61,7 +61,8 @@ public sealed class DocumentQuery<TDocument>
     /// <param name="cursor"><see cref="DocumentPage{TDocument}.Next"/> of the previous page; null or empty for the first page.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the size is out of range, the cursor is damaged or
-    /// belongs to another query, or a lambda is not supported. Otherwise it fails as any read of the read model does.</exception>
+    /// belongs to another query, or no document can hold a value. Otherwise it fails as any read of the read model does.</exception>
+    /// <exception cref="ArgumentException">A lambda is not supported.</exception>
     public async ValueTask<DocumentPage<TDocument>> PageAsync(
         int size, string? cursor = null, CancellationToken cancellationToken = default)
     {
@@ -78,8 +79,9 @@ public sealed class DocumentQuery<TDocument>
     }
 
     /// <summary>Counts the documents that meet the conditions.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a lambda is not supported. Otherwise it fails as any
-    /// read of the read model does.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no document can hold a value. Otherwise it fails as
+    /// any read of the read model does.</exception>
+    /// <exception cref="ArgumentException">A lambda is not supported.</exception>
     public async ValueTask<long> CountAsync(CancellationToken cancellationToken = default)
     {
         var model = await ModelAsync(cancellationToken).ConfigureAwait(false);

@@ -38,7 +38,7 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
             case MemberExpression flag:
                 return [Flag(flag, true)];
             default:
-                throw Invalid($"'{condition}' is not supported. Compare a property with a value, and join comparisons with &&");
+                throw Unsupported($"'{condition}' is not supported. Compare a property with a value, and join comparisons with &&");
         }
     }
 
@@ -79,7 +79,7 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
             throw Invalid($"the value cannot be serialized as a {form.Type.Name}. Pass a value that a document can hold", error);
         }
         if (written.ValueKind is JsonValueKind.Object or JsonValueKind.Array)
-            throw Invalid($"a {form.Type.Name} is not a single JSON value. Compare one of its properties, or compare it with null");
+            throw Unsupported($"a {form.Type.Name} is not a single JSON value. Compare one of its properties, or compare it with null");
         var isWrappedNumber = written.ValueKind == JsonValueKind.Number && !form.Type.IsEnum;
         return (QueryValue.TextOf(written), isWrappedNumber ? QueryValueKind.Number : form.Kind);
     }
@@ -91,9 +91,9 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
         for (; at is MemberExpression { Expression: { } owner } member; at = Unwrapped(owner))
             chain.Insert(0, Serialized(member.Member, owner.Type));
         if (at != lambda.Parameters[0] || chain.Count == 0)
-            throw Invalid($"'{property}' is not a property of the document. Store the result in a property, and query that");
+            throw Unsupported($"'{property}' is not a property of the document. Store the result in a property, and query that");
         if (chain.SkipLast(1).FirstOrDefault(info => info.CustomConverter is not null) is { } converted)
-            throw Invalid($"{converted.Name} has a JSON converter, which hides its properties. Compare it as a whole");
+            throw Unsupported($"{converted.Name} has a JSON converter, which hides its properties. Compare it as a whole");
         return (chain.Select(info => info.Name).ToArray(), PropertyForm.Of(chain[^1]));
     }
 
@@ -101,12 +101,12 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
     {
         var property = (json.TryGetTypeInfo(owner, out var type) ? type.Properties : []).FirstOrDefault(
             info => info.Get is not null && info.AttributeProvider is MemberInfo written && written.Name == member.Name)
-            ?? throw Invalid($"{member.Name} is not serialized. Store it in a property of the document, and query that");
+            ?? throw Unsupported($"{member.Name} is not serialized. Store it in a property of the document, and query that");
         var ignored = member.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition ?? json.DefaultIgnoreCondition;
         var isNullable = !property.PropertyType.IsValueType || Nullable.GetUnderlyingType(property.PropertyType) is not null;
         return isNullable || ignored != JsonIgnoreCondition.WhenWritingDefault
             ? property
-            : throw Invalid($"the JSON omits {member.Name} when it has its default value. Mark it [JsonIgnore(Condition = " +
+            : throw Unsupported($"the JSON omits {member.Name} when it has its default value. Mark it [JsonIgnore(Condition = " +
                 "JsonIgnoreCondition.Never)], and raise the projection's version");
     }
 
@@ -151,11 +151,15 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
         return search.IsFound;
     }
 
-    private DaybookException Unordered(PropertyForm form) =>
-        Invalid($"the JSON of this {form.Type.Name} does not sort as its values do. Store a number next to it, and query that");
+    private ArgumentException Unordered(PropertyForm form) =>
+        Unsupported($"the JSON of this {form.Type.Name} does not sort as its values do. Store a number next to it, and query that");
 
-    private DaybookException Invalid(string why, Exception? error = null) =>
-        new(ErrorCode.InvalidArgument, $"Documents cannot be queried by '{lambda}': {why}.", error);
+    /// <summary>The error for a mistake in the code, which an HTTP client must neither see nor be blamed for.</summary>
+    private ArgumentException Unsupported(string why) => new($"Documents cannot be queried by '{lambda}': {why}.");
+
+    /// <summary>The error for a value, which may come from a client.</summary>
+    private static DaybookException Invalid(string why, Exception? error = null) =>
+        new(ErrorCode.InvalidArgument, $"Documents cannot be queried: {why}.", error);
 
     private sealed class ParameterSearch(ParameterExpression parameter) : ExpressionVisitor
     {
