@@ -39,6 +39,8 @@ public static class DaybookEndpoints
         var json = new GatewayJson(endpoints.ServiceProvider, catalog);
         var group = endpoints.MapGroup(prefix).WithTags("Daybook").WithMetadata(options);
         group.AddEndpointFilter(ProblemFilter.InvokeForClientAsync);
+        if (options.SeparatesTenants)
+            group.AddEndpointFilterFactory(TenantArguments.Create);
         new CommandEndpoints(group, catalog.WithCommands(options.ServesCommand), options, json).Map();
         PluginCommands.Map(group, catalog, options);
         AggregateEndpoints.Map(group, [.. catalog.Aggregates.Where(aggregate => options.ServesAggregate(aggregate.StateType))], options,

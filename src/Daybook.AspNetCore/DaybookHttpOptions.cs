@@ -31,15 +31,15 @@ public sealed class DaybookHttpOptions
     public TimeSpan EventHeartbeat { get; set; } = DefaultHeartbeat;
 
     /// <summary>
-    /// On whose behalf a command is sent (<see cref="CommandOptions.Tenant"/>); null for nobody's. A client can write what it
-    /// likes into a header, so take the tenant from the authenticated user where handlers rely on it. Default:
-    /// the header <see cref="TenantHeader"/>.
+    /// On whose behalf a command is sent (<see cref="CommandOptions.Tenant"/>); null for nobody's. It separates no data; see
+    /// <see cref="SeparateTenants"/>. A client can write what it likes into a header, so take the tenant from the authenticated user where
+    /// handlers rely on it. Default: the header <see cref="TenantHeader"/>.
     /// </summary>
     public Func<HttpContext, string?> TenantOf { get; set; } = static context => CommandHeaders.TextOf(context.Request, TenantHeader);
 
     /// <summary>
     /// Serves each request in its tenant's scope (<see cref="TenantExtensions.ForTenant"/>): commands, aggregates, events and idempotency
-    /// keys. A request without a valid tenant gets 403. Your own endpoints call <see cref="TenantHttpExtensions.GetTenantBook"/>.
+    /// keys, and the book and read models that the group's endpoints take as parameters. A request without a valid tenant gets 403.
     /// </summary>
     /// <param name="tenantOf">Finds the tenant, and becomes <see cref="TenantOf"/>. Take it from the authenticated user.</param>
     public DaybookHttpOptions SeparateTenants(Func<HttpContext, string?> tenantOf)

@@ -28,7 +28,7 @@ internal sealed class EventEndpoint(EventFilter? filter)
         var streams = ServedBook.Of(context).Streams;
         var last = context.Request.Headers[LastEventId].ToString() is { Length: > 0 } id ? id : after;
         var from = string.IsNullOrEmpty(last) ? null : BookPosition.Parse(last);
-        await CheckAsync(streams, from, context.RequestAborted).ConfigureAwait(false);
+        await CheckAsync(ServedBook.WholeOf(context).Streams, from, context.RequestAborted).ConfigureAwait(false);
         return new Following(streams, from, filter);
     }
 

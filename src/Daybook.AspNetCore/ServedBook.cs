@@ -25,6 +25,10 @@ internal static class ServedBook
         }
     }
 
+    /// <summary>The book with all its tenants.</summary>
+    public static IDaybook WholeOf(HttpContext context) =>
+        context.RequestServices.GetRequiredKeyedService<IDaybook>(OptionsOf(context)?.Book);
+
     /// <summary>False if the application has registered its own book, without a host of Daybook.</summary>
     public static bool IsConnected(HttpContext context) => HostOf(context) is not null;
 
@@ -44,9 +48,6 @@ internal static class ServedBook
 
     /// <summary>The options of the gateway; null for an endpoint outside of one.</summary>
     public static DaybookHttpOptions? OptionsOf(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<DaybookHttpOptions>();
-
-    private static IDaybook WholeOf(HttpContext context) =>
-        context.RequestServices.GetRequiredKeyedService<IDaybook>(OptionsOf(context)?.Book);
 
     private static HttpProblemException Forbidden(string detail) => new(StatusCodes.Status403Forbidden, "Forbidden", detail);
 

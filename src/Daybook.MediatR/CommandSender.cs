@@ -8,6 +8,11 @@ namespace Daybook.MediatR;
 /// <param name="services">The scope of the mediator, or the root provider.</param>
 internal sealed class CommandSender(IDaybook book, Scheduler scheduler, IServiceProvider services)
 {
+    /// <summary>The book, or the scope of the tenant whose event is being handled.</summary>
+    internal IDaybook Book => CommandGateway.InScope(book, Options);
+
+    private CommandOptions? Options => Delivery.Of(services)?.Options ?? CommandGateway.AmbientOptions;
+
     internal ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CancellationToken cancellationToken)
         where TCommand : notnull
     {
@@ -15,6 +20,6 @@ internal sealed class CommandSender(IDaybook book, Scheduler scheduler, IService
         if (delivery is not null && command is not IIdentifiedCommand)
             return delivery.SendAsync(command, cancellationToken);
         var id = command is IIdentifiedCommand identified ? identified.CommandId : new CommandId(scheduler.NewId());
-        return book.SendAsync(command, id, delivery?.Options ?? CommandGateway.AmbientOptions, cancellationToken);
+        return Book.SendAsync(command, id, Options, cancellationToken);
     }
 }

@@ -37,7 +37,6 @@ public static class MediatRBuilderExtensions
             services.Remove(handler);
             AddSender(services, handler.ServiceType);
         }
-        services.TryAddSingleton<RecordedDecisions>();
         services.TryAddTransient(scope => new CommandSender(scope.GetRequiredService<IDaybook>(), book.Scheduler, scope));
         services.TryAddScoped<ReactionContext>(scope => Delivery.Of(scope)?.Context
             ?? throw new InvalidOperationException("A ReactionContext is available only while a committed event is being delivered."));

@@ -37,6 +37,8 @@ internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
         return decision;
     }
 
+    private CommandId RecordedIdOf(Outcome outcome) => book is TenantBook own ? outcome.CommandId.InScopeOf(own.Tenant) : outcome.CommandId;
+
     /// <summary>Ends at the first event that was deleted.</summary>
     private async IAsyncEnumerable<RecordedEvent> ReadBackwardsAsync(StreamId stream, StreamVersion? from,
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -77,7 +79,7 @@ internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
         var events = new List<RecordedEvent>();
         await foreach (var e in ReadBackwardsAsync(stream, accepted.Version, cancellationToken).ConfigureAwait(false))
         {
-            if (e.Metadata.CommandId != accepted.CommandId)
+            if (e.Metadata.CommandId != RecordedIdOf(accepted))
                 break;
             events.Add(e);
         }
@@ -103,7 +105,7 @@ internal sealed class RecordedDecisions(IDaybook book, BookCatalog catalog)
             }
             foreach (var partition in readers.GroupBy(reader => reader.Current.Position.Partition).Select(group => group.ToList())
                 .ToArray())
-                await FindAsync(partition, accepted.CommandId, events).ConfigureAwait(false);
+                await FindAsync(partition, RecordedIdOf(accepted), events).ConfigureAwait(false);
         }
         finally
         {

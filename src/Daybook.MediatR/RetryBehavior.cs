@@ -27,7 +27,8 @@ internal abstract class RetryBehavior<TCommand, TResponse>(IServiceProvider serv
         var id = ((IIdentifiedCommand)request).CommandId;
         if (id.IsEmpty || IBookHost.Of(services.GetRequiredService<IDaybook>()) is not { } host)
             return await NextAsync(next, cancellationToken).ConfigureAwait(false);
-        var gateway = await CommandGateway.OfAsync(host, cancellationToken).ConfigureAwait(false);
+        var book = services.GetRequiredService<CommandSender>().Book;
+        var gateway = (await CommandGateway.OfAsync(host, cancellationToken).ConfigureAwait(false)).For(book);
         return await gateway.RunPipelineAsync(request, id, () => NextAsync(next, cancellationToken), ReasonOf,
             () => HandleAuthorizedAsync(request, cancellationToken), cancellationToken).ConfigureAwait(false);
     }

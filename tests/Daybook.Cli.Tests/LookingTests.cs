@@ -68,6 +68,7 @@ public sealed class LookingTests(LookingTests.ClosedBook closed) : IClassFixture
     [InlineData(0, "Rejected: empty", "put-0 --source till")]
     [InlineData(0, "has version 1", "0b9f3a52-7c1e-4f0a-9d55-3f6d1b1f7a10 --source till --sent-at 2026-01-02T03:04:05Z")]
     [InlineData(1, "was not found", "put-0 --source till --scope north")]
+    [InlineData(2, "cannot be combined with --tenant", "put-0 --scope north --tenant north")]
     [InlineData(1, "check --user and --tenant", "put-0")]
     [InlineData(2, "cannot be combined with --source", "put-0 --source till --tenant north")]
     [InlineData(2, "--sent-at requires --source", "put-0 --sent-at 2026-01-02")]

@@ -38,6 +38,24 @@ public sealed class MetadataTests
         await host.StopAsync();
     }
 
+    [Fact]
+    public async Task Commands_of_a_tenants_event_stay_in_its_scope_and_return_their_events()
+    {
+        using var host = await StartAsync();
+        var (book, worker) = (host.Services.GetRequiredService<IDaybook>(), host.Services.GetRequiredService<Worker>());
+
+        foreach (var tenant in new[] { book.ForTenant("north"), book.ForTenant("south") })
+        {
+            var opened = (Outcome.Accepted)await tenant.SendAsync(new Open("origin", 1), CommandId.From("open", "origin"));
+            foreach (var reaction in new[] { "reaction:notifications", "reaction:forward" })
+                await host.Services.GetRequiredService<IProjections>().WaitForAsync(reaction, opened.Position);
+            foreach (var path in new[] { "scoped", "singleton", "nested", "identified", "handed", "reaction" })
+                Assert.Equal(tenant.Tenant, (await MetadataAsync(tenant, path)).Item2);
+        }
+        Assert.Equal([1, 1, 1], worker.EventCounts);
+        await host.StopAsync();
+    }
+
     private static async Task<(string, string?, string?, string?)> MetadataAsync(IDaybook book, string path)
     {
         var metadata = Assert.Single(await book.Streams.ReadAsync(StreamId.For("trail", path)).ToListAsync()).Metadata;
@@ -91,6 +109,8 @@ public sealed class Worker(IMediator mediator)
 
     public int Deliveries { get; set; }
 
+    public List<int> EventCounts { get; } = [];
+
     public TaskCompletionSource Later { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public Task? Background { get; set; }
@@ -104,7 +124,7 @@ public sealed class Forwarder(IMediator mediator, Worker worker, IServiceScopeFa
         await worker.Mediator.Send(new Mark("singleton"), cancellationToken);
         using (var nested = scopes.CreateScope())
             await nested.ServiceProvider.GetRequiredService<IMediator>().Send(new Mark("nested"), cancellationToken);
-        await mediator.Send(new MarkOnce("identified"), cancellationToken);
+        worker.EventCounts.Add((await mediator.Send(new MarkOnce("identified"), cancellationToken)).Count);
         Task handed;
         using (ExecutionContext.SuppressFlow())
             handed = Task.Run(() => mediator.Send(new Mark("handed"), cancellationToken), cancellationToken);

@@ -12,6 +12,9 @@ public readonly record struct StreamId : IComparable<StreamId>
     /// <summary>The greatest length of a stream name, in UTF-16 characters.</summary>
     public const int MaxLength = 200;
 
+    /// <summary>What the stored keys of all tenants start with, and no other key may.</summary>
+    internal const string TenantMark = "@tenant:";
+
     private readonly string? _value;
 
     /// <summary>Names a stream.</summary>

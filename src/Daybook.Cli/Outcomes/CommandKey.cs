@@ -44,6 +44,8 @@ internal sealed class CommandKey
     private CommandId SentIdOf(ParseResult words)
     {
         var (key, user, tenant) = (words.GetRequiredValue(_key), words.GetValue(_user), words.GetValue(_tenant));
+        if (tenant is not null && words.GetValue(_scope) is not null)
+            throw new DaybookException(ErrorCode.InvalidArgument, "--scope names the tenant, and cannot be combined with --tenant.");
         return (words.GetValue(_source), words.GetValue(_sentAt)) switch
         {
             (not null, _) when (user ?? tenant) is not null => throw new DaybookException(ErrorCode.InvalidArgument,

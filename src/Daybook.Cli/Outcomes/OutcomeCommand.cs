@@ -40,6 +40,7 @@ internal static class OutcomeCommand
         "rejected" => $"Rejected: {outcome.Reason}{(outcome.Detail is { } detail ? $" ({detail})" : "")}.",
         "conflict" => $"Conflict: stream '{outcome.Stream}' had version {outcome.Version}, not the expected one.",
         "inDoubt" => $"In doubt: {outcome.Reason}",
-        _ => $"Unknown: command {outcome.Command} was not found. It was never decided, or it is older than the command retention.",
+        _ => $"Unknown: command {outcome.Command} was not found. It was never decided, or it is older than the command retention. " +
+            "If it was sent in a tenant's scope, pass --scope.",
     };
 }

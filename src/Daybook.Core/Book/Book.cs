@@ -211,7 +211,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
 
     LocalDeadLetters IReactingBook.DeadLetters => LocalLetters;
 
-    IDaybook IReactingBook.In(TenantScope scope) => scope.IsNone ? this : new TenantBook(this, this, scope);
+    IDaybook IReactingBook.In(TenantScope scope) => new TenantBook(this, this, scope);
 
     StreamId IReactingBook.OwnStreamIn(PartitionId partition) => _engine.Router.Map.OwnStreamOf(partition);
 

@@ -17,7 +17,7 @@ public static class MissingKeysExtensions
     public static async ValueTask<IReadOnlyList<StreamId>> FindMissingSubjectKeysAsync(
         this IDaybook book, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(book);
+        TenantBook.RequireWhole(book);
         var opened = IBookHost.Of(book)?.Local ?? throw new DaybookException(
             ErrorCode.InvalidArgument, "A client cannot check the keys. Make the call in a process that opens the book, such as a silo.");
         return await KeyAudit.FindLostAsync(opened.Checked, cancellationToken).ConfigureAwait(false);

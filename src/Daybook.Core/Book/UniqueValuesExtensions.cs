@@ -18,7 +18,7 @@ public static class UniqueValuesExtensions
     public static async ValueTask<UniqueBackfill> BackfillUniqueValuesAsync(
         this IDaybook book, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(book);
+        TenantBook.RequireWhole(book);
         var opened = IBookHost.Of(book)?.Local ?? throw new DaybookException(ErrorCode.InvalidArgument,
             "Unique values cannot be backfilled from a client. Make the call in a process that opens the book, such as a silo.");
         return await new ClaimBackfill(opened.Checked).RunAsync(cancellationToken).ConfigureAwait(false);

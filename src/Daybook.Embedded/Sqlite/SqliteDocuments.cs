@@ -35,6 +35,8 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
 
     internal SqliteShapes Shapes { get; }
 
+    internal bool Concerns(ProjectedEvent projected) => _fold.Concerns(projected);
+
     /// <summary>Folds the events of a batch from the checkpoint on.</summary>
     internal void Fold(SqliteSession session, ProjectionBatch batch, JournalOffset checkpoint)
     {

@@ -25,7 +25,7 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
     protected override async ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken)
     {
         await Database.Writes.RunAsync(scope => Apply(scope, batch, atomic), cancellationToken).ConfigureAwait(false);
-        await ScrubAsync(batch, projected => projection.KeysOf(projected).Any()).ConfigureAwait(false);
+        await ScrubAsync(batch, Documents.Concerns).ConfigureAwait(false);
     }
 
     public override async ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default)

@@ -20,8 +20,16 @@ internal static class Sample
     {
         // FNV-1a mixes its high bits best.
         var hash = 2166136261u;
-        foreach (var c in key)
+        foreach (var c in WithoutTenants(key))
             hash = (hash ^ c) * 16777619u;
         return ((hash >> 8) % 100) < percent;
+    }
+
+    /// <summary>What a stored key has in common with the key that the projection returned.</summary>
+    private static ReadOnlySpan<char> WithoutTenants(ReadOnlySpan<char> key)
+    {
+        while (key.IndexOf(StreamId.TenantMark, StringComparison.Ordinal) is var start and >= 0)
+            key = key[start..].IndexOf('/') is var slash and >= 0 ? key[(start + slash + 1)..] : [];
+        return key;
     }
 }

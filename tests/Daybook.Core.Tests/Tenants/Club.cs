@@ -66,6 +66,7 @@ public sealed class Standings : IDocumentProjection<Standing>
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body switch
     {
         Joined or Scored => [projected.Recorded.Stream.Value["member/".Length..]],
+        Noted { Text: ['@', ..] key } => [key],
         DataSubjectForgotten e => [e.Subject["member/".Length..]],
         _ => [],
     };

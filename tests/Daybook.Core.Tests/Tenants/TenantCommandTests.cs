@@ -87,6 +87,12 @@ public sealed class TenantCommandTests
         await RejectsAsync(() => Task.FromResult(club.Other.ForTenant("north")), "one tenant");
         await RejectsAsync(async () => await ((IDaybook)club.Other).TruncateAsync(default, default), "all tenants");
         await RejectsAsync(() => Task.FromResult(club.Book.ForTenant("north/ann")), "ASCII letters");
+        foreach (var type in (string[])["daybook.timer-adopted.v1", "daybook.data-subject-forgotten.v1"])
+        {
+            EventData[] forged = [new(type, "{}"u8.ToArray())];
+            await RejectsAsync(async () => await club.Other.Streams.AppendAsync(new("a/1"), default, forged, club.NewId()), "reserves");
+        }
+        await RejectsAsync(async () => await club.Other.BackfillUniqueValuesAsync(), "all tenants");
         var header = CommandOptions.None.With("daybook.scope", "north");
         Assert.IsType<Outcome.Rejected>(await club.Other.SendAsync(new Reward("ann", 1), club.NewId(), header));
 

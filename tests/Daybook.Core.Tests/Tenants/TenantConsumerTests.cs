@@ -45,6 +45,7 @@ public sealed class TenantConsumerTests
         await club.AcceptAsync(club.North, s_ann, s_bob, new Give("ann", "bob", 5));
         foreach (var book in new IDaybook[] { club.Other, club.Book.ForTenant("north0"), club.Book })
             await club.AcceptAsync(book, s_ann, new Join("eve", "eve@example.org", "blue"));
+        await club.AcceptAsync(club.Book, new Note("s", "eve", "@tenant:north/eve")); // its text is a document key
         await club.PassAsync(5);
         var standings = club.North.ReadModel<Standing>();
 
@@ -78,6 +79,7 @@ public sealed class TenantConsumerTests
         Assert.Equal(["member/ann"], await NamesAsync(new() { Types = ["club.joined"] }));
         Assert.Equal(["squad/red"], await NamesAsync(new() { Category = "squad" }));
         Assert.Equal(["member/ann", "squad/red"], (await streams.ReadAsync(new("squad/red")).SingleAsync()).Tags!);
+        Assert.Null((await streams.ReadAsync(new("log/1")).SingleAsync()).Metadata.Headers);
         Assert.Equal("member/ann", (await streams.StreamsAsync("member").SingleAsync()).Stream.Value);
         Assert.Empty(await club.Other.Streams.ReadAsync(new("log/1")).ToListAsync());
 
@@ -100,6 +102,9 @@ public sealed class TenantConsumerTests
         await club.PassAsync(5);
         var parked = Assert.Single(await club.North.Streams.ParkedAsync("mail"));
         Assert.Empty(await club.Other.Streams.ParkedAsync("mail"));
+        // Repartitioning places a parked event by the name in its record.
+        var stored = await club.Book.Streams.ParkedAsync($"tenant-{NameBasedId.Of("daybook.scope", "@tenant:north/"):N}-mail");
+        Assert.Equal("member/@tenant:north/ann", Assert.Single(stored).Stream.Value);
         await club.Other.Streams.DropAsync(parked);
         await club.North.Streams.ReplayAsync(parked);
         Assert.True(await replayed);
@@ -121,10 +126,15 @@ public sealed class TenantConsumerTests
         Assert.Equal([null, "secret", "secret"], texts);
         var found = await club.Other.PersonalData.EventsOfAsync(ann).FirstAsync();
         Assert.Equal(("sheet/s", PersonalDataState.Encrypted), (found.Recorded.Stream.Value, found.State));
+        Assert.Equal(["member/ann"], await ForgottenAsync(club.North));
+        Assert.Empty(await ForgottenAsync(club.Other));
         Assert.Null(await club.North.ReadModel<Standing>().GetAsync("ann"));
         Assert.NotNull(await club.Other.ReadModel<Standing>().GetAsync("ann"));
         Assert.NotNull(await club.Book.ReadModel<Standing>().GetAsync("ann"));
     });
+
+    private static async Task<List<string>> ForgottenAsync(TenantBook book) => await book.Streams.ReadAllAsync()
+        .Select(e => e.Deserialize()).OfType<DataSubjectForgotten>().Select(e => e.Subject).Distinct().ToListAsync();
 
     private sealed class Gate
     {

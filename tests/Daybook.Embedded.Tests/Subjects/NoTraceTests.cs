@@ -38,6 +38,19 @@ public sealed class NoTraceTests : IDisposable
     }
 
     [Fact]
+    public async Task Read_model_of_a_tenant_leaves_no_trace()
+    {
+        await using var book = await OpenAsync();
+        var north = book.ForTenant("north");
+        await north.SendAsync(new Subscribe("ann", Email), s_joining);
+        await Wait.UntilAsync(async () => await north.ReadModel<Contact>().GetAsync(s_ann.Value) is not null, "the projection has her");
+        Assert.NotEmpty(FilesWith(Email));
+
+        await book.Projections.WaitForAsync("contacts", (await north.PersonalData.ForgetAsync(s_ann)).Positions);
+        Assert.Empty(FilesWith(Email));
+    }
+
+    [Fact]
     public async Task Retry_gets_the_same_outcome_until_the_person_is_forgotten()
     {
         (object Command, CommandId Id)[] sent = [(new Subscribe("ann", Email), s_joining), (new Ask("ann"), NewId()),
@@ -171,7 +184,7 @@ public sealed class NoTraceTests : IDisposable
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body switch
         {
             Subscribed => [projected.Recorded.Stream.Value],
-            DataSubjectForgotten forgotten => [forgotten.Subject],
+            DataSubjectForgotten forgotten when forgotten.Subject == s_ann.Value => [forgotten.Subject],
             _ => [],
         };
 

@@ -1,6 +1,8 @@
 using Daybook.AspNetCore;
+using Daybook.Projections;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Hosting.Tests.Http;
 
@@ -18,9 +20,14 @@ public sealed class TenantGatewayTests : IAsyncLifetime
         {
             all.MapReadTogether();
             all.MapEvents();
-            all.MapGet("/jars", (HttpContext context) =>
-                context.GetTenantBook().Streams.StreamsAsync("jar").Select(jar => jar.Stream.Value));
-        });
+            all.MapGet("/jars", (IEventStore streams) => streams.StreamsAsync("jar").Select(jar => jar.Stream.Value));
+            all.MapGet("/shelf", async (HttpContext context, IDaybook book, IReadModel<Contents> shelf) =>
+            {
+                var (own, count) = (await book.ReadAsync<Jar>("own"), await shelf.Query().CountAsync());
+                return new { Seen = $"{context.GetTenantBook().Tenant} {own.Version.Value} {count}" };
+            });
+        },
+        book: book => book.AddProjection<Shelf, Contents>());
 
     public async Task DisposeAsync() => await _gateway.DisposeAsync();
 
@@ -52,6 +59,9 @@ public sealed class TenantGatewayTests : IAsyncLifetime
         var together = await _gateway.Client.GetAsync("/daybook/aggregates?id=jar/secret", s_south);
         Assert.Equal(0, together.Body[0].GetProperty("version").GetInt32());
         Assert.Equal("""["jar/own"]""", (await _gateway.Client.GetAsync("/daybook/jars", s_south)).Body.GetRawText());
+        var all = _gateway.Services.GetRequiredService<IReadModel<Contents>>();
+        await Wait.UntilAsync(async () => await all.Query().CountAsync() == 2, "both jars are on the shelf");
+        Assert.Equal("south 1 1", (await _gateway.Client.GetAsync("/daybook/shelf", s_south)).Text("seen"));
     }
 
     [Theory]
@@ -62,5 +72,13 @@ public sealed class TenantGatewayTests : IAsyncLifetime
         Assert.Contains("tenant", (await _gateway.PutAsync("a", 1, null, NamedUser.As(user))).Problem(403), StringComparison.Ordinal);
         foreach (var path in new[] { "aggregates/jar/a", "aggregates?id=jar/a", "events", "jars" })
             Assert.Equal(403, (await _gateway.Client.GetAsync($"/daybook/{path}", NamedUser.As(user))).Status);
+    }
+
+    [Projection("shelf")]
+    private sealed class Shelf : IDocumentProjection<Contents>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => [projected.Recorded.Stream.Value];
+
+        public Contents? Apply(string key, Contents? document, ProjectedEvent projected) => new(1);
     }
 }

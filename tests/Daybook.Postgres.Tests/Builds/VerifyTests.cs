@@ -126,6 +126,10 @@ public sealed class VerifyTests(SharedPostgres postgres)
             Assert.Contains("0 rows compared", await node.DoAsync("verify entries"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Sample_takes_a_stored_key_of_a_tenant_if_it_takes_the_key_that_the_projection_returned() =>
+        Assert.All(Enumerable.Range(0, 50), i => Assert.Equal(Sample.Takes($"key/{i}", 50), Sample.Takes($"@tenant:north/key/{i}", 50)));
+
     [SkippableFact(typeof(MissingToolException))]
     public async Task Sample_folds_and_compares_the_same_part_of_the_keys_each_time()
     {

@@ -27,6 +27,10 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     public static async ValueTask<CommandGateway> OfAsync(IBookHost host, CancellationToken cancellationToken) =>
         (await host.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Gateway;
 
+    /// <summary>The book, limited to the tenant whose scope the options of a reaction are in.</summary>
+    public static IDaybook InScope(IDaybook book, CommandOptions? options) =>
+        options is not null && TenantScope.Of(options).Tenant is { } tenant ? book.ForTenant(tenant) : book;
+
     /// <summary>The gateway for the commands of a book that may be limited to a tenant.</summary>
     public CommandGateway For(IDaybook book) => book is TenantBook own ? new(client, TenantScope.Named(own.Tenant)) : this;
 
@@ -93,8 +97,8 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
         where TCommand : notnull
     {
         // Looked up first: afterwards, a first attempt whose behavior failed late would look like a retry.
-        var wasAccepted = await client.Recorded.OfAsync(SentCommand.Of(client.Models.Now, command), id, CommandOptions.None,
-            checksSender: false, cancellationToken).ConfigureAwait(false) is Outcome.Accepted;
+        var wasAccepted = await client.Recorded.OfAsync(SentCommand.Of(client.Models.Now, command), scope.Qualify(id),
+            scope.Qualify(CommandOptions.None), checksSender: false, cancellationToken).ConfigureAwait(false) is Outcome.Accepted;
         try
         {
             var response = await pipeline().ConfigureAwait(false);

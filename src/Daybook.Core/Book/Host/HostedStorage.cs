@@ -33,7 +33,7 @@ internal sealed class HostedStorage : IAsyncDisposable
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos.</exception>
     public static async ValueTask<HostedStorage> OfAsync(IDaybook book, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(book);
+        TenantBook.RequireWhole(book);
         var local = IBookHost.Of(book)?.Local ?? throw new DaybookException(ErrorCode.InvalidArgument,
             "This process has no access to the ledgers of the book. Make the call in a process that opens the book, such as a silo.");
         return new HostedStorage(local, await local.Storage.OpenedAsync(cancellationToken).ConfigureAwait(false));

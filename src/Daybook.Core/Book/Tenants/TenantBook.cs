@@ -71,6 +71,14 @@ public sealed class TenantBook : IDaybook
     internal static CommandOptions OptionsIn(TenantScope scope, CommandOptions? options) =>
         options?.Tenant is { } named && named != scope.Tenant ? throw OfOtherTenant() : scope.Qualify(options ?? CommandOptions.None);
 
+    /// <summary>Checks the book of an operation that affects all tenants.</summary>
+    internal static void RequireWhole(IDaybook book)
+    {
+        ArgumentNullException.ThrowIfNull(book);
+        if (book is TenantBook)
+            throw new DaybookException(ErrorCode.InvalidArgument, "This operation affects all tenants. Call it on the book itself.");
+    }
+
     internal static DaybookException OfOtherTenant() => new(ErrorCode.InvalidArgument,
         $"This book is limited to one tenant, and cannot act for another. Call {nameof(TenantExtensions.ForTenant)} on the book itself.");
 }

@@ -15,9 +15,14 @@ internal sealed class TenantStreams(IEventStore all, IBookHost host, TenantScope
 
     public async ValueTask<Outcome> AppendAsync(
         StreamId stream, ExpectedVersion expected, ReadOnlyMemory<EventData> events, CommandId id, CommandOptions? options = null,
-        CancellationToken cancellationToken = default) => scope.Local(
-        await all.AppendAsync(scope.Qualify(stream), expected, events, scope.Qualify(id), TenantBook.OptionsIn(scope, options),
-            cancellationToken).ConfigureAwait(false), id);
+        CancellationToken cancellationToken = default)
+    {
+        CheckNotOfEngine(stream, events.Span);
+        var outcome = await all.AppendAsync(
+            scope.Qualify(stream), expected, events, scope.Qualify(id), TenantBook.OptionsIn(scope, options), cancellationToken)
+            .ConfigureAwait(false);
+        return scope.Local(outcome, id);
+    }
 
     public IAsyncEnumerable<RecordedEvent> ReadAsync(
         StreamId stream, StreamVersion? from = null, ReadDirection direction = ReadDirection.Forwards,
@@ -37,7 +42,8 @@ internal sealed class TenantStreams(IEventStore all, IBookHost host, TenantScope
         all.SubscribeAsync(Stored(name), Limited(filter), from, cancellationToken);
 
     public async ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
-        [.. (await all.ParkedAsync(Stored(name), cancellationToken).ConfigureAwait(false)).Select(one => one with { Subscription = name })];
+        [.. (await all.ParkedAsync(Stored(name), cancellationToken).ConfigureAwait(false))
+            .Select(parked => parked with { Subscription = name, Stream = scope.Local(parked.Stream) })];
 
     public ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
         all.ReplayAsync(Stored(parked), cancellationToken);
@@ -56,6 +62,17 @@ internal sealed class TenantStreams(IEventStore all, IBookHost host, TenantScope
             yield return summary with { Stream = scope.Local(summary.Stream) };
     }
 
+    /// <summary>The engine acts on its own events for all tenants: one could set or end another tenant's timers.</summary>
+    private static void CheckNotOfEngine(StreamId stream, ReadOnlySpan<EventData> events)
+    {
+        foreach (var e in events)
+        {
+            if (EngineEvents.IsPartitionStream(stream) || EngineEvents.Has(e.Type ?? "") || e.Type == DataSubjectForgotten.Type)
+                throw new DaybookException(ErrorCode.InvalidArgument,
+                    $"A tenant cannot append '{e.Type}' to '{stream}', because Daybook reserves that type or stream. Choose another name.");
+        }
+    }
+
     private EventFilter Limited(EventFilter? filter) => (filter ?? new EventFilter()) with { Tenant = scope.Tenant };
 
     private string Stored(string name) => name is { Length: > 0 and <= MaxNameLength } ? NamePrefix + name : throw new DaybookException(
@@ -64,6 +81,6 @@ internal sealed class TenantStreams(IEventStore all, IBookHost host, TenantScope
     private ParkedEvent Stored(ParkedEvent parked)
     {
         ArgumentNullException.ThrowIfNull(parked);
-        return parked with { Subscription = Stored(parked.Subscription) };
+        return parked with { Subscription = Stored(parked.Subscription), Stream = scope.Stored(parked.Stream) };
     }
 }

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.Projections;
 
@@ -81,6 +82,13 @@ public sealed partial class DocumentFold<TDocument>(
         _touches.Clear();
     }
 
+    /// <summary>Whether an event changes any document.</summary>
+    internal bool Concerns(ProjectedEvent projected) => projection.KeysOf(TenantEvents.Open(projected).Local).Any();
+
+    /// <summary>A key from outside a scope must not name a tenant's document. It is escaped, since an error would park everyone.</summary>
+    private static string? StoredKey(string? key, TenantScope scope) =>
+        string.IsNullOrEmpty(key) ? key : scope.IsNone && TenantScope.IsMarked(key) ? $"@{key}" : scope.Prefix + key;
+
     private void PlanEvent(ProjectedEvent projected, List<DocumentSlot<TDocument>> added)
     {
         try
@@ -93,7 +101,7 @@ public sealed partial class DocumentFold<TDocument>(
             {
                 if (++count > MaxKeysPerEvent)
                     throw BadKey($"KeysOf returned more than {MaxKeysPerEvent} keys for one event");
-                var slot = SlotOf(string.IsNullOrEmpty(key) ? key : scope.Prefix + key, added);
+                var slot = SlotOf(StoredKey(key, scope), added);
                 if (slot.PlannedFor != _planned)
                     _touches.Add(slot);
                 slot.PlannedFor = _planned;

@@ -12,7 +12,7 @@ internal interface IReactingBook : IDaybook
     /// <summary>Takes the events that reactions give up on.</summary>
     LocalDeadLetters DeadLetters { get; }
 
-    /// <summary>The book as the reactions to a scope's events see it.</summary>
+    /// <summary>The book as the reactions to a tenant's events see it.</summary>
     IDaybook In(TenantScope scope);
 
     /// <summary>The stream that <see cref="RecordAsync"/> writes to in a partition.</summary>

@@ -55,7 +55,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     private ReactionContext ContextOf(ProjectedEvent projected, Delivery delivery, IReactingBook whole)
     {
         var (scope, local) = TenantEvents.Open(projected);
-        var book = whole.In(scope);
+        var book = scope.IsNone ? whole : whole.In(scope);
         var id = IdempotencyId.Of(name, projected.Recorded);
         var commands = delivery.Commands ??= new CommandAttempts(id, book);
         var attempt = commands.BeginAttempt();

@@ -43,7 +43,7 @@ internal sealed class EventSelection
     /// <summary>Whether the reader gets one of the events that are counted.</summary>
     public bool Has(RecordedEvent recorded)
     {
-        if ((_prefix is not null && !IsInCategory(recorded)) || !_scope.Contains(recorded.Stream))
+        if ((_prefix is not null && !IsInCategory(recorded)) || !(_scope.Contains(recorded.Stream) || LocalNotice(recorded) is not null))
             return false;
         if (_types is not null)
             return Expanded(_types).Contains(recorded.Type);
@@ -51,7 +51,8 @@ internal sealed class EventSelection
     }
 
     /// <summary>One of its events as the reader gets it: a tenant sees its own names.</summary>
-    public RecordedEvent Present(RecordedEvent recorded) => _scope.Local(recorded);
+    public RecordedEvent Present(RecordedEvent recorded) => _scope.Contains(recorded.Stream) ? _scope.Local(recorded)
+        : recorded with { Data = _models.Now.Codec.Encode(LocalNotice(recorded)!).Data };
 
     /// <summary>Whether it can continue from where another filter has read to: it is the same but for its types, and selects each type of
     /// the other that the program does not ignore.</summary>
@@ -82,6 +83,13 @@ internal sealed class EventSelection
     private string PartitionText => _only is null ? "" : $", partition {_only}";
 
     private bool IsInCategory(RecordedEvent recorded) => recorded.Stream.Value.StartsWith(_prefix!, StringComparison.Ordinal);
+
+    /// <summary>The body of an event that the engine has recorded about one of the tenant's names; null for any other event.</summary>
+    private object? LocalNotice(RecordedEvent recorded) =>
+        EngineEvents.IsPartitionStream(recorded.Stream) && !EngineEvents.Has(recorded.Type) && _models.Now.Codec.IsKnown(recorded.Type)
+        && _models.Now.Codec.Read(recorded.Type, recorded.Data.Span) is IAboutName about && _scope.Contains(about.Name())
+            ? about.About(_scope.Local(about.Name()))
+            : null;
 
     /// <summary>The types with their other versions. A plugin may add a version while the reader runs.</summary>
     private HashSet<string> Expanded(HashSet<string> types)

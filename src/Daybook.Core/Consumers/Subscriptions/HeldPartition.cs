@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Consumers;
 
@@ -146,8 +147,8 @@ internal sealed class HeldPartition : IAsyncDisposable
         {
             var filter = _filter with { Types = null, IncludesEngineEvents = true }; // it may have been parked under other types
             var found = await _context.Reader.ReadAsync(from, filter, isEndless: false, Lost)
-                .FirstAsync(next => next.Recorded.Stream.Value == parked.Stream && next.Recorded.Version.Value == parked.Version,
-                    Lost).ConfigureAwait(false);
+                .FirstAsync(next => next.Recorded.Version.Value == parked.Version
+                    && Scope.Stored(next.Recorded.Stream).Value == parked.Stream, Lost).ConfigureAwait(false);
             await HandleAsync([found], isReplay: true).ConfigureAwait(false);
         }
         catch (Exception e) when (e is DaybookException { IsTransient: false } or InvalidOperationException)
@@ -201,7 +202,8 @@ internal sealed class HeldPartition : IAsyncDisposable
     /// or has given the partition to another subscriber.</returns>
     private async ValueTask<bool> ParkAsync(DeliveredEvent delivery, string reason, bool isReplay)
     {
-        var parked = ParkedRecord.Of(delivery.Recorded, _context.Reader.Redact(delivery.Recorded, reason), _context.Time.GetUtcNow());
+        var stored = delivery.Recorded with { Stream = Scope.Stored(delivery.Recorded.Stream) }; // its name decides its partition
+        var parked = ParkedRecord.Of(stored, _context.Reader.Redact(delivery.Recorded, reason), _context.Time.GetUtcNow());
         var passed = KeyValuePair.Create(Partition, isReplay ? default : delivery.After);
         var state = await _context.TryChangeAsync(found =>
             found.Holds(_context.Member, Partition) && found.With(parked).Passed([passed]) is var after && after.HasRoom() ? after : found)
@@ -213,6 +215,8 @@ internal sealed class HeldPartition : IAsyncDisposable
             Pass(delivery.After);
         return true;
     }
+
+    private TenantScope Scope => _filter.Tenant is { } tenant ? TenantScope.Named(tenant) : default;
 
     private Task PauseAsync(TimeSpan pause) => _context.Scheduler.DelayAsync(pause, _context.Time, Lost);
 }

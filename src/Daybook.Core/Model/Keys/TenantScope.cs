@@ -11,8 +11,8 @@ internal readonly record struct TenantScope
     /// <summary>Names the tenant whose scope the keys of a command are in.</summary>
     public const string Header = "daybook.scope";
 
-    /// <summary>What the stored keys of all tenants start with, and no other key may.</summary>
-    public const string Mark = "@tenant:";
+    /// <inheritdoc cref="StreamId.TenantMark"/>
+    public const string Mark = StreamId.TenantMark;
 
     private const int MaxNameLength = 64;
 
@@ -61,6 +61,10 @@ internal readonly record struct TenantScope
                 $"A key cannot start with '{Mark}'. To reach a tenant's data, call ForTenant and use the key without that prefix.");
         if (_prefix is null)
             return stream;
+        if (stream.Value.Length + _prefix.Length is var length and > StreamId.MaxLength)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The key is too long: with its category and the tenant's prefix it has {length} characters, and at most " +
+                $"{StreamId.MaxLength} are allowed.");
         return key.IsEmpty
             ? throw new DaybookException(ErrorCode.InvalidArgument, "A tenant's stream must be named CATEGORY/KEY, such as 'order/17'.")
             : new StreamId(stream.Value.Insert(stream.Value.Length - key.Length, _prefix));
@@ -87,12 +91,19 @@ internal readonly record struct TenantScope
             ? options
             : options.With(Header, tenant) with { Tenant = tenant };
 
-    /// <summary>The name by which the tenant knows one of its streams.</summary>
-    public StreamId Local(StreamId stream) => _prefix is null ? stream : new StreamId(Local(stream.Value));
+    /// <summary>The name by which the tenant knows a stream. That of a stream of the engine does not change.</summary>
+    public StreamId Local(StreamId stream) => _prefix is null || !Contains(stream) ? stream : new StreamId(Local(stream.Value));
+
+    /// <summary>The inverse of <see cref="Local(StreamId)"/>, for the stream of an event that the tenant has read.</summary>
+    public StreamId Stored(StreamId stream) => _prefix is null || EngineEvents.IsPartitionStream(stream) ? stream : Qualify(stream);
 
     /// <summary>One of the tenant's events, as it would be in a book of its own.</summary>
-    public RecordedEvent Local(RecordedEvent recorded) => _prefix is null ? recorded
-        : recorded with { Stream = Local(recorded.Stream), Tags = recorded.Tags?.Select(Local).ToArray() };
+    public RecordedEvent Local(RecordedEvent recorded) => _prefix is null ? recorded : recorded with
+    {
+        Stream = Local(recorded.Stream),
+        Tags = recorded.Tags?.Select(Local).ToArray(),
+        Metadata = recorded.Metadata with { Headers = WithoutScope(recorded.Metadata.Headers) },
+    };
 
     /// <summary>An outcome with the id and the names that the tenant used.</summary>
     public Outcome Local(Outcome outcome, CommandId id) => _prefix is null ? outcome : outcome switch
@@ -103,6 +114,9 @@ internal readonly record struct TenantScope
         Outcome.Conflict conflict => new Outcome.Conflict(id, Local(conflict.Stream), conflict.Actual),
         _ => new Outcome.InDoubt(id, ((Outcome.InDoubt)outcome).Cause),
     };
+
+    private static Dictionary<string, string>? WithoutScope(IReadOnlyDictionary<string, string>? headers) =>
+        headers?.Where(header => header.Key != Header).ToDictionary(StringComparer.Ordinal) is { Count: > 0 } others ? others : null;
 
     private static ReadOnlySpan<char> KeyOf(string stream) =>
         stream.IndexOf('/', StringComparison.Ordinal) is var slash and >= 0 ? stream.AsSpan(slash + 1) : [];

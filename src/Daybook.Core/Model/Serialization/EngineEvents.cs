@@ -28,5 +28,8 @@ internal static class EngineEvents
 
     /// <summary>Whether a reader that names the event's stream, or the category of that stream, gets the event.</summary>
     public static bool IsShownInStream(RecordedEvent recorded) => !Has(recorded.Type)
-        || recorded.Stream.Value.StartsWith("daybook.timers/", StringComparison.Ordinal) || recorded.Stream == OperatorAction.Stream;
+        || IsPartitionStream(recorded.Stream) || recorded.Stream == OperatorAction.Stream;
+
+    /// <summary>Whether a stream is one in which a partition records what belongs to no aggregate.</summary>
+    public static bool IsPartitionStream(StreamId stream) => stream.Value.StartsWith("daybook.timers/", StringComparison.Ordinal);
 }
