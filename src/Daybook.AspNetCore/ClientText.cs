@@ -25,6 +25,9 @@ internal static partial class ClientText
     /// <summary>The message of an error that the client has caused.</summary>
     public static string Of(DaybookException error) => error.Code switch
     {
+        ErrorCode.CommandIdReused when error.Message.Contains(" belongs to appended or imported events,", StringComparison.Ordinal) =>
+            $"This '{CommandHeaders.IdempotencyKey}' belongs to appended or imported events. If this is a retry, the request may have " +
+            "taken effect: do not resend it with a new key. Read the current state to check. This attempt wrote nothing.",
         ErrorCode.CommandIdReused when error.Message.StartsWith("The id ", StringComparison.Ordinal) =>
             $"This '{CommandHeaders.IdempotencyKey}' was already used for a different request. Use a new key; nothing was written.",
         ErrorCode.Truncated when QuotedKey().IsMatch(error.Message) => "Events that this request needs have been deleted.",

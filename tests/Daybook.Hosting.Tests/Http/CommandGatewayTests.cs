@@ -96,6 +96,19 @@ public sealed class CommandGatewayTests : IAsyncLifetime
         Assert.Equal("CommandIdReused", refused.Text("code"));
     }
 
+    [Fact]
+    public async Task Retry_of_an_imported_command_is_not_told_to_use_a_new_key()
+    {
+        var id = new CommandId(Guid.Parse((await _gateway.PutAsync("a", 1, "k")).Text("commandId")!));
+        var stored = await _gateway.Book.Streams.ReadAsync(new StreamId("jar/a")).SingleAsync();
+        await using var imported = await Gateway.StartAsync();
+        await imported.Book.Streams.AppendAsync(stored.Stream, ExpectedVersion.Any, new[] { new EventData(stored.Type, stored.Data) }, id);
+
+        var retry = await imported.PutAsync("a", 1, "k");
+
+        Assert.Contains("may have taken effect: do not resend it with a new key", retry.Problem(422), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("", "must contain a single value of 1 to 200 characters")]
     [InlineData("00000000-0000-0000-0000-000000000000", "must contain a non-empty GUID")]

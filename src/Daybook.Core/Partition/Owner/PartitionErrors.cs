@@ -38,6 +38,12 @@ internal static class PartitionErrors
         $"The id {work.Id} belongs to the command '{recorded}' that was sent earlier, and was reused for " +
         $"'{work.Name}'{(recorded == work.Name ? ", with other content" : "")}. Give each command a unique id; nothing was written.");
 
+    /// <summary>For a command whose id an append has. An import appends the events of a command under its id, without its content, so
+    /// an identical retry cannot be told from another command.</summary>
+    public static DaybookException ReusedAfterAppend(WriteRequest work) => new(ErrorCode.CommandIdReused,
+        $"The id {work.Id} belongs to appended or imported events, and was sent again for '{work.Name}'. If this is a retry, the command " +
+        "may have taken effect: do not resend it with a new id. Read the stream to check. This attempt wrote nothing.");
+
     /// <summary>For a new command while no id can leave the window.</summary>
     public static DaybookException IndexLags(PartitionId partition) => new(ErrorCode.Overloaded,
         $"The command index of partition {partition} has fallen behind, so it cannot record more command ids. {SendAgain}");

@@ -18,7 +18,9 @@ internal static class RecordAnswers
                     $"The id {other.Id} belongs to a command of another tenant. Include the tenant when you derive ids; "
                         + "nothing was written."));
             case WriteRequest other when CommandFingerprint.Differ(recorded.Fingerprint, other.Fingerprint):
-                return new Reply(other, PartitionErrors.Reused(other, model.NameOf(recorded.Fingerprint)));
+                return new Reply(other, CommandFingerprint.IsOf(CommandFingerprint.Append, recorded.Fingerprint)
+                    ? PartitionErrors.ReusedAfterAppend(other)
+                    : PartitionErrors.Reused(other, model.NameOf(recorded.Fingerprint)));
             case WriteRequest retry:
                 retry.IsRetry = true;
                 return request.ReplyWith(outcome);
