@@ -16,17 +16,33 @@ internal static class ExportCommand
     {
         var (place, query) = (new ViewedPlace(variable), new EventQuery());
         var to = new Option<string?>("--to") { HelpName = "FILE", Description = "The output file. Default: standard output." };
+        var copies = new Option<bool>("--copies")
+        {
+            Description = "Write a tagged event once for each of its streams, and the claims of unique values. Use it for an import.",
+        };
         var command = new Command("export",
-            "Export events as JSON lines, partition by partition, each stream in order.") { to };
+            "Export events as JSON lines, partition by partition, each stream in order.") { to, copies };
         query.AddTo(command);
         place.AddTo(command);
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var events = (await book.OpenEventsAsync(token).ConfigureAwait(false)).Where(query.Of(words));
+            var opening = words.GetValue(copies) ? OpenWithCopiesAsync(book, token) : book.OpenEventsAsync(token);
+            var events = (await opening.ConfigureAwait(false)).Where(query.Of(words));
             await RunAsync(events, words.GetValue(to), words.InvocationConfiguration).ConfigureAwait(false);
         });
         return command;
+    }
+
+    /// <summary>A book can close before every partition has recorded its part of an accepted transaction.</summary>
+    private static async Task<IAsyncEnumerable<RecordedEvent>> OpenWithCopiesAsync(BookOperations book, CancellationToken cancellationToken)
+    {
+        var events = await book.OpenEventsWithCopiesAsync(cancellationToken).ConfigureAwait(false);
+        var open = await book.QueryAsync<TransactionsReport>(cancellationToken).ConfigureAwait(false);
+        return open.Transactions.FirstOrDefault(each => each.IsCommitted != false) is not { } partial ? events
+            : throw new DaybookException(ErrorCode.InvalidArgument,
+                $"Partition {partial.Partition} has not recorded its part of transaction {partial.Transaction} yet, so the export would " +
+                "lack events. Start the application, stop it once it is idle, and export again.");
     }
 
     private static async Task RunAsync(IAsyncEnumerable<RecordedEvent> events, string? file, InvocationConfiguration console)

@@ -14,7 +14,9 @@ internal sealed class ExportContents
     private readonly HashSet<PartitionId> _withTimerEnds = [];
     private int _partitions;
 
-    private ExportContents(ExportFile file) => _file = file;
+    private ExportContents(ExportFile file) => (_file, Tags) = (file, new ExportedTags(file));
+
+    public ExportedTags Tags { get; }
 
     public long Events { get; private set; }
 
@@ -33,6 +35,7 @@ internal sealed class ExportContents
         var contents = new ExportContents(file);
         foreach (var line in file.Read(cancellationToken))
             contents.Add(line);
+        contents.Tags.CheckComplete();
         foreach (var (partition, number) in contents._firstTimers)
         {
             if (!contents._withTimerEnds.Contains(partition))
@@ -58,13 +61,12 @@ internal sealed class ExportContents
     {
         var (e, partition) = (line.Event, line.Event.Position.Partition);
         var expected = _versions.GetValueOrDefault(e.Stream) + 1;
-        if (e.Tags is { Count: > 1 })
-            throw _file.ErrorAt(line.Number,
-                "The event has several tags, which the import does not support. Move this book with 'daybook backup' and 'restore'.");
+        Tags.Add(line);
         if (e.Version.Value != expected)
             throw _file.ErrorAt(line.Number, $"Stream '{e.Stream}' continues with version {e.Version}, but {expected} was expected. " + (
                 e.Version.Value < expected ? "Remove the repeated lines."
-                : "Export without filters. If the book has truncated, expired or tagged events, use 'daybook backup' and 'restore'."));
+                : "Export without filters, and with --copies if the book uses tags or unique values. If it has truncated or expired " +
+                    "events, use 'daybook backup' and 'restore'."));
         (_versions[e.Stream], _partitions) = (expected, Math.Max(_partitions, partition.Value + 1));
         Events++;
         if (expected == 1 && IsOwnStream(e.Stream))

@@ -76,7 +76,8 @@ internal sealed class ExportFile : IDisposable
         try
         {
             var e = JsonSerializer.Deserialize<EventJson>(line, s_json) ?? throw new JsonException();
-            return ProblemOf(e) is { } problem ? throw new DaybookException(ErrorCode.InvalidArgument, problem) : e.ToEvent();
+            return ProblemOf(e) is { } problem ? throw new DaybookException(ErrorCode.InvalidArgument, problem)
+                : (e.Tags is { Count: < 2 } ? e with { Tags = null } : e).ToEvent();
         }
         catch (JsonException error)
         {

@@ -34,7 +34,7 @@ internal sealed record ExportedAppend(IReadOnlyList<ExportLine> Lines)
     /// <summary>Appends the events under their command id. A partition accepts an id only once, so if the command has already changed
     /// another stream there, they get an id that is derived from their stream and version.</summary>
     /// <exception cref="DaybookException">The book did not accept them.</exception>
-    public async Task AppendToAsync(IEventStore streams)
+    public async Task AppendToAsync(Book book)
     {
         var options = new CommandOptions
         {
@@ -43,10 +43,11 @@ internal sealed record ExportedAppend(IReadOnlyList<ExportLine> Lines)
         };
         if (Metadata.TraceParent is { } trace)
             options = options.With(TraceParentHeader, trace);
-        if (await TryAppendAsync(streams, Metadata.CommandId, options).ConfigureAwait(false))
+        if (!LeavesIdToOwnStream(book) && await TryAppendAsync(book, Metadata.CommandId, options).ConfigureAwait(false))
             return;
         var derived = CommandId.From("daybook.import", $"{Stream}@{Lines[0].Event.Version}");
-        if (!await TryAppendAsync(streams, derived, options.With(CommandIdHeader, $"{Metadata.CommandId}")).ConfigureAwait(false))
+        var original = Metadata.Headers?.GetValueOrDefault(CommandIdHeader) ?? $"{Metadata.CommandId}";
+        if (!await TryAppendAsync(book, derived, options.With(CommandIdHeader, original)).ConfigureAwait(false))
             throw new DaybookException(ErrorCode.CommandIdReused, "The book has already used this command id. Import into a new book.");
     }
 
@@ -57,15 +58,31 @@ internal sealed record ExportedAppend(IReadOnlyList<ExportLine> Lines)
     private static IEnumerable<KeyValuePair<string, string>> HeadersOf(RecordedEvent e) =>
         e.Metadata.Headers ?? Enumerable.Empty<KeyValuePair<string, string>>();
 
-    /// <returns>False if the partition has recorded something else under the id.</returns>
-    private async Task<bool> TryAppendAsync(IEventStore streams, CommandId id, CommandOptions options)
+    /// <summary>Readers of all events skip copies, so a copy must not take the id from its event. In another partition it keeps the id,
+    /// because a retry of the command may be sent there.</summary>
+    private bool LeavesIdToOwnStream(Book book)
     {
+        var node = IBookHost.Of(book).Node;
+        return Lines.Select(line => line.Event).All(e => ExportedTags.IsCopy(e)
+            && (ExportedTags.IsClaim(e) || node.PartitionOf(new StreamId(e.Tags![0])) == node.PartitionOf(Stream)));
+    }
+
+    private ValueTask<Outcome> AppendAsync(Book book, CommandId id, CommandOptions options)
+    {
+        if (Lines.Any(line => line.Event.Tags is { Count: > 1 }))
+            return IBookHost.Of(book).ImportAsync([.. Lines.Select(line => line.Event)], id, options);
         var expected = ExpectedVersion.Exactly(new StreamVersion(Lines[0].Event.Version.Value - 1));
         EventData[] events =
             [.. Lines.Select(line => new EventData(line.Event.Type, line.Event.Data) { ContentType = line.Event.ContentType })];
+        return book.Streams.AppendAsync(Stream, expected, events, id, options);
+    }
+
+    /// <returns>False if the partition has recorded something else under the id.</returns>
+    private async Task<bool> TryAppendAsync(Book book, CommandId id, CommandOptions options)
+    {
         try
         {
-            return await streams.AppendAsync(Stream, expected, events, id, options).ConfigureAwait(false) switch
+            return await AppendAsync(book, id, options).ConfigureAwait(false) switch
             {
                 Outcome.Accepted accepted => accepted.Version == Lines[^1].Event.Version, // otherwise it is an earlier, equal append
                 Outcome.InDoubt doubt => throw new DaybookException(ErrorCode.Unavailable,

@@ -31,7 +31,7 @@ internal static class JsonLinesCommand
                 .ConfigureAwait(false);
             contents.CheckPartitions(book.Book);
             var appended = await ProgressBar.RunAsync(words, "events", () => Task.FromResult(contents.Events),
-                meter => new JsonLinesImport(file, book, clock).RunAsync(meter, token)).ConfigureAwait(false);
+                meter => new JsonLinesImport(file, contents.Tags.WithCopies, book, clock).RunAsync(meter, token)).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
                 $"The file has {contents.Events:N0} events in {contents.Streams:N0} streams. Imported {appended:N0}; the book already " +
                 $"had {contents.Events - appended:N0}. It has {book.Book.Partitions.Count} partitions.")).ConfigureAwait(false);

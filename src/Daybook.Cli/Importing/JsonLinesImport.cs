@@ -7,9 +7,10 @@ namespace Daybook.Cli.Importing;
 /// time of an event from its clock, so only appends with the same time are in flight together.
 /// </summary>
 /// <param name="file">The export; <see cref="ExportContents"/> has checked it.</param>
+/// <param name="withCopies">Its streams that hold copies of tagged events.</param>
 /// <param name="book">The book, opened with <paramref name="clock"/>.</param>
 /// <param name="clock">Is set to the time of each append.</param>
-internal sealed class JsonLinesImport(ExportFile file, TargetBook book, ImportClock clock)
+internal sealed class JsonLinesImport(ExportFile file, IReadOnlySet<StreamId> withCopies, TargetBook book, ImportClock clock)
 {
     private const int MaxInFlight = 1000;
 
@@ -56,7 +57,9 @@ internal sealed class JsonLinesImport(ExportFile file, TargetBook book, ImportCl
     private async Task<Dictionary<StreamId, StreamTally>> CompareAsync(CancellationToken cancellationToken)
     {
         Dictionary<StreamId, StreamTally> inBook = [], inFile = [];
-        await foreach (var recorded in book.ReadAsync().WithCancellation(cancellationToken).ConfigureAwait(false))
+        var stored = book.ReadAsync().Where(e => !withCopies.Contains(e.Stream))
+            .Concat(withCopies.ToAsyncEnumerable().SelectMany(each => IBookHost.Of(book.Book).ReadStoredAsync(each, cancellationToken)));
+        await foreach (var recorded in stored.WithCancellation(cancellationToken).ConfigureAwait(false))
             Count(inBook, recorded);
         if (inBook.Count == 0)
             return inBook;
@@ -81,7 +84,7 @@ internal sealed class JsonLinesImport(ExportFile file, TargetBook book, ImportCl
     {
         try
         {
-            await append.AppendToAsync(book.Book.Streams).ConfigureAwait(false);
+            await append.AppendToAsync(book.Book).ConfigureAwait(false);
         }
         catch (DaybookException error)
         {

@@ -47,6 +47,12 @@ internal abstract class BookOperations : IAsyncDisposable
     public async Task<IAsyncEnumerable<RecordedEvent>> OpenEventsAsync(CancellationToken cancellationToken) =>
         new BookEvents(await FeedsAsync(cancellationToken).ConfigureAwait(false)).ReadAsync(cancellationToken);
 
+    /// <summary>The same, with a tagged event in each of its streams, and with the claims of unique values.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book is read through a node.</exception>
+    public virtual Task<IAsyncEnumerable<RecordedEvent>> OpenEventsWithCopiesAsync(CancellationToken cancellationToken) =>
+        throw new DaybookException(ErrorCode.InvalidArgument,
+            "A node does not serve the copies of tagged events. Stop the application, and pass the book's folder or store as --book.");
+
     /// <summary>The last matching events in the order of their times, and if it <paramref name="follows"/>, all later ones.</summary>
     public async Task<IAsyncEnumerable<RecordedEvent>> TailAsync(
         int count, Func<RecordedEvent, bool> matches, bool follows, CancellationToken cancellationToken)

@@ -14,7 +14,7 @@ using static Daybook.Cli.Tests.InProcessTool;
 namespace Daybook.Cli.Tests.Importing;
 
 /// <summary>A book that was exported and imported has the same events, and its application continues.</summary>
-public sealed class RoundTripTests(RoundTripTests.ExportedHall hall) : IClassFixture<RoundTripTests.ExportedHall>, IDisposable
+public sealed partial class RoundTripTests(RoundTripTests.ExportedHall hall) : IClassFixture<RoundTripTests.ExportedHall>, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
@@ -25,6 +25,14 @@ public sealed class RoundTripTests(RoundTripTests.ExportedHall hall) : IClassFix
     {
         await ImportAsync(hall.File, _folder["book"]);
         await ExpectSameAsync(_folder["book"], new DaybookBuilder().UseEmbedded(_folder["book"]));
+    }
+
+    [Fact]
+    public async Task Export_with_copies_also_keeps_the_claims_of_unique_values()
+    {
+        Assert.Contains("daybook.value-taken.v1", File.ReadAllText(hall.WithCopies), StringComparison.Ordinal);
+        await ImportAsync(hall.WithCopies, _folder["book"]);
+        await ExpectSameAsync(_folder["book"], new DaybookBuilder().UseEmbedded(_folder["book"]), withCopies: true);
     }
 
     [SkippableFact(typeof(MissingToolException)), Integration, Soak]
@@ -91,10 +99,10 @@ public sealed class RoundTripTests(RoundTripTests.ExportedHall hall) : IClassFix
             .Select(member => $"{member.Key}={member.Value?.ToJsonString()}").Append($"{id} {trace ?? e["traceParent"]}"));
     }).Order(StringComparer.Ordinal)];
 
-    private async Task ExpectSameAsync(string place, DaybookBuilder builder)
+    private async Task ExpectSameAsync(string place, DaybookBuilder builder, bool withCopies = false)
     {
-        await ToolAsync("export", "--book", place, "--to", _folder["again"]);
-        Assert.Equal(Essence(hall.File), Essence(_folder["again"]));
+        await ToolAsync("export", "--book", place, "--to", _folder["again"], $"--copies={withCopies}");
+        Assert.Equal(Essence(withCopies ? hall.WithCopies : hall.File), Essence(_folder["again"]));
         Assert.Contains(ExportedAppend.CommandIdHeader, File.ReadAllText(_folder["again"]), StringComparison.Ordinal);
         Assert.Contains(ExportedAppend.TraceParentHeader, File.ReadAllText(_folder["again"]), StringComparison.Ordinal);
 
@@ -106,6 +114,8 @@ public sealed class RoundTripTests(RoundTripTests.ExportedHall hall) : IClassFix
         Assert.Equal(new Seat("t-pending", "Ann", "←←←expired"), await SeatAsync("pending"));
         Assert.Equal(new Seat("t-fired", null, "expired→"), await SeatAsync("fired"));
         Assert.Equal(new Seat("t-bought", "Ann", "bought→"), await SeatAsync("bought"));
+        if (!withCopies)
+            Assert.Empty((await book.BackfillUniqueValuesAsync()).Conflicts);
         var twice = await book.SendAsync(new Hold("other", "t-bought", "Bob", 1), new CommandId(Guid.NewGuid()));
         Assert.Equal("ticket-taken", Assert.IsType<Outcome.Rejected>(twice).Reason);
 
@@ -119,6 +129,8 @@ public sealed class RoundTripTests(RoundTripTests.ExportedHall hall) : IClassFix
 
         internal string File => _folder["events.jsonl"];
 
+        internal string WithCopies => _folder["copies.jsonl"];
+
         internal Embedded.Subjects.SqliteSubjectKeyStore Keys => new(_folder["book/subject-keys.db"]);
 
         public async Task InitializeAsync()
@@ -126,6 +138,7 @@ public sealed class RoundTripTests(RoundTripTests.ExportedHall hall) : IClassFix
             await using (var book = await Register(new DaybookBuilder().UseEmbedded(_folder["book"])).OpenAsync())
                 await FillAsync(book);
             await ToolAsync("export", "--book", _folder["book"], "--to", File);
+            await ToolAsync("export", "--book", _folder["book"], "--to", WithCopies, "--copies");
         }
 
         public Task DisposeAsync()

@@ -15,6 +15,10 @@ public sealed class InDoubtTests
         using var fixture = new Fixture(release, name);
         var decisions = await DecisionsAsync(fixture.Sample);
         Assert.Equal([true, false], decisions);
+        var file = Path.Combine(fixture.Sample.Folder, "events.jsonl");
+        string[] export = ["export", "--copies", "--book", fixture.Sample.BookFolder, "--to", file];
+        await InProcessTool.RunAsync(export, highest: 2);
+        Assert.False(File.Exists(file), "The export has only part of a committed transaction.");
         await using (var book = await fixture.Sample.OpenAsync())
         {
             var balances = new List<decimal>();
@@ -23,6 +27,7 @@ public sealed class InDoubtTests
             Assert.Equal([95, 105, 100, 100], balances);
         }
         Assert.Empty(await DecisionsAsync(fixture.Sample));
+        await InProcessTool.RunAsync(export, highest: 0);
     }
 
     /// <summary>For each transaction in doubt, whether its coordinator has committed it.</summary>

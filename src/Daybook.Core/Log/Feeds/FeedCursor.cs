@@ -17,6 +17,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     private readonly RecordReader _records = new(journal);
     private bool _lacksEvents;
     private bool _hasCutCommit;
+    private bool _withCopies;
 
     /// <summary>The offset of the next record.</summary>
     public JournalOffset Next => _entries.Next;
@@ -27,10 +28,14 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     /// <param name="cancellationToken">Stops reading.</param>
     /// <returns>Null when nothing more is known to be confirmed: see <see cref="WaitAsync"/>.</returns>
     /// <exception cref="DaybookException">As for <see cref="JournalCursor.ReadAsync"/>; the cursor is then of no more use.</exception>
-    public async ValueTask<FeedBatch?> ReadAsync(JournalOffset end, int maxRecords, CancellationToken cancellationToken)
+    public ValueTask<FeedBatch?> ReadAsync(JournalOffset end, int maxRecords, CancellationToken cancellationToken) =>
+        ReadAsync(end, maxRecords, withCopies: false, cancellationToken);
+
+    /// <summary>Reads the next records. <paramref name="withCopies"/> returns a tagged event in each of its streams.</summary>
+    public async ValueTask<FeedBatch?> ReadAsync(JournalOffset end, int maxRecords, bool withCopies, CancellationToken cancellationToken)
     {
         var first = Next;
-        (_lacksEvents, _hasCutCommit) = (false, false);
+        (_lacksEvents, _hasCutCommit, _withCopies) = (false, false, withCopies);
         var events = new List<RecordedEvent>();
         maxRecords = Math.Max(maxRecords, 1); // reading nothing would look like the end of the journal
         for (var bytes = 0L; Next.Value - first.Value < maxRecords && events.Count < maxRecords && bytes < MaxBatchBytes;)
@@ -40,12 +45,12 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
             await ReadEntryAsync(entry, first, events, cancellationToken).ConfigureAwait(false);
             bytes += entry.Data.Length;
         }
-        var batch = Next > first ? TagCopies.Batch(first, Next, events) : null;
+        var batch = Next <= first ? null : withCopies ? new FeedBatch(first, Next, events) : TagCopies.Batch(first, Next, events);
         return batch is not null && _lacksEvents ? batch with { LacksEvents = true, HasCutCommit = _hasCutCommit } : batch;
     }
 
     /// <summary>Reads the next records for a reader by transaction.</summary>
-    /// <inheritdoc cref="ReadAsync"/>
+    /// <inheritdoc cref="ReadAsync(JournalOffset, int, CancellationToken)"/>
     public async ValueTask<StepBatch?> ReadStepsAsync(JournalOffset end, int maxRecords, CancellationToken cancellationToken)
     {
         var (first, steps) = (Next, new List<JournalStep>());
@@ -92,7 +97,7 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
         _lacksEvents |= slice.HasExpired;
         foreach (var recorded in slice.HasExpired ? [] : slice.Events(partition))
         {
-            if (TagCopies.IsFirstOfCategory(recorded))
+            if (_withCopies || TagCopies.IsFirstOfCategory(recorded))
                 events.Add(recorded);
         }
     }

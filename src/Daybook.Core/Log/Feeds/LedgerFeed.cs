@@ -60,6 +60,13 @@ internal sealed class LedgerFeed : IEventFeed
             () => TryReadAsync(from, cursor => cursor.ReadAsync(s_noEnd, maxRecords, cancellationToken), cancellationToken),
             cancellationToken);
 
+    /// <summary>Reads the next records, and returns a tagged event in each of its streams.</summary>
+    public ValueTask<FeedBatch> ReadWithCopiesAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
+        FollowAsync(
+            () => TryReadAsync(
+                from, cursor => cursor.ReadAsync(s_noEnd, maxRecords, withCopies: true, cancellationToken), cancellationToken),
+            cancellationToken);
+
     /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>
     public ValueTask<StepBatch> ReadStepsAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
         FollowAsync(

@@ -1,0 +1,49 @@
+namespace Daybook.Cli.Importing;
+
+/// <summary>Checks that an export has each tagged event in all its streams. Only the lines of the copies have their versions.</summary>
+internal sealed class ExportedTags(ExportFile file)
+{
+    /// <summary>For a type and its tags: the line from which they are unbalanced, and the lines that each tag has had since.</summary>
+    private readonly Dictionary<string, (long Number, string[] Tags, long[] Lines)> _unbalanced = [];
+
+    /// <summary>The streams that hold copies, which readers of all events skip.</summary>
+    public HashSet<StreamId> WithCopies { get; } = [];
+
+    public static bool IsCopy(RecordedEvent e) => e.Tags is [var own, _, ..] && own != e.Stream.Value;
+
+    /// <summary>Whether it takes or frees a unique value. Such an event names the value's owner, but is not in that stream.</summary>
+    public static bool IsClaim(RecordedEvent e) => e.Type is "daybook.value-taken.v1" or "daybook.value-freed.v1";
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: its tags are invalid.</exception>
+    public void Add(ExportLine line)
+    {
+        if (line.Event is not { Tags.Count: > 1 } e)
+            return;
+        string[] tags = [.. e.Tags!];
+        var index = Array.IndexOf(tags, e.Stream.Value);
+        if (index < 0 || tags.Any(string.IsNullOrEmpty) || tags.Distinct().Count() < tags.Length)
+            throw file.ErrorAt(line.Number, "\"tags\" must be distinct stream names, and include \"stream\".");
+        if (tags.Any(tag => tag.Length > StreamId.MaxLength || tag.Any(char.IsControl)))
+            throw file.ErrorAt(line.Number, $"A tag must have at most {StreamId.MaxLength} characters, and no control characters.");
+        if (index > 0)
+            WithCopies.Add(e.Stream);
+        if (IsClaim(e))
+            return;
+        var key = string.Join('\n', tags.Prepend(e.Type));
+        if (!_unbalanced.TryGetValue(key, out var seen))
+            _unbalanced[key] = seen = (line.Number, tags, new long[tags.Length]);
+        var count = ++seen.Lines[index];
+        if (seen.Lines.All(lines => lines == count))
+            _unbalanced.Remove(key);
+    }
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a stream lacks an event with its tag.</exception>
+    public void CheckComplete()
+    {
+        if (_unbalanced.Count == 0)
+            return;
+        var (number, tags, lines) = _unbalanced.Values.MinBy(each => each.Number);
+        throw file.ErrorAt(number, $"Events with these tags are missing from stream '{tags[Array.IndexOf(lines, lines.Min())]}'. " +
+            "Export with --copies and without filters.");
+    }
+}
