@@ -27,22 +27,26 @@ internal static class ExportCommand
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var opening = words.GetValue(copies) ? OpenWithCopiesAsync(book, token) : book.OpenEventsAsync(token);
+            var opening = words.GetValue(copies) ? book.OpenEventsWithCopiesAsync(token) : book.OpenEventsAsync(token);
             var events = (await opening.ConfigureAwait(false)).Where(query.Of(words));
+            await CheckWholeAsync(book, words.GetValue(copies), words.InvocationConfiguration.Error, token).ConfigureAwait(false);
             await RunAsync(events, words.GetValue(to), words.InvocationConfiguration).ConfigureAwait(false);
         });
         return command;
     }
 
-    /// <summary>A book can close before every partition has recorded its part of an accepted transaction.</summary>
-    private static async Task<IAsyncEnumerable<RecordedEvent>> OpenWithCopiesAsync(BookOperations book, CancellationToken cancellationToken)
+    /// <summary>A book can close before every partition has recorded its part of an accepted transaction. An export for an import fails
+    /// then, and any other warns.</summary>
+    private static async Task CheckWholeAsync(BookOperations book, bool isRequired, TextWriter errors, CancellationToken cancellationToken)
     {
-        var events = await book.OpenEventsWithCopiesAsync(cancellationToken).ConfigureAwait(false);
         var open = await book.QueryAsync<TransactionsReport>(cancellationToken).ConfigureAwait(false);
-        return open.Transactions.FirstOrDefault(each => each.IsCommitted != false) is not { } partial ? events
-            : throw new DaybookException(ErrorCode.InvalidArgument,
-                $"Partition {partial.Partition} has not recorded its part of transaction {partial.Transaction} yet, so the export would " +
-                "lack events. Start the application, stop it once it is idle, and export again.");
+        if (open.Transactions.FirstOrDefault(each => each.IsCommitted != false) is not { } partial)
+            return;
+        var problem = $"Partition {partial.Partition} has not recorded its part of transaction {partial.Transaction} yet, so an export " +
+            "lacks events. Start the application, stop it once it is idle, and export again.";
+        if (isRequired)
+            throw new DaybookException(ErrorCode.InvalidArgument, problem);
+        await errors.WriteLineAsync($"Warning: {problem}").ConfigureAwait(false);
     }
 
     private static async Task RunAsync(IAsyncEnumerable<RecordedEvent> events, string? file, InvocationConfiguration console)

@@ -19,6 +19,8 @@ public sealed class InDoubtTests
         string[] export = ["export", "--copies", "--book", fixture.Sample.BookFolder, "--to", file];
         await InProcessTool.RunAsync(export, highest: 2);
         Assert.False(File.Exists(file), "The export has only part of a committed transaction.");
+        var warned = await InProcessTool.RunAsync(["export", "--book", fixture.Sample.BookFolder, "--to", file]);
+        Assert.Contains("so an export lacks events", warned, StringComparison.Ordinal);
         await using (var book = await fixture.Sample.OpenAsync())
         {
             var balances = new List<decimal>();
