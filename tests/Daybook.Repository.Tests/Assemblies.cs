@@ -9,7 +9,7 @@ internal static class Assemblies
     [
         .. Directory.EnumerateFiles(AppContext.BaseDirectory, "Daybook.*.dll")
             .Select(f => Path.GetFileNameWithoutExtension(f))
-            .Where(n => !n.EndsWith(".Tests", StringComparison.Ordinal))
+            .Where(n => !n.EndsWith(".Tests", StringComparison.Ordinal) && n != "Daybook.Servers")
             .Order(StringComparer.Ordinal)
             .Select(Assembly.Load),
     ];

@@ -18,6 +18,15 @@ internal sealed class Generators : IAnalyzerAssemblyLoader
             .SelectMany(path => new AnalyzerFileReference(path, new Generators()).GetGenerators(LanguageNames.CSharp)),
     ];
 
+    /// <summary>What an application with silos has in addition.</summary>
+    internal static IEnumerable<ISourceGenerator> OfOrleans()
+    {
+        var packages = typeof(Generators).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "PackageRoot");
+        var path = Directory.GetFiles(Path.Combine(packages.Value!, "microsoft.orleans.codegenerator"), "Orleans.CodeGenerator.dll",
+            SearchOption.AllDirectories).Order().Last();
+        return new AnalyzerFileReference(path, new Generators()).GetGenerators(LanguageNames.CSharp);
+    }
+
     public void AddDependencyLocation(string fullPath)
     {
     }

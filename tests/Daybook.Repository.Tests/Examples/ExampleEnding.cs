@@ -1,0 +1,73 @@
+using Daybook.Servers;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Daybook.Repository.Tests.Examples;
+
+/// <summary>
+/// Runs in the child process, after a page's statements. It starts and stops each host that they have not started, and opens and closes
+/// each book that they have only configured. It does so one at a time, since they may share a folder.
+/// </summary>
+public static class ExampleEnding
+{
+    private static readonly List<Func<Task>> s_steps = [];
+    private static readonly Dictionary<IHostApplicationBuilder, IHost> s_built = [];
+    private static readonly HashSet<IHost> s_started = [];
+
+    public static DaybookBuilder OpenLater(DaybookBuilder builder)
+    {
+        s_steps.Add(async () =>
+        {
+            await using var book = await builder.OpenAsync();
+        });
+        return builder;
+    }
+
+    public static WebApplicationBuilder StartLater(WebApplicationBuilder builder) => StartLater(builder, builder.Build);
+
+    public static HostApplicationBuilder StartLater(HostApplicationBuilder builder) => StartLater(builder, builder.Build);
+
+    public static WebApplication Build(WebApplicationBuilder builder) => Built(builder, builder.Build());
+
+    public static IHost Build(HostApplicationBuilder builder) => Built(builder, builder.Build());
+
+    public static async Task RunAsync()
+    {
+        foreach (var step in s_steps)
+            await step();
+    }
+
+    private static T StartLater<T>(T builder, Func<IHost> build)
+        where T : IHostApplicationBuilder
+    {
+        s_steps.Add(() => StartAndStopAsync(s_built.GetValueOrDefault(builder) ?? build()));
+        return builder;
+    }
+
+    private static T Built<T>(IHostApplicationBuilder builder, T host)
+        where T : IHost
+    {
+        s_built.Add(builder, host);
+        host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() => s_started.Add(host));
+        return host;
+    }
+
+    private static async Task StartAndStopAsync(IHost host)
+    {
+        if (s_started.Contains(host))
+            return;
+        using var limit = new CancellationTokenSource(Wait.Limit);
+        await host.StartAsync(limit.Token);
+        var keyed = host.Services.GetKeyedServices<IBookStatus>(KeyedService.AnyKey);
+        foreach (var book in host.Services.GetServices<IBookStatus>().Concat(keyed))
+        {
+            await book.ReadyAsync(limit.Token);
+            Assert.Null(book.ReadModelsError);
+        }
+        _ = host.Services.GetService<EndpointDataSource>()?.Endpoints; // ASP.NET Core checks them only on first use
+        await host.StopAsync();
+        await ((IAsyncDisposable)host).DisposeAsync();
+    }
+}

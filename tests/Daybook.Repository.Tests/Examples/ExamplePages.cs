@@ -1,0 +1,78 @@
+namespace Daybook.Repository.Tests.Examples;
+
+/// <summary>Where a page does not run as printed. An entry names a block by its number, from 1, and by a text in it.</summary>
+internal static class ExamplePages
+{
+    private const int All = 0;
+    private const string Silos = "needs a cluster of silos, which listen on the machine's network address";
+    private const string Cloud = "needs an account with a cloud service";
+    private const string Kafka = "needs a Kafka cluster";
+    private const string NewBuilder = "builder = WebApplication.CreateBuilder(args);";
+    private const string AppendPayment = """
+        var first = new EventData("shop.paid.v1", System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(new { order = "17", amount = 30 }));
+        await book.Streams.AppendAsync(new StreamId("order/17"), ExpectedVersion.Any, new[] { first }, CommandId.From("shop", "17"));
+        """;
+
+    private static readonly (string Page, int Block, string Text, string Reason)[] s_notRun =
+    [
+        ("README.md", 5, "UseDaybookClustering", Silos),
+        ("docs/analyzers.md", All, "// wrong", "shows wrong code, and many handlers of one command"),
+        ("docs/messaging.md", 3, "KafkaBroker", Kafka),
+        ("docs/orleans.md", 1, "UseDaybookClustering", Silos),
+        ("docs/orleans.md", 2, "UseDaybookClustering", Silos),
+        ("docs/security.md", All, "UseDaybookClustering", $"{Silos}, and the reader's certificates"),
+        ("docs/tiers.md", 2, "Under.AzureBlobs", Cloud),
+        ("docs/tiers.md", 3, "Under.S3", Cloud),
+        ("docs/tutorial.md", 4, "localhost:5000", "needs the running application; TutorialTests runs both"),
+        ("src/Daybook.Messaging.Kafka/README.md", 1, "KafkaBroker", Kafka),
+        ("src/Daybook.Plugins/README.md", 1, "RollBackAsync", "needs two versions of the reader's plugin"),
+        ("src/Daybook.Tiering.Azure/README.md", 1, "Under.AzureBlobs", Cloud),
+        ("src/Daybook.Tiering.S3/README.md", 1, "Under.S3", Cloud),
+    ];
+
+    /// <summary>Supplies what a page assumes, and ends its endless loops. <c>$0</c> stands for the text.</summary>
+    private static readonly (string Page, int Block, string Text, string Instead)[] s_changed =
+    [
+        ("docs/backup.md", 1, "Backup made", $"{AppendPayment} var afterPayment = DateTimeOffset.UtcNow; $0"),
+        ("docs/backup.md", 3, "new DateTimeOffset(2026, 12, 22, 12, 0, 0, TimeSpan.Zero)", "afterPayment"),
+        ("docs/backup.md", 6, "book.Repartition", "restored.Repartition"), // the promotion has closed the first book
+        ("docs/hosting.md", 1, "await host.StopAsync();", $"$0\n{TypesOfTheReadme()}"),
+        ("docs/hosting.md", 3, "var settings", $"{NewBuilder} $0"),
+        ("docs/hosting.md", 5, "builder.AddDaybook", $"{NewBuilder} $0"),
+        ("docs/orleans.md", 3, "using Orleans;", "using Daybook; using Daybook.Orleans; $0"),
+        ("docs/plugins.md", 2, "var builder", """Directory.CreateDirectory("plugins"); $0"""),
+        ("docs/plugins.md", 3, "new DaybookBuilder()", """
+            File.WriteAllText("public.pem", System.Security.Cryptography.ECDsa.Create(
+                System.Security.Cryptography.ECCurve.NamedCurves.nistP256).ExportSubjectPublicKeyInfoPem());
+            $0
+            """),
+        ("docs/reading.md", 1, "await foreach", $"{AppendPayment} $0"),
+        ("docs/reading.md", 3, "payments)", "$0.Take(1)"),
+        ("docs/reading.md", 4, "payments)", "$0.Take(1)"),
+        ("docs/reading.md", 5, "in transactions", "$0.Take(1)"),
+        ("docs/upgrading.md", 1, "var failures",
+            """await (await new DaybookBuilder().UseEmbedded("copy-of-production").OpenAsync()).DisposeAsync(); $0"""),
+        ("docs/zookeeper-recipes.md", 1, "while (lease", "if (lease"),
+        ("src/Daybook.ZooKeeper/README.md", 1, "while (lease", "if (lease"),
+    ];
+
+    internal static IEnumerable<string> Stale =>
+        from entry in s_notRun.Concat(s_changed)
+        where !PageCode.Blocks(entry.Page).Where((_, index) => Names(entry.Block, index))
+            .Any(block => block.Contains(entry.Text, StringComparison.Ordinal))
+        select $"{entry.Page}, block {entry.Block}: {entry.Text}";
+
+    internal static IEnumerable<string> BlocksToRun(string page) =>
+        from block in PageCode.Blocks(page).Index()
+        where !s_notRun.Any(entry => entry.Page == page && Names(entry.Block, block.Index))
+        select s_changed.Where(entry => entry.Page == page && Names(entry.Block, block.Index)).Aggregate(block.Item, (code, entry) =>
+            code.Replace(entry.Text, entry.Instead.Replace("$0", entry.Text, StringComparison.Ordinal), StringComparison.Ordinal));
+
+    private static bool Names(int block, int index) => block == All || block == index + 1;
+
+    private static string TypesOfTheReadme()
+    {
+        var program = PageCode.Blocks("README.md").First();
+        return program[program.IndexOf("[EventType", StringComparison.Ordinal)..];
+    }
+}
