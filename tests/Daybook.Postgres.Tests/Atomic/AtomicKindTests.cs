@@ -100,7 +100,8 @@ public sealed class AtomicKindTests(SharedPostgres postgres) : IDisposable
         Assert.Equal(new JarLevel(-JarLevels.Poison, 1), await book.TotalAsync());
 
         Task AdvisesSkipAsync() => Wait.UntilAsync(
-            async () => (await Node.DoAsync(database, "status jars")).Contains(skip, StringComparison.Ordinal),
+            async () => await Node.TryAsync(database, "status jars") is { Code: 1 } status
+                && status.Output.Contains(skip, StringComparison.Ordinal),
             $"the status said '{skip}'");
     }
 
