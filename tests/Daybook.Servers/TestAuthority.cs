@@ -29,13 +29,14 @@ public sealed class TestAuthority : IDisposable
     public X509ChainPolicy Trust { get; }
 
     /// <summary>A new certificate with its key.</summary>
-    /// <param name="name">The common name of its subject.</param>
+    /// <param name="name">The common name of its subject, and a further host name that it is valid for.</param>
     public X509Certificate2 Issue(string name = "localhost")
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName("localhost");
+        foreach (var host in new[] { "localhost", name }.Distinct())
+            names.AddDnsName(host);
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));

@@ -1,20 +1,25 @@
+using System.Net;
 using Daybook.Servers;
+using Daybook.Tiering;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Orleans.Configuration;
 
 namespace Daybook.Repository.Tests.Examples;
 
 /// <summary>
 /// Runs in the child process, after a page's statements. It starts and stops each host that they have not started, and opens and closes
-/// each book that they have only configured. It does so one at a time, since they may share a folder.
+/// each book that they have only configured. It does so one at a time, since they may share a folder. Only the silos of a cluster run
+/// until the end, so that clients can connect to them.
 /// </summary>
 public static class ExampleEnding
 {
     private static readonly List<Func<Task>> s_steps = [];
     private static readonly Dictionary<IHostApplicationBuilder, IHost> s_built = [];
     private static readonly HashSet<IHost> s_started = [];
+    private static readonly List<IHost> s_silos = [];
 
     public static DaybookBuilder OpenLater(DaybookBuilder builder)
     {
@@ -23,6 +28,25 @@ public static class ExampleEnding
             await using var book = await builder.OpenAsync();
         });
         return builder;
+    }
+
+    /// <summary>An under-store connects only when it is used, and a short program offloads nothing.</summary>
+    public static IUnderStore WriteLater(IUnderStore store)
+    {
+        s_steps.Add(async () => await store.PutAsync($"example-{Guid.NewGuid():N}", new byte[] { 1 }));
+        return store;
+    }
+
+    public static ISiloBuilder OnLoopback(ISiloBuilder silo, int siloPort, int gatewayPort)
+    {
+        silo.Services.AddSingleton(new ClusterMember());
+        silo.Services.PostConfigure<EndpointOptions>(options =>
+        {
+            options.SiloListeningEndpoint = new(IPAddress.Loopback, siloPort);
+            options.GatewayListeningEndpoint = new(IPAddress.Loopback, gatewayPort);
+        });
+        return silo.Configure<EndpointOptions>(options =>
+            (options.AdvertisedIPAddress, options.SiloPort, options.GatewayPort) = (IPAddress.Loopback, siloPort, gatewayPort));
     }
 
     public static WebApplicationBuilder StartLater(WebApplicationBuilder builder) => StartLater(builder, builder.Build);
@@ -37,6 +61,8 @@ public static class ExampleEnding
     {
         foreach (var step in s_steps)
             await step();
+        foreach (var silo in s_silos)
+            await StopAsync(silo);
     }
 
     private static T StartLater<T>(T builder, Func<IHost> build)
@@ -67,7 +93,17 @@ public static class ExampleEnding
             Assert.Null(book.ReadModelsError);
         }
         _ = host.Services.GetService<EndpointDataSource>()?.Endpoints; // ASP.NET Core checks them only on first use
+        if (host.Services.GetService<ClusterMember>() is null)
+            await StopAsync(host);
+        else
+            s_silos.Add(host);
+    }
+
+    private static async Task StopAsync(IHost host)
+    {
         await host.StopAsync();
         await ((IAsyncDisposable)host).DisposeAsync();
     }
+
+    private sealed class ClusterMember;
 }

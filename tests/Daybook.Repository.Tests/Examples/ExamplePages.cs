@@ -4,9 +4,6 @@ namespace Daybook.Repository.Tests.Examples;
 internal static class ExamplePages
 {
     private const int All = 0;
-    private const string Silos = "needs a cluster of silos, which listen on the machine's network address";
-    private const string Cloud = "needs an account with a cloud service";
-    private const string Kafka = "needs a Kafka cluster";
     private const string NewBuilder = "builder = WebApplication.CreateBuilder(args);";
     private const string AppendPayment = """
         var first = new EventData("shop.paid.v1", System.Text.Json.JsonSerializer.SerializeToUtf8Bytes(new { order = "17", amount = 30 }));
@@ -15,19 +12,8 @@ internal static class ExamplePages
 
     private static readonly (string Page, int Block, string Text, string Reason)[] s_notRun =
     [
-        ("README.md", 5, "UseDaybookClustering", Silos),
-        ("docs/analyzers.md", All, "// wrong", "shows wrong code, and many handlers of one command"),
-        ("docs/messaging.md", 3, "KafkaBroker", Kafka),
-        ("docs/orleans.md", 1, "UseDaybookClustering", Silos),
-        ("docs/orleans.md", 2, "UseDaybookClustering", Silos),
-        ("docs/security.md", All, "UseDaybookClustering", $"{Silos}, and the reader's certificates"),
-        ("docs/tiers.md", 2, "Under.AzureBlobs", Cloud),
-        ("docs/tiers.md", 3, "Under.S3", Cloud),
+        ("docs/analyzers.md", All, "// wrong", "shows wrong code; PageExampleTests checks what the analyzers report for each block"),
         ("docs/tutorial.md", 4, "localhost:5000", "needs the running application; TutorialTests runs both"),
-        ("src/Daybook.Messaging.Kafka/README.md", 1, "KafkaBroker", Kafka),
-        ("src/Daybook.Plugins/README.md", 1, "RollBackAsync", "needs two versions of the reader's plugin"),
-        ("src/Daybook.Tiering.Azure/README.md", 1, "Under.AzureBlobs", Cloud),
-        ("src/Daybook.Tiering.S3/README.md", 1, "Under.S3", Cloud),
     ];
 
     /// <summary>Supplies what a page assumes, and ends its endless loops. <c>$0</c> stands for the text.</summary>
@@ -39,7 +25,13 @@ internal static class ExamplePages
         ("docs/hosting.md", 1, "await host.StopAsync();", $"$0\n{TypesOfTheReadme()}"),
         ("docs/hosting.md", 3, "var settings", $"{NewBuilder} $0"),
         ("docs/hosting.md", 5, "builder.AddDaybook", $"{NewBuilder} $0"),
-        ("docs/orleans.md", 3, "using Orleans;", "using Daybook; using Daybook.Orleans; $0"),
+        ("docs/messaging.md", 3, """topic: "shop-events"));""", """
+            $0
+            await using var book = await builder.OpenAsync();
+            var ordered = new EventData("shop.ordered.v1", JsonSerializer.SerializeToUtf8Bytes(new { customer = "ann", total = 12 }));
+            var sent = await book.Streams.AppendAsync(new("order/1"), ExpectedVersion.Any, new[] { ordered }, CommandId.From("shop", "1"));
+            await book.Projections.WaitForAsync("reaction:invoices", ((Outcome.Accepted)sent).Position);
+            """),
         ("docs/plugins.md", 2, "var builder", """Directory.CreateDirectory("plugins"); $0"""),
         ("docs/plugins.md", 3, "new DaybookBuilder()", """
             File.WriteAllText("public.pem", System.Security.Cryptography.ECDsa.Create(
@@ -50,9 +42,20 @@ internal static class ExamplePages
         ("docs/reading.md", 3, "payments)", "$0.Take(1)"),
         ("docs/reading.md", 4, "payments)", "$0.Take(1)"),
         ("docs/reading.md", 5, "in transactions", "$0.Take(1)"),
+        ("docs/tiers.md", 3, "key)));", """$0 await encrypted.PutAsync("secret", new byte[] { 1 });"""),
         ("docs/upgrading.md", 1, "var failures",
             """await (await new DaybookBuilder().UseEmbedded("copy-of-production").OpenAsync()).DisposeAsync(); $0"""),
         ("docs/zookeeper-recipes.md", 1, "while (lease", "if (lease"),
+        ("src/Daybook.Plugins/README.md", 1, "await book.SendAsync", "var added = $0"),
+        ("src/Daybook.Plugins/README.md", 1, "await plugins.LoadAsync", """
+            Xunit.Assert.IsType<Outcome.Accepted>(added);
+            File.WriteAllText("plugins/stock/plugin.json", File.ReadAllText("plugins/stock/plugin.json").Replace("1.4.0", "1.5.0"));
+            var loaded = $0
+            """),
+        ("src/Daybook.Plugins/README.md", 1, "await plugins.RollBackAsync", "var restored = $0"),
+        ("src/Daybook.Plugins/README.md", 1, "// the version before", """
+            Xunit.Assert.Equal("1.5.0 1.4.0", $"{loaded.Version} {restored.Version}"); $0
+            """),
         ("src/Daybook.ZooKeeper/README.md", 1, "while (lease", "if (lease"),
     ];
 

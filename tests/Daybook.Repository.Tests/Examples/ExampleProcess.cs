@@ -1,9 +1,5 @@
 using Daybook.Servers;
-using Daybook.Servers.BookKeeper;
-using Daybook.Servers.Nats;
-using Daybook.Servers.Postgres;
 using Daybook.Servers.Processes;
-using Daybook.Servers.ZooKeeper;
 
 namespace Daybook.Repository.Tests.Examples;
 
@@ -18,25 +14,15 @@ internal static class ExampleProcess
         if (program.Addresses.Any())
             return program.Addresses.Select(address => $"Not started, since it could connect to a foreign server: {address}");
 
-        await using var postgres = program.Has("Local.Postgres") || program.Has("UsePostgres")
-            ? await PostgresServer.StartAsync(new() { Fsync = true }) : null;
-        await using var nats = program.Has("Local.Nats") ? await NatsServer.StartAsync() : null;
-        await using var bookies = program.Has("Local.ZooKeeper") && program.Has("BookKeeper") ? await BookieCluster.StartAsync(3) : null;
-        await using var zooKeeper = program.Has("Local.ZooKeeper") && bookies is null ? await ZooKeeperServer.StartAsync() : null;
-        using var ports = new FreePorts();
-        var code = $$"""
-            {{program.Code}}
-            static class Local
-            {
-                public const string Postgres = "{{postgres?.ConnectionString}}", Nats = "{{nats?.Url}}";
-                public const string ZooKeeper = "{{bookies?.ConnectString ?? zooKeeper?.ConnectString}}";
-                public const int SiloPort = {{ports.Take()}}, GatewayPort = {{ports.Take()}};
-            }
-            """;
+        using var folder = new TemporaryFolder();
+        await using var servers = new ExampleServers();
+        await servers.StartAsync(program, folder);
+        if (program.Has("plugins/stock/"))
+            ExamplePlugin.Publish(folder);
 
         using var binaries = new TemporaryFolder();
-        var errors = Build(code, program.Has("Orleans"), binaries);
-        return errors.Count > 0 ? errors : await RunAsync(binaries["Snippets.dll"], postgres?.ConnectionString, limit);
+        var errors = Build($"{program.Code}\n{servers.LocalClass()}", program.Has("Orleans"), binaries);
+        return errors.Count > 0 ? errors : await RunAsync(binaries["Snippets.dll"], servers, folder, limit);
     }
 
     /// <summary>Puts the program beside links to the assemblies of these tests.</summary>
@@ -49,12 +35,11 @@ internal static class ExampleProcess
         return [.. PageCode.Errors(compilation.Emit(file).Diagnostics)];
     }
 
-    private static async Task<IEnumerable<string>> RunAsync(string program, string? postgres, TimeSpan limit)
+    private static async Task<IEnumerable<string>> RunAsync(string program, ExampleServers servers, TemporaryFolder folder, TimeSpan limit)
     {
-        using var folder = new TemporaryFolder();
         await using var process = ServerProcess.Start("env",
         [
-            "ASPNETCORE_URLS=http://127.0.0.1:0", "Daybook__Replicas__Address=127.0.0.1", $"ConnectionStrings__daybook={postgres}",
+            .. ExampleBuckets.WithoutCloudSettings, .. servers.Variables,
             "dotnet", "exec", "--runtimeconfig", $"{s_tests}.runtimeconfig.json", "--depsfile", $"{s_tests}.deps.json", program,
         ], folder.Path);
         try

@@ -7,7 +7,7 @@ namespace Daybook.Repository.Tests.Examples;
 
 /// <summary>
 /// A page's program, changed so that it ends and stays on this machine. Its servers become constants of a class <c>Local</c>, which
-/// <see cref="ExampleProcess"/> adds. Its hosts, and the books that it only configures, go to <see cref="ExampleEnding"/>.
+/// <see cref="ExampleServers"/> writes. Its hosts, under-stores and the books that it only configures go to <see cref="ExampleEnding"/>.
 /// </summary>
 internal sealed partial record ExampleProgram(string Code)
 {
@@ -17,9 +17,12 @@ internal sealed partial record ExampleProgram(string Code)
     [
         (@"""Host=[^""]*""", "Local.Postgres"),
         (@"""nats://[^""]*""", "Local.Nats"),
-        (@"""[\w.:,]+:2181""", "Local.ZooKeeper"),
+        (@"""[\w.:,]+:2[12]81""", "Local.ZooKeeper"),
+        (@"""[\w.:,]+:9092""", "Local.Kafka"),
+        (@"Under\.(S3\(|AzureBlobs\(account, )""attic""\)", $"{Ending}.WriteLater($0)"),
+        (@"(?<=UseOrleans\(\w+ => )\w+(?=\s*\.UseDaybookClustering)", $"{Ending}.OnLoopback($0, Local.SiloPort, Local.GatewayPort)"),
         (@"UseLocalhostClustering\(\)", "UseLocalhostClustering(Local.SiloPort, Local.GatewayPort)"),
-        (@"""/mnt/", @"""mnt/"),
+        (@"""/(mnt|etc)/", @"""$1/"),
         (@"(WebApplication\.CreateBuilder|Host\.CreateApplicationBuilder)\(\w*\)", $"{Ending}.StartLater($0)"),
         (@"(\w+)\.Build\(\)", $"{Ending}.Build($1)"),
         (@"app\.Run\(\);|await app\.RunAsync\(\);", ""),
@@ -59,8 +62,9 @@ internal sealed partial record ExampleProgram(string Code)
     private static partial Regex Address();
 
     [GeneratedRegex("""
-        Under\.(S3|AzureBlobs)|AmazonS3Client|BlobContainerClient|BootstrapServers|UseDaybookClustering
-        |(Broker|Keeper|KeeperOptions|Postgres\w*|Npgsql|Connection|Connect(Async)?|Client)\((\w+:\s*)?[$@]*"[^"]*"
+        (?<!WriteLater\()Under\.(S3|AzureBlobs)|AmazonS3Client|BlobContainerClient|BootstrapServers(?!\ =\ Local\.Kafka)
+        |(?<!(Local\.GatewayPort\)|UseOrleansClient\(\w+\ =>\ \w+)\s*\.)UseDaybookClustering
+        |(Broker|Clustering|Keeper|KeeperOptions|Postgres\w*|Npgsql|Connection|Connect(Async)?|Client)\((\w+:\s*)?[$@]*"[^"]*"
         """, RegexOptions.IgnorePatternWhitespace)]
     private static partial Regex Connection();
 }

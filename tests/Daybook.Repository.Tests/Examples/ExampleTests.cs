@@ -31,12 +31,15 @@ public sealed class ExampleTests
         Assert.Single(await ExampleProcess.FailuresAsync(["await Task.Delay(-1);"], TimeSpan.FromSeconds(1))), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("""var servers = "kafka1:9092";""")]
+    [InlineData("""var servers = "pulsar1:6650";""")]
     [InlineData("""var database = "Server=db;Database=shop";""")]
     [InlineData("""await http.GetAsync($"https://rates/{currency}");""")]
     [InlineData("""book.UseBookKeeper("zk1");""")]
     [InlineData("""var broker = new KafkaBroker("kafka1", "events");""")]
     [InlineData("var store = Under.S3(bucket);")]
+    [InlineData("var config = new ProducerConfig { BootstrapServers = servers };")]
+    [InlineData("silo.UseDaybookClustering(options);")]
+    [InlineData("""host.UseOrleans(silo => silo.UseDaybookClustering("zk1"));""")]
     public void Seeded_address_is_found_in_the_text(string block) => Assert.Single(ExampleProgram.Of([block]).Addresses);
 
     [Fact]
