@@ -12,6 +12,10 @@ internal sealed class Clients(Life life)
     /// <summary>How many commands were chosen so far.</summary>
     public int Tickets { get; private set; }
 
+    /// <summary>Sends a command in its scope. Only a seeded fault changes it.</summary>
+    public Func<Book, ScopedCommand, ValueTask<Outcome>> SendInScope { get; set; } =
+        (book, sent) => sent.Scope.In(book).SendAsync(sent.Command, sent.Id);
+
     private Deployment Deployment => life.Deployment;
 
     public static string Describe(Outcome outcome) => outcome switch
@@ -77,11 +81,15 @@ internal sealed class Clients(Life life)
         while (commands.Count < count)
         {
             var (command, outcome) = next(++Tickets);
-            commands.Add(new SentCommand(command, CommandId.From("life", Tickets.ToString(CultureInfo.InvariantCulture)), outcome));
+            var id = (command as ScopedCommand)?.Id ?? CommandId.From("life", Tickets.ToString(CultureInfo.InvariantCulture));
+            commands.Add(new SentCommand(command, id, outcome));
         }
         life.Expected.Sent = life.Expected.Sent.AddRange(commands);
         return commands;
     }
+
+    private ValueTask<Outcome> SendOnceAsync(Book book, SentCommand sent) =>
+        sent.Command is ScopedCommand command ? SendInScope(book, command) : book.SendAsync(sent.Command, sent.Id);
 
     /// <returns>Null if no process has answered, or the answer is to try again.</returns>
     private async Task<Outcome?> TrySendAsync(SentCommand sent)
@@ -90,7 +98,7 @@ internal sealed class Clients(Life life)
         try
         {
             return Deployment.Server?.Book is { } book
-                ? await book.SendAsync(sent.Command, sent.Id).AsTask().WaitAsync(s_patience, Deployment.Scheduler.Time)
+                ? await SendOnceAsync(book, sent).AsTask().WaitAsync(s_patience, Deployment.Scheduler.Time)
                 : null;
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException or InDoubtException

@@ -9,7 +9,8 @@ internal sealed record ExpectedBook
 
     public Accounts Accounts => Features.OfType<Accounts>().Single();
 
-    public Orders Orders => Features.OfType<Orders>().Single();
+    /// <summary>The orders of each scope.</summary>
+    public List<Orders> Orders => [.. Features.OfType<Tenants>().SelectMany(tenants => tenants.Models).OfType<Orders>()];
 
     public int Release { get; set; }
 

@@ -11,6 +11,7 @@ internal sealed class Inspection(Life life)
 
     private readonly List<Difference> _differences = [];
     private readonly List<(string Projection, Func<Task> Compare)> _documents = [];
+    private Scope _scope;
 
     public Book Book { get; } = life.Deployment.Book;
 
@@ -36,13 +37,21 @@ internal sealed class Inspection(Life life)
             throw new DifferenceException(inspection._differences);
     }
 
+    /// <summary>The same inspection, with the states and documents of one scope.</summary>
+    public Inspection In(Scope scope)
+    {
+        var view = (Inspection)MemberwiseClone();
+        view._scope = scope;
+        return view;
+    }
+
     public async Task<TState?> StateAsync<TState>(string key)
-        where TState : class => (await Book.ReadAsync<TState>(key)).State;
+        where TState : class => (await _scope.In(Book).ReadAsync<TState>(key)).State;
 
     public void Expect<T>(string subject, string name, T expected, T found)
     {
         if (!EqualityComparer<T>.Default.Equals(expected, found))
-            _differences.Add(new Difference(subject, name, expected, found));
+            _differences.Add(new Difference(subject, _scope.Tenant is null ? name : $"{name} in {_scope}", expected, found));
     }
 
     /// <summary>Compares the steps of a saga. During an outage the last ones may be missing.</summary>
@@ -55,7 +64,7 @@ internal sealed class Inspection(Life life)
     /// <summary>Compares a document once everything else is right. It gets no second chance after <c>WaitForAsync</c>.</summary>
     public void ExpectDocument<TDocument>(string projection, string key, object? expected, Func<TDocument?, object?> value)
         where TDocument : class => _documents.Add((projection, async () =>
-            Expect("read model", $"{projection} of {key}", expected, value(await Book.ReadModel<TDocument>().GetAsync(key)))));
+            Expect("read model", $"{projection} of {key}", expected, value(await ReadModel<TDocument>().GetAsync(key)))));
 
     private static async Task<Inspection> CompareAsync(Life life)
     {
@@ -78,6 +87,9 @@ internal sealed class Inspection(Life life)
         }
         return inspection;
     }
+
+    private IReadModel<TDocument> ReadModel<TDocument>()
+        where TDocument : class => _scope.In(Book) is TenantBook tenant ? tenant.ReadModel<TDocument>() : Book.ReadModel<TDocument>();
 
     private bool IsFine(ProjectionStatus status) => status is { State: ProjectionState.Running, Lag: 0, Error: null }
         || (Outside.HasOutage && status.State == ProjectionState.Retrying && s_needOutside.Contains(status.Projection.Name))

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Daybook.Testing.Simulation;
 
 namespace Daybook.Testing.Tests.Lives;
@@ -35,7 +36,7 @@ internal sealed class Life
     public ExpectedBook Expected { get; set; }
 
     /// <inheritdoc cref="Situation.Forgotten"/>
-    public int Forgotten { get; set; }
+    public ImmutableDictionary<Scope, int> Forgotten { get; set; } = Scope.All.ToImmutableDictionary(scope => scope, _ => 0);
 
     public Situation Now => new(Deployment.Calendar.Today, Expected.Release, Forgotten);
 

@@ -1,11 +1,12 @@
 using Daybook.Core.Features;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>
-/// A fault that the engine once had, brought back to show that the simulation finds it. The engine has no code for it: the simulated world
-/// takes away what the fix relies on.
+/// A fault that the engine once had or could have, seeded to show that the simulation finds it. The engine has no code for it: the
+/// simulated world takes away what the correct behavior relies on.
 /// </summary>
 /// <param name="Operation">The operation that it needs.</param>
 /// <param name="Subject">The <see cref="Difference.Subject"/> in which it shows.</param>
@@ -30,6 +31,8 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         ["an incomplete read model looks healthy"] = new(Operation.Expire, "read model", life => Erase(life, BookKeys.Incomplete, "")),
         ["a new member makes snapshots unreadable"] = Erasing(Operation.Deploy, "read", BookKeys.Shapes, ""),
         ["truncation without handlers destroys states"] = Erasing(Operation.TruncateWithoutHandlers, "read", BookKeys.Shapes, ""),
+        ["a tenant's alarms are set for another"] = new(Operation.Wait, "alarm", MisdirectAlarms),
+        ["the ids of a tenant's orders are not scoped"] = new(Operation.Work, nameof(DaybookException), ShareIdsOfOrders),
     };
 
     /// <summary>The operations of its lives, for a fault that random lives meet too rarely. Seeds still decide all details.</summary>
@@ -56,6 +59,18 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
     /// <summary>An id that the book has forgotten after 20 commands works like a new one.</summary>
     private static void RenameReactionCommands(Life life) =>
         life.Deployment.Outside.ReservingStep = () => $"reserve{life.Clients.Tickets / 20}";
+
+    /// <summary>Every such command is accepted in either scope, so only the timers that fire show the fault.</summary>
+    private static void MisdirectAlarms(Life life) => life.Clients.SendInScope = (book, sent) =>
+        sent.Command is Arm or Disarm && sent.Scope == Scope.All[1]
+            ? Scope.All[2].In(book).SendAsync(sent.Command, sent.Id.InScopeOf(sent.Scope.Tenant!))
+            : sent.Scope.In(book).SendAsync(sent.Command, sent.Id);
+
+    /// <summary>The keys are scoped but the id is not, so the book fails an order whose id another scope has used.</summary>
+    private static void ShareIdsOfOrders(Life life) => life.Clients.SendInScope = (book, sent) =>
+        sent is { Command: Place, Scope.Tenant: { } tenant }
+            ? book.SendAsync(sent.Command, sent.Id, TenantScope.Named(tenant).Qualify(CommandOptions.None))
+            : sent.Scope.In(book).SendAsync(sent.Command, sent.Id);
 
     /// <summary>Deletes the coordination records below a prefix whose names begin with a text.</summary>
     private static void Erase(Life life, string prefix, string name)

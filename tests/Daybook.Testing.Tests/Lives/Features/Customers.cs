@@ -37,14 +37,13 @@ public sealed class Contacts : IDocumentProjection<Contact>
 }
 
 /// <summary>Personal data and unique values: few addresses for a few customers, who are forgotten one after the other.</summary>
-internal sealed class Customers : Feature
+internal sealed class Customers(Scope scope) : Feature
 {
     private const int Active = 3;
 
     private static readonly string[] s_keys =
     [
-        .. Enumerable.Range(0, int.MaxValue).Select(number => $"c{number}")
-            .Where(key => new PartitionMap(Site.MostPartitions).Of(StreamId.For("customer", key)) == Partition).Take(500),
+        .. Enumerable.Range(0, int.MaxValue).Select(number => $"c{number}").Where(IsInPartition).Take(500),
     ];
 
     private ImmutableSortedDictionary<int, string> _emails = ImmutableSortedDictionary<int, string>.Empty;
@@ -60,11 +59,12 @@ internal sealed class Customers : Feature
 
     public override (object Command, string Outcome) Next(Random random, Situation now, int ticket)
     {
-        var customer = random.Next(Math.Max(0, now.Forgotten - 1), now.Forgotten + Active);
-        if (customer < now.Forgotten)
+        var forgotten = now.Forgotten[scope];
+        var customer = random.Next(Math.Max(0, forgotten - 1), forgotten + Active);
+        if (customer < forgotten)
             return (new Register(s_keys[customer], "returning@example.org"), "forgotten");
         var register = new Register(s_keys[customer], $"{random.Next(Active + 1)}@example.org");
-        if (_emails.Any(other => other.Key >= now.Forgotten && other.Key != customer && other.Value == register.Email))
+        if (_emails.Any(other => other.Key >= forgotten && other.Key != customer && other.Value == register.Email))
             return (register, "taken");
         _emails = _emails.SetItem(customer, register.Email);
         return (register, "accepted");
@@ -72,11 +72,15 @@ internal sealed class Customers : Feature
 
     public override async Task CompareAsync(Inspection inspection)
     {
-        for (var customer = 0; customer < inspection.Now.Forgotten + Active; customer++)
+        var forgotten = inspection.Now.Forgotten[scope];
+        for (var customer = 0; customer < forgotten + Active; customer++)
         {
-            var email = customer < inspection.Now.Forgotten ? null : _emails.GetValueOrDefault(customer);
+            var email = customer < forgotten ? null : _emails.GetValueOrDefault(customer);
             inspection.Expect("customer", s_keys[customer], email, (await inspection.StateAsync<Customer>(s_keys[customer]))?.Email);
             inspection.ExpectDocument<Contact>("contacts", StreamOf(customer).Value, email, document => document?.Email);
         }
     }
+
+    private static bool IsInPartition(string key) =>
+        Scope.All.All(each => new PartitionMap(Site.MostPartitions).Of(StreamId.For("customer", each.Stored(key))) == Partition);
 }

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>
@@ -6,8 +8,13 @@ namespace Daybook.Testing.Tests.Lives;
 /// </summary>
 internal abstract class Feature
 {
-    /// <summary>Every feature, with nothing done yet. A new one is listed here.</summary>
-    public static Feature[] All() => [new Accounts(), new Shelves(), new Customers(), new Alarms(), new Sensors(), new Orders()];
+    /// <summary>Every feature, with nothing done yet. A new one is listed here, inside <see cref="Tenants"/> if it runs in every
+    /// scope.</summary>
+    public static Feature[] All() =>
+    [
+        new Accounts(), new Tenants(_ => new Shelves()), new Tenants(scope => new Customers(scope)), new Tenants(_ => new Alarms()),
+        new Sensors(), new Tenants(scope => new Orders(scope)),
+    ];
 
     public abstract void AddHandlers(DaybookBuilder book, int release);
 
@@ -19,18 +26,18 @@ internal abstract class Feature
     /// <summary>Chooses a command and applies it to the model. Its outcome must not depend on other features.</summary>
     /// <param name="random">Makes the choice.</param>
     /// <param name="now">The circumstances.</param>
-    /// <param name="ticket">A number that no other command of this life has.</param>
+    /// <param name="ticket">A number that no other command of this feature and scope has in this life.</param>
     /// <returns>The command, and its outcome as <see cref="Clients.Describe"/> writes it.</returns>
     public abstract (object Command, string Outcome) Next(Random random, Situation now, int ticket);
 
     /// <summary>Compares the book with the model.</summary>
     public abstract Task CompareAsync(Inspection inspection);
 
-    public Feature Copy() => (Feature)MemberwiseClone();
+    public virtual Feature Copy() => (Feature)MemberwiseClone();
 }
 
 /// <summary>What the models depend on besides the commands.</summary>
 /// <param name="Today">The day of the life, from 0.</param>
 /// <param name="Release">The release of the application, from 1.</param>
-/// <param name="Forgotten">How many customers have been forgotten. They are forgotten in order, and no restore brings them back.</param>
-internal readonly record struct Situation(int Today, int Release, int Forgotten);
+/// <param name="Forgotten">How many customers each scope has forgotten. That happens in order, and no restore brings them back.</param>
+internal readonly record struct Situation(int Today, int Release, ImmutableDictionary<Scope, int> Forgotten);

@@ -64,7 +64,7 @@ internal sealed class Billing(Outside outside) : IReaction
             return;
         }
         await context.SendAsync(new Post(placed.Order, "reserved"), outside.ReservingStep(), cancellationToken: cancellationToken);
-        outside.Charge(placed.Order, context.Id);
+        outside.Charge(new Scope(context.Recorded.Metadata.Tenant).Stored(placed.Order), context.Id);
         object answer = placed.CardWorks ? new Advance(placed.Order, "paid") : new Decline(placed.Order, placed.Deadline);
         await context.SendAsync(answer, cancellationToken: cancellationToken);
     }
@@ -82,7 +82,7 @@ internal sealed class Receipts(Outside outside) : IReaction
 
     public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
     {
-        outside.Mail((Placed)context.Event);
+        outside.Mail(new Scope(context.Recorded.Metadata.Tenant), (Placed)context.Event);
         return ValueTask.CompletedTask;
     }
 }

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Daybook.Testing.Tests.Lives;
 
 /// <summary>A saga with a timeout and a compensation, and a reaction with dead letters that a later release adds.</summary>
-internal sealed class Orders : Feature
+internal sealed class Orders(Scope scope) : Feature
 {
     private const string Mailed = "mailed", DeadLetter = "dead letter", NoReceipt = "none";
 
@@ -37,25 +37,27 @@ internal sealed class Orders : Feature
 
     public override async Task CompareAsync(Inspection inspection)
     {
-        var letters = (await inspection.Book.DeadLetters.ListAsync()).Select(letter => letter.Stream.Value).ToHashSet();
+        var letters = (await inspection.Book.DeadLetters.ListAsync())
+            .Where(letter => Scope.Of(letter.Stream) == scope).Select(letter => letter.Stream.Value).ToHashSet();
         var effects = inspection.Outside.Effects;
         foreach (var (order, receipt) in _orders)
         {
             await CompareAsync(inspection, order);
-            var found = letters.Remove($"order/{order.Order}") ? DeadLetter : effects.Mailed.Contains(order.Order) ? Mailed : NoReceipt;
+            var stored = scope.Stored(order.Order);
+            var found = letters.Remove($"order/{stored}") ? DeadLetter : effects.Mailed.Contains(stored) ? Mailed : NoReceipt;
             inspection.Expect("receipt", order.Order, receipt ?? found, found);
         }
         inspection.Expect("receipt", "dead letters without an order", "", string.Join(' ', letters));
     }
 
-    private static async Task CompareAsync(Inspection inspection, Place place)
+    private async Task CompareAsync(Inspection inspection, Place place)
     {
         var (order, payment) = place.CardWorks ? ("placed paid", "reserved")
             : inspection.Now.Today < place.Deadline ? ("placed declined", "reserved")
             : ("placed declined cancelled", "reserved released");
         inspection.ExpectSteps("order", place.Order, order, (await inspection.StateAsync<Order>(place.Order))?.Steps);
         inspection.ExpectSteps("payment", place.Order, payment, (await inspection.StateAsync<Payment>(place.Order))?.Steps);
-        var charges = inspection.Outside.Effects.Charges.GetValueOrDefault(place.Order, []).Select(_ => "charged");
+        var charges = inspection.Outside.Effects.Charges.GetValueOrDefault(scope.Stored(place.Order), []).Select(_ => "charged");
         inspection.ExpectSteps("card", place.Order, "charged", string.Join(' ', charges));
     }
 }

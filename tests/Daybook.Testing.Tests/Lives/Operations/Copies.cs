@@ -75,7 +75,7 @@ internal sealed class Copies(Life life)
         });
         life.Expected.Moments = [];
         if (life.Expected.Release > 1)
-            life.Expected.Orders.Repartitioned();
+            life.Expected.Orders.ForEach(orders => orders.Repartitioned());
         return true;
     }
 

@@ -20,7 +20,7 @@ internal sealed class Operator(Life life)
             Operation.Retry => Always(life.Clients.RetryAsync(random)),
             Operation.Outage => Always(SwitchOutageAsync(random)),
             Operation.ReplayDeadLetters => ReplayDeadLettersAsync(),
-            Operation.Forget => Always(Deployment.Book.PersonalData.ForgetAsync(Customers.StreamOf(life.Forgotten++)).AsTask()),
+            Operation.Forget => Always(ForgetAsync(Scope.Any(random))),
             Operation.Restart => Always(_processes.RestartAsync(random)),
             Operation.Crash => Always(_processes.CrashAsync(random)),
             Operation.CrashLoop => Always(_processes.CrashRepeatedlyAsync(random)),
@@ -54,6 +54,14 @@ internal sealed class Operator(Life life)
     {
         Deployment.Calendar.Skip(days);
         return Task.CompletedTask;
+    }
+
+    /// <summary>The other scopes keep their customer with the same key.</summary>
+    private async Task ForgetAsync(Scope scope)
+    {
+        var customer = life.Forgotten[scope];
+        life.Forgotten = life.Forgotten.SetItem(scope, customer + 1);
+        await scope.PersonalDataIn(Deployment.Book).ForgetAsync(Customers.StreamOf(customer));
     }
 
     /// <summary>An outage of the payment service and the broker lasts until the next such step. Meanwhile their work piles up.</summary>
@@ -101,7 +109,7 @@ internal sealed class Operator(Life life)
         foreach (var letter in letters)
             await Deployment.Book.DeadLetters.ReplayAsync(letter.Reaction, letter.Stream, letter.Version);
         Deployment.Outside.DeliversAllMail = false;
-        life.Expected.Orders.Replayed();
+        life.Expected.Orders.ForEach(orders => orders.Replayed());
         return letters.Count > 0;
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using Daybook.Projections;
 
 namespace Daybook.Testing.Tests.Lives;
@@ -8,6 +9,8 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
     : IAtomicWriter, IReadModel<TDocument>
     where TDocument : class
 {
+    private static readonly DocumentForm<TDocument> s_form = new(JsonSerializerOptions.Default);
+
     public ProjectionId Projection { get; } = ProjectionId.Of(projection.GetType());
 
     public bool IsAtomic { get; } = ProjectionAttribute.IsAtomic(projection.GetType());
@@ -24,7 +27,7 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
     {
         var (claimed, next) = sink.Now.Checkpoints.GetValueOrDefault((Projection, batch.Partition));
         if (new CheckpointRules(Projection).CheckBatch(batch, claimed, next))
-            sink.Commit(Fold(batch.From(next).Events).At(Projection, batch.Partition, batch.Epoch, batch.Next));
+            sink.Commit(Fold(batch, next).At(Projection, batch.Partition, batch.Epoch, batch.Next));
         return ValueTask.CompletedTask;
     }
 
@@ -33,7 +36,7 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
     public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
     {
         batch.Check(Projection, sink.Now.Checkpoints.GetValueOrDefault((Projection, batch.Whole.Partition)).Epoch, Position);
-        var changed = Fold(batch.Whole.Events) with { Positions = sink.Now.Positions.SetItem(Projection, batch.Position) };
+        var changed = Fold(batch.Whole, default) with { Positions = sink.Now.Positions.SetItem(Projection, batch.Position) };
         sink.Commit(batch.Checkpoints.Aggregate(changed, (contents, to) => contents.At(Projection, to.Partition, to.Epoch, to.Next)));
         return ValueTask.CompletedTask;
     }
@@ -52,17 +55,15 @@ internal sealed class LossyReadModel<TDocument>(LossySink sink, IDocumentProject
             .Where(each => from is null || string.CompareOrdinal(each.Key, from) * (descending ? -1 : 1) >= 0)
             .Take(limit).Select(each => KeyValuePair.Create(each.Key, (TDocument)each.Value)).ToAsyncEnumerable();
 
-    private LossySink.Contents Fold(IEnumerable<ProjectedEvent> events)
+    /// <summary>Uses the fold of the real sinks, which separates the documents of tenants.</summary>
+    private LossySink.Contents Fold(ProjectionBatch batch, JournalOffset checkpoint)
     {
-        var documents = Documents;
-        foreach (var projected in events)
-        {
-            foreach (var key in projection.KeysOf(projected).Distinct())
-            {
-                var document = projection.Apply(key, (TDocument?)documents.GetValueOrDefault(key), projected);
-                documents = document is null ? documents.Remove(key) : documents.SetItem(key, document);
-            }
-        }
+        var (documents, fold) = (Documents, new DocumentFold<TDocument>(Projection, projection, s_form));
+        foreach (var slot in fold.Plan(batch, checkpoint))
+            slot.Load((TDocument?)documents.GetValueOrDefault(slot.Key));
+        fold.Apply();
+        foreach (var slot in fold.Slots)
+            documents = slot.Document is { } document ? documents.SetItem(slot.Key, document) : documents.Remove(slot.Key);
         return sink.Now with { Documents = sink.Now.Documents.SetItem(Projection, documents) };
     }
 }

@@ -39,17 +39,20 @@ internal sealed class Outside : IServiceProvider
 
     public object? GetService(Type serviceType) => serviceType == typeof(Outside) ? this : null;
 
+    /// <summary>A key that was used before charges nothing, even if it was for another order.</summary>
     public void Charge(string order, IdempotencyId key)
     {
         if (HasOutage)
             throw new IOException("The payment service is down.");
+        if (Effects.Charges.Values.Any(keys => keys.Contains(key.Value)))
+            return;
         Effects = Effects with { Charges = Effects.Charges.SetItem(order, Effects.Charges.GetValueOrDefault(order, []).Add(key.Value)) };
     }
 
-    public void Mail(Placed order)
+    public void Mail(Scope scope, Placed order)
     {
         if (!order.AddressWorks && !DeliversAllMail)
             throw new IOException("The mail server does not take this address.");
-        Effects = Effects with { Mailed = Effects.Mailed.Add(order.Order) };
+        Effects = Effects with { Mailed = Effects.Mailed.Add(scope.Stored(order.Order)) };
     }
 }
