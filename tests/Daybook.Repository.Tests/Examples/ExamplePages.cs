@@ -25,12 +25,13 @@ internal static class ExamplePages
         ("docs/hosting.md", 1, "await host.StopAsync();", $"$0\n{TypesOfTheReadme()}"),
         ("docs/hosting.md", 3, "var settings", $"{NewBuilder} $0"),
         ("docs/hosting.md", 5, "builder.AddDaybook", $"{NewBuilder} $0"),
-        ("docs/messaging.md", 3, """topic: "shop-events"));""", """
+        ("docs/messaging.md", 4, """default/shop-events"));""", """
             $0
             await using var book = await builder.OpenAsync();
             var ordered = new EventData("shop.ordered.v1", JsonSerializer.SerializeToUtf8Bytes(new { customer = "ann", total = 12 }));
             var sent = await book.Streams.AppendAsync(new("order/1"), ExpectedVersion.Any, new[] { ordered }, CommandId.From("shop", "1"));
             await book.Projections.WaitForAsync("reaction:invoices", ((Outcome.Accepted)sent).Position);
+            await book.Projections.WaitForAsync("reaction:shipments", ((Outcome.Accepted)sent).Position);
             """),
         ("docs/plugins.md", 2, "var builder", """Directory.CreateDirectory("plugins"); $0"""),
         ("docs/plugins.md", 3, "new DaybookBuilder()", """

@@ -17,6 +17,7 @@ internal sealed partial record ExampleProgram(string Code)
     [
         (@"""Host=[^""]*""", "Local.Postgres"),
         (@"""nats://[^""]*""", "Local.Nats"),
+        (@"""pulsar://[^""]*""", "Local.Pulsar"),
         (@"""[\w.:,]+:2[12]81""", "Local.ZooKeeper"),
         (@"""[\w.:,]+:9092""", "Local.Kafka"),
         (@"Under\.(S3\(|AzureBlobs\(account, )""attic""\)", $"{Ending}.WriteLater($0)"),
@@ -58,7 +59,8 @@ internal sealed partial record ExampleProgram(string Code)
 
     internal bool Has(string text) => Code.Contains(text, StringComparison.Ordinal);
 
-    [GeneratedRegex(@"://|\w:\d{2,5}\b|\b(Host|Server|Endpoint|AccountName) *=|\b\d+(\.\d+){3}\b", RegexOptions.IgnoreCase)]
+    // The name of a Pulsar topic starts with "persistent://", and has no host.
+    [GeneratedRegex(@"(?<!^persistent)://|\w:\d{2,5}\b|\b(Host|Server|Endpoint|AccountName) *=|\b\d+(\.\d+){3}\b", RegexOptions.IgnoreCase)]
     private static partial Regex Address();
 
     [GeneratedRegex("""

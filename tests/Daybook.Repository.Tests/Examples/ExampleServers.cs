@@ -1,4 +1,5 @@
 using Daybook.Messaging.Tests.Kafka;
+using Daybook.Messaging.Tests.Pulsar;
 using Daybook.Servers;
 using Daybook.Servers.BookKeeper;
 using Daybook.Servers.Nats;
@@ -14,7 +15,7 @@ internal sealed class ExampleServers : IAsyncDisposable
     private readonly FreePorts _ports = new();
     private readonly Stack<IAsyncDisposable> _started = [];
     private MockKafka? _kafka;
-    private string? _postgres, _nats, _zooKeeper;
+    private string? _postgres, _nats, _pulsar, _zooKeeper;
 
     /// <summary>Environment variables of the program, each as <c>NAME=value</c>.</summary>
     internal List<string> Variables { get; } = ["ASPNETCORE_URLS=http://127.0.0.1:0", "Daybook__Replicas__Address=127.0.0.1"];
@@ -24,6 +25,7 @@ internal sealed class ExampleServers : IAsyncDisposable
         static class Local
         {
             public const string Postgres = "{{_postgres}}", Nats = "{{_nats}}", Kafka = "{{_kafka?.Servers}}", ZooKeeper = "{{_zooKeeper}}";
+            public const string Pulsar = "{{_pulsar}}";
             public const int SiloPort = {{_ports.Take()}}, GatewayPort = {{_ports.Take()}};
         }
         """;
@@ -40,6 +42,12 @@ internal sealed class ExampleServers : IAsyncDisposable
         {
             _kafka = new MockKafka();
             _kafka.Create("shop-events", partitions: 8);
+        }
+        if (program.Has("Local.Pulsar"))
+        {
+            var pulsar = Keep(new FakePulsar());
+            pulsar.Partitions["persistent://public/default/shop-events"] = 8;
+            _pulsar = pulsar.Url.ToString();
         }
         if (program.Has("Local.ZooKeeper"))
             _zooKeeper = await StartZooKeeperAsync(program, folder);
