@@ -5,7 +5,7 @@ namespace Daybook.Cli.Tests;
 [Integration]
 public sealed class CompletionTests
 {
-    [Theory]
+    [Theory, Soak]
     [InlineData("daybook str", "streams")]
     [InlineData("daybook events tail --fol", "--follow")]
     [InlineData("daybook projections ", "rebuild")]

@@ -78,7 +78,7 @@ public sealed class FolderCommandsTests : IDisposable
         Assert.Contains("open in this process", error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Measuring_leaves_the_book_as_it_was()
     {
         await FillAsync(10);

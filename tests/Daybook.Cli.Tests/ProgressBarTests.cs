@@ -13,7 +13,7 @@ public sealed class ProgressBarTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Bar_with_rate_and_time_left_is_shown_on_a_terminal_alone()
     {
         await DebianTool.RequireAsync("script", "bsdutils");

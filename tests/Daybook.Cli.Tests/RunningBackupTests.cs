@@ -40,7 +40,7 @@ public sealed class RunningBackupTests : IDisposable
         Assert.InRange(await RestoredPoursAsync(), before, acknowledged);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Snapshot_is_retaken_if_ledgers_change_meanwhile_and_gives_the_backup_its_time()
     {
         await using var book = await Builder("book").OpenAsync();

@@ -20,7 +20,7 @@ public sealed class IncidentTests
 {
     private const string Reason = "No shelf has room for 13 pieces.";
 
-    [SkippableTheory(typeof(MissingToolException)), InlineData("tool"), InlineData("dashboard")]
+    [SkippableTheory(typeof(MissingToolException)), InlineData("tool"), InlineData("dashboard"), Soak]
     public async Task J8_poisoned_projection_is_seen_everywhere_and_resumed_after_it_is_mended(string resumedBy)
     {
         using var log = new LogLines();

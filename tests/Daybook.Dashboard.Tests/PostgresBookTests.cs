@@ -10,7 +10,7 @@ namespace Daybook.Dashboard.Tests;
 [Integration]
 public sealed class PostgresBookTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Dashboard_and_tool_show_the_same_book_and_no_bookies()
     {
         await using var server = await PostgresServer.StartAsync();

@@ -27,7 +27,7 @@ public sealed class ProtectionTests
         Assert.Equal(HttpStatusCode.OK, (await shop.Client.GetAsync("api/overview")).StatusCode);
     }
 
-    [SkippableFact(typeof(MissingToolException)), Integration]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Behind_a_plain_nginx_it_is_closed_outside_development_until_there_is_a_token()
     {
         await DebianTool.RequireAsync("/usr/sbin/nginx", "nginx");

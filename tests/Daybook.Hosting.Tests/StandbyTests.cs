@@ -146,7 +146,7 @@ public sealed class StandbyTests : IDisposable
         await Wait.UntilAsync(async () => (await host.HealthAsync("progress")).Status == HealthStatus("Healthy"), "all was well");
     }
 
-    [Theory]
+    [Theory, Soak]
     [InlineData("ledgers")]
     [InlineData("coordinator")]
     [InlineData("sink")]

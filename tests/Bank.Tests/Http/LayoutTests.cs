@@ -50,7 +50,7 @@ public sealed class LayoutTests(Browser shared)
         Assert.Empty(await page.EvaluateAsync<string[]>(BrokenWords));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_name_without_a_place_to_break_stays_in_its_section()
     {
         await using var bank = await BankWithPayrollAsync();
@@ -75,7 +75,7 @@ public sealed class LayoutTests(Browser shared)
         await Expect(names.Last).ToBeVisibleAsync();
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_bank_that_does_not_answer_is_not_called_up_to_date()
     {
         var bank = await BankWithPayrollAsync();

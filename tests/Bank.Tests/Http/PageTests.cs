@@ -36,7 +36,7 @@ public sealed class PageTests(Browser shared)
         await ExpectLookOfDashboardAsync(page);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_refusal_is_shown_with_its_reason_and_nothing_moves()
     {
         await using var bank = await BankWithAccountsAsync();

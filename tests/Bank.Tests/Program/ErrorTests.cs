@@ -27,7 +27,7 @@ public sealed class ErrorTests : IDisposable
         Assert.Contains("import <file>", run.Output, StringComparison.Ordinal);
     }
 
-    [Fact, Integration]
+    [Fact, Soak]
     public async Task A_folder_in_use_is_named()
     {
         await using var bank = BankProcess.Start(_folder.Path, "import", Travel, "--urls", "http://127.0.0.1:0");

@@ -19,7 +19,7 @@ public sealed class PostgresReadModelTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task The_injected_read_model_can_be_asked_by_properties_that_are_value_objects()
     {
         await using var server = await PostgresServer.StartAsync();

@@ -88,7 +88,7 @@ public sealed class DirectoryTests(RealZooKeeper shared)
         await Wait.UntilAsync(() => Names(directory.Writable) is ["b", "c"], "the lists were right");
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Lists_survive_a_restart_of_the_server()
     {
         await using var own = new RestartedZooKeeper();

@@ -54,7 +54,7 @@ public sealed class ClusterTests
         }
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task S5_bookie_whose_data_are_gone_refuses_to_start_and_in_limbo_answers_unknown_state()
     {
         await using var server = await ZooKeeperServer.StartAsync();
@@ -95,7 +95,7 @@ public sealed class ClusterTests
         Assert.Equal(BookieStatus.Fenced, (await after.AddAsync(8, 0)).Status);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Bookie_of_another_cluster_refuses_to_start()
     {
         await using var server = await ZooKeeperServer.StartAsync();
@@ -149,7 +149,7 @@ public sealed class ClusterTests
         Assert.Equal(BookieStatus.Ok, (await writer.FenceAsync(7)).Status);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Registration_moves_between_those_that_take_writes_and_the_read_only_ones()
     {
         await using var server = await ZooKeeperServer.StartAsync();

@@ -20,7 +20,7 @@ public sealed class DocumentedLineTests : IDisposable
         _folder.Dispose();
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Bookie_of_the_page_serves_and_is_replaced()
     {
         await using var server = await ZooKeeperServer.StartAsync();

@@ -71,7 +71,7 @@ public sealed class ToolOnClusterTests : IDisposable
         Assert.Equal(130, await tail);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Doctor_names_what_a_cluster_lacks()
     {
         await using var cluster = await BookieCluster.StartAsync(3);

@@ -35,7 +35,7 @@ public sealed class BoundedChangesTests
         Assert.Equal(writer.LastAddConfirmed, (await client.OpenAsync(writer.Id)).LastAddConfirmed);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Writer_that_misses_its_quorum_ends_with_a_lasting_error_and_changes_nothing()
     {
         await using var cluster = await FaultyCluster.StartAsync(3);

@@ -23,7 +23,7 @@ public sealed class ScheduleTests(ITestOutputHelper output)
     /// <summary>Rounds are added until a writer has survived its faults, as only such a writer can be fenced.</summary>
     private int Rounds => _survivors == 0 ? RoundsToFindSurvivor : Tier.Size(1, soak: 5);
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public Task L1_L4_L10_L19_F1_three_bookies_keep_what_was_acknowledged_and_nothing_else_is_ever_read() =>
     RunAsync(3, new CreateLedgerOptions());
 

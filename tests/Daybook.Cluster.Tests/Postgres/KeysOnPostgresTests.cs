@@ -10,7 +10,7 @@ namespace Daybook.Cluster.Tests.Postgres;
 [Integration]
 public sealed class KeysOnPostgresTests(PostgresTest.SharedPostgres shared) : PostgresTest(shared)
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Tool_takes_keys_and_erasures_along_and_folds_personal_data_with_them()
     {
         var (first, second) = (await NewPlaceAsync(), await NewPlaceAsync());
@@ -44,7 +44,7 @@ public sealed class KeysOnPostgresTests(PostgresTest.SharedPostgres shared) : Po
         await ExpectAnnAsync(place.Book());
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Repartitioning_takes_the_keys_to_a_schema_and_says_how_to_get_them_into_a_folder()
     {
         var (first, second) = (await NewPlaceAsync(), await NewPlaceAsync());

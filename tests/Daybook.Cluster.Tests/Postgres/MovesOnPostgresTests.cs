@@ -54,7 +54,7 @@ public sealed class MovesOnPostgresTests(PostgresTest.SharedPostgres shared) : P
         await ExpectAllAsync(to.Book());
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Promotion_that_fails_after_the_seal_leaves_the_book_where_it_was_and_can_be_repeated()
     {
         var (from, to, further) = (await NewPlaceAsync(), await NewPlaceAsync(), await NewPlaceAsync());
@@ -74,7 +74,7 @@ public sealed class MovesOnPostgresTests(PostgresTest.SharedPostgres shared) : P
         await ExpectAllAsync(further.Book());
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Tool_restores_into_a_prepared_and_checked_schema_but_not_onto_a_book()
     {
         var (lost, place) = (await NewPlaceAsync(), await NewPlaceAsync());

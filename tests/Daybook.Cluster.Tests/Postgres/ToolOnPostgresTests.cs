@@ -12,7 +12,7 @@ namespace Daybook.Cluster.Tests.Postgres;
 [Integration]
 public sealed class ToolOnPostgresTests(PostgresTest.SharedPostgres shared) : PostgresTest(shared)
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Reading_commands_need_only_the_right_to_select_and_take_nothing_over()
     {
         var place = await NewPlaceAsync();
@@ -75,7 +75,7 @@ public sealed class ToolOnPostgresTests(PostgresTest.SharedPostgres shared) : Po
             StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Book_that_may_have_lost_commits_can_be_read_and_continues_once_an_operator_has_decided()
     {
         var place = await NewPlaceAsync();
@@ -98,7 +98,7 @@ public sealed class ToolOnPostgresTests(PostgresTest.SharedPostgres shared) : Po
         Task<string> FailoverAsync(int code, string verb) => ToolAsync(code, "failover", verb, "--book", place.Address);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Keys_are_copied_to_the_schema_in_which_the_book_looks_for_them()
     {
         var place = await NewPlaceAsync();

@@ -55,7 +55,7 @@ public sealed class PublicSurfaceTests(ThreeBookies bookies)
         Assert.True(surface.Failures.Count == 0, string.Join('\n', surface.Failures));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Token_ends_every_wait_for_servers_that_do_not_answer()
     {
         await using var cluster = await BookieCluster.StartAsync(1);

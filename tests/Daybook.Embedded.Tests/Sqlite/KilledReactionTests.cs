@@ -8,7 +8,7 @@ public sealed class KilledReactionTests
 {
     private static int Kills => Tier.Size(2, soak: 12);
 
-    [Fact]
+    [Fact, Soak]
     public async Task J5_process_killed_again_and_again_reacts_to_all_acknowledged_in_order_and_repeats_one_record_a_partition_at_most()
     {
         using var folder = new TemporaryFolder();

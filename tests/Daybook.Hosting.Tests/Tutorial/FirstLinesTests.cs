@@ -42,7 +42,7 @@ public sealed class FirstLinesTests : IDisposable
         Assert.Contains("Accepted", await RunAsync(program), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Requests_of_the_page_on_hosting_get_the_answers_that_it_shows()
     {
         using var program = new PageProgram(HostingCode("WebApplication.CreateBuilder").Replace("app.MapDaybook();",

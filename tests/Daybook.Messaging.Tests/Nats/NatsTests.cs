@@ -16,7 +16,7 @@ public sealed class SharedNats() : SharedServer<NatsServer>(NatsServer.StartAsyn
 [Integration]
 public sealed class NatsTests(SharedNats shared) : BrokerTests, IClassFixture<SharedNats>
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_server_killed_while_it_stores_events_has_each_of_them_once()
     {
         await using var book = new OutletBook(await BrokerAsync("killed"));

@@ -57,7 +57,7 @@ public sealed class SharedCacheTests(ITestOutputHelper output) : ClusterTest(out
         Assert.InRange(again, 0, before - 1);
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Silo_that_does_not_answer_delays_readers_once()
     {
         var calls = 0;

@@ -15,7 +15,7 @@ public interface IThrowingGrain : IGrainWithIntegerKey
 
 public sealed class ErrorsOfGrainsTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [Fact, Soak]
     public async Task Every_exception_of_every_package_reaches_the_caller_of_a_grain()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 1);

@@ -18,7 +18,7 @@ public sealed class StoppingSiloTests(ITestOutputHelper output) : ClusterTest(ou
 
     internal static TaskCompletionSource Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    [Fact]
+    [Fact, Soak]
     public async Task Call_in_flight_gets_answers_from_the_next_owner_of_its_partition()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2);

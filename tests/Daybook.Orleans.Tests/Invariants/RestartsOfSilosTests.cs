@@ -8,7 +8,7 @@ namespace Daybook.Orleans.Tests.Invariants;
 /// <summary>Clusters that begin with what an earlier one has left.</summary>
 public sealed class RestartsOfSilosTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [Fact, Soak]
     public async Task F3_epochs_grow_over_restarts_and_a_silo_on_records_of_a_backup_does_not_start()
     {
         var cluster = new MemoryCluster();

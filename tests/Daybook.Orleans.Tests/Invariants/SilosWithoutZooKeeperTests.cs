@@ -31,7 +31,7 @@ public sealed class SilosWithoutZooKeeperTests(MembershipServer server, ITestOut
             await network.DisposeAsync();
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task F4_F5_O2_silo_that_is_cut_off_answers_nothing_until_it_has_its_leases_again()
     {
         var (network, book) = await StartAsync();

@@ -13,7 +13,7 @@ public sealed class SiloFailureTests(MembershipServer server)
 {
     private readonly string _cluster = MembershipServer.NewCluster();
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Killed_silo_is_declared_dead_when_its_session_ends()
     {
         await using var one = await StartAsync();

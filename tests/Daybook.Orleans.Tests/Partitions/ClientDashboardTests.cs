@@ -14,7 +14,7 @@ public sealed class ClientDashboardTests(ITestOutputHelper output) : ClusterTest
 {
     private static volatile bool s_isMended;
 
-    [Fact]
+    [Fact, Soak]
     public async Task Dashboard_of_a_client_shows_all_silos_and_resumes_a_projection_on_one()
     {
         s_isMended = false;
@@ -42,7 +42,7 @@ public sealed class ClientDashboardTests(ITestOutputHelper output) : ClusterTest
         await app.StopAsync();
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task O6_operator_moves_a_partition_to_another_silo_and_no_command_is_lost()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2);

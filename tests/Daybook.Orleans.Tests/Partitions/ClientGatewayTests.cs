@@ -7,7 +7,7 @@ namespace Daybook.Orleans.Tests.Partitions;
 
 public sealed class ClientGatewayTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [Fact, Soak]
     public async Task Web_front_end_that_is_a_client_serves_the_book_of_the_cluster()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 1);

@@ -10,7 +10,7 @@ namespace Daybook.Orleans.Tests.Partitions;
 /// <summary>A book is added to some silos of an existing cluster.</summary>
 public sealed class MixedClusterTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [Fact, Soak]
     public async Task Silo_without_the_book_gets_no_partition_and_passes_on_the_requests_of_clients()
     {
         await using var cluster = new MemoryCluster(book => book.Configure(options => options.RequestTimeout = Wait.Limit));

@@ -8,7 +8,7 @@ namespace Daybook.Orleans.Tests.Partitions;
 public sealed class MoveRehearsalTests(ITestOutputHelper output) : ClusterTest(output)
 {
     /// <summary>One grain that went there and back could block all migrations between the two silos for 30 s.</summary>
-    [Fact]
+    [Fact, Soak]
     public async Task Rehearsal_moves_one_grain_out_and_another_in_and_neither_back()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2);

@@ -7,7 +7,7 @@ namespace Daybook.Orleans.Tests.Partitions;
 /// <summary>The lease of a partition and its grain end up on the same silo.</summary>
 public sealed class PartitionKeeperTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [Fact, Soak]
     public async Task Partition_that_was_stopped_under_its_grain_is_started_again()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 1);
@@ -20,7 +20,7 @@ public sealed class PartitionKeeperTests(ITestOutputHelper output) : ClusterTest
         await Wait.UntilAsync(() => MemoryCluster.StatusOf(silo)[7].Epoch > before, "the partition has a new owner");
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Silo_that_leaves_waits_for_no_lease_of_a_grain_that_is_elsewhere()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2);

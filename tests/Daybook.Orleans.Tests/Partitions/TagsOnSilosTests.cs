@@ -5,7 +5,7 @@ namespace Daybook.Orleans.Tests.Partitions;
 /// <summary>Events that belong to aggregates on several silos.</summary>
 public sealed class TagsOnSilosTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [Fact, Soak]
     public async Task T13_limit_of_what_several_silos_share_holds_and_each_event_is_read_once()
     {
         await using var cluster = await MemoryCluster.StartAsync(silos: 2, book => book.AddHandlers(typeof(TableHandlers)));

@@ -11,7 +11,7 @@ namespace Daybook.Orleans.Tests.Plugins;
 /// <summary>Silos agree on the versions of plugins that they serve, and each gets the files from the book.</summary>
 public sealed class PluginsOnSilosTests(ITestOutputHelper output) : ClusterTest(output)
 {
-    [Fact]
+    [Fact, Soak]
     public async Task Version_that_one_silo_loads_serves_on_all_and_no_command_fails_meanwhile()
     {
         using var folder = new PluginFolder();

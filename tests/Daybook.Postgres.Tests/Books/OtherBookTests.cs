@@ -20,7 +20,7 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task C4_read_model_of_a_book_whose_folder_was_deleted_is_refused_at_every_start_until_it_is_removed()
     {
         var database = await postgres.DatabaseAsync();
@@ -139,7 +139,7 @@ public sealed class OtherBookTests(SharedPostgres postgres) : IDisposable
         Assert.Equal("1", await Sql.QueryAsync(database, "select count(distinct book) from daybook.checkpoints"));
     }
 
-    [SkippableTheory(typeof(MissingToolException)), InlineData("restored"), InlineData("repartitioned")]
+    [SkippableTheory(typeof(MissingToolException)), InlineData("restored"), InlineData("repartitioned"), Soak]
     public async Task C4_copy_accepts_commands_although_its_projections_stop(string kind)
     {
         var database = await postgres.DatabaseAsync();

@@ -61,7 +61,7 @@ public sealed class ParkedTests(SharedPostgres postgres)
         Assert.Equal(3, (await node.Sink.ReadModel(code).GetAsync("a"))!.Sum);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Invalid_commands_report_the_error_and_change_nothing()
     {
         var database = await postgres.DatabaseAsync();

@@ -66,7 +66,7 @@ public sealed class RebuildTests(SharedPostgres postgres)
             "'projection%'"));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Drop_takes_what_is_not_shown_and_refuses_what_is()
     {
         var database = await postgres.DatabaseAsync();

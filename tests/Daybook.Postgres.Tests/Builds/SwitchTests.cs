@@ -51,7 +51,7 @@ public sealed class SwitchTests(SharedPostgres postgres)
         Assert.Contains("matches its events", await node.DoAsync("verify tally"), StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Build_that_fell_behind_what_is_shown_is_not_shown_before_it_is_level_again()
     {
         var database = await postgres.DatabaseAsync();
@@ -107,7 +107,7 @@ public sealed class SwitchTests(SharedPostgres postgres)
         await Wait.UntilAsync(() => node.Host.Status.All(s => s is { Build: 5, Lag: 0 }), "the last build was the only one");
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Reader_that_holds_the_view_holds_up_the_switch_and_no_other_reader()
     {
         var database = await postgres.DatabaseAsync();
@@ -160,7 +160,7 @@ public sealed class SwitchTests(SharedPostgres postgres)
         Assert.True(await writing > 50, "it wrote often");
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Background_build_is_paced_and_shows_the_time_left()
     {
         var database = await postgres.DatabaseAsync();

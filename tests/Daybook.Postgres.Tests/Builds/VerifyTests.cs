@@ -89,7 +89,7 @@ public sealed class VerifyTests(SharedPostgres postgres)
         Assert.Contains("1 rows compared", await node.DoAsync("verify tally"), StringComparison.Ordinal);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Rows_of_tables_are_compared_under_live_traffic_and_named_by_all_columns_of_their_key()
     {
         var database = await postgres.DatabaseAsync();

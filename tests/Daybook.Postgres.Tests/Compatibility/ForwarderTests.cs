@@ -47,7 +47,7 @@ public sealed class ForwarderTests(SharedPostgres postgres)
         await ExpectAsync(database, "verify tally", 1, "no row");
     }
 
-    [SkippableFact(typeof(MissingToolException)), Integration]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Commands_show_retry_and_skip_a_parked_projection()
     {
         var database = await postgres.DatabaseAsync();

@@ -9,7 +9,7 @@ namespace Daybook.Postgres.Tests.Faults;
 [Integration]
 public sealed class PostgresServerTests
 {
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Killed_server_refuses_connections_and_has_what_was_committed_when_it_is_back()
     {
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });

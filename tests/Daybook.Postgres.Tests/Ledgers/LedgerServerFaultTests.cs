@@ -33,7 +33,7 @@ public sealed class LedgerServerFaultTests
         Assert.Equal(new EntryId(0), await next.AppendAsync("d"));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task A_commit_that_the_synchronous_standby_has_not_confirmed_is_in_doubt_and_hidden_from_readers()
     {
         await using var server = await PostgresServer.StartAsync();

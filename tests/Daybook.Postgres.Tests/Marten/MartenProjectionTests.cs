@@ -57,7 +57,7 @@ public sealed class MartenProjectionTests(SharedPostgres postgres)
         Assert.Equal(30, await SpentAsync(store, "amy"));
     }
 
-    [SkippableFact(typeof(MissingToolException)), Integration]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Documents_are_verified_rebuilt_beside_the_old_ones_and_dropped()
     {
         var database = await postgres.DatabaseAsync();

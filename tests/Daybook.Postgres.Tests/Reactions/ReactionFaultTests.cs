@@ -79,7 +79,7 @@ public sealed class ReactionFaultTests(SharedPostgres postgres)
         Assert.Equal([8], Boxes.Mail.Sent.Select(s => s.Number));
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task J8_a_parked_reaction_is_seen_retried_and_skipped_from_outside_and_is_never_rebuilt()
     {
         var database = await postgres.DatabaseAsync();

@@ -19,7 +19,7 @@ public sealed class S3UnderStoreTests(SharedS3 shared) : ServiceUnderStoreTests,
 {
     private readonly string _bucket = $"b{Guid.NewGuid():N}";
 
-    [SkippableFact(typeof(MissingToolException)), Integration]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public Task Long_listing_is_complete() => RunAsync(nameof(Listing_is_complete_over_many_objects));
 
     /// <summary>Some services with the interface of S3 ignore the condition of a put.</summary>

@@ -32,7 +32,7 @@ public abstract class ServiceUnderStoreTests : UnderStoreCompliance
         await Attic.ExpectAsync(tiers, ledger, entries: 250);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Upload_that_is_cut_is_repeated()
     {
         await using var proxy = FaultProxy.Start(await PortAsync());
@@ -43,7 +43,7 @@ public abstract class ServiceUnderStoreTests : UnderStoreCompliance
         await ExpectContentAsync(store);
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Download_that_is_cut_is_repeated()
     {
         await using var proxy = FaultProxy.Start(await PortAsync());

@@ -76,7 +76,7 @@ public sealed class PublicSurfaceTests(RealServer server)
         Assert.True(surface.Failures.Count == 0, string.Join('\n', surface.Failures));
     }
 
-    [Fact]
+    [Fact, Soak]
     public async Task Token_ends_every_wait_for_a_server_that_does_not_answer()
     {
         await using var silent = new ScriptedServer(async connection =>

@@ -55,7 +55,7 @@ public sealed class ServerFailureTests
             after?.ToString());
     }
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task Port_for_TLS_serves_a_client_that_trusts_it_and_no_other()
     {
         using var authority = new TestAuthority();

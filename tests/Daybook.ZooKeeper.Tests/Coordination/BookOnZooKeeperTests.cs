@@ -78,7 +78,7 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
         Assert.Equal(20, await ValueAsync(book));
     }
 
-    [SkippableFact(typeof(MissingToolException)), Integration]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public async Task F4_subscribers_of_a_name_share_its_events_and_take_over_from_one_that_is_cut_off()
     {
         var server = await shared.StartedAsync();

@@ -16,7 +16,7 @@ public sealed class KazooLockTests(RecipeServer shared)
     private const string EarlierNodes = "'lease-[0-9a-f]{32}-'";
     private readonly string _root = RecipeServer.NewRoot();
 
-    [SkippableTheory(typeof(MissingToolException)), InlineData(""), InlineData("'lock-'"), InlineData(EarlierNodes)]
+    [SkippableTheory(typeof(MissingToolException)), InlineData(""), InlineData("'lock-'"), InlineData(EarlierNodes), Soak]
     public async Task Kazoo_waits_for_our_holder(string patterns)
     {
         var server = await shared.StartedAsync();

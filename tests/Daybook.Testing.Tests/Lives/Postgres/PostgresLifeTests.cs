@@ -25,7 +25,7 @@ public sealed class PostgresLifeTests(PostgresLifeTests.Database database) : ICl
     [SkippableTheory(typeof(MissingToolException)), MemberData(nameof(Seeds)), Soak]
     public Task Random_life_matches_the_model(int seed) => LiveAsync(seed, Step.OfShortLife(seed));
 
-    [SkippableFact(typeof(MissingToolException))]
+    [SkippableFact(typeof(MissingToolException)), Soak]
     public Task Life_with_every_kind_of_copy_matches_the_model() => LiveAsync(seed: 0, Step.OfScript(seed: 0, s_copies));
 
     [SkippableFact(typeof(MissingToolException)), Soak]
