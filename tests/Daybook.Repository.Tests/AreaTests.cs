@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 namespace Daybook.Repository.Tests;
 
 /// <summary>Holds Core to the diagram of its areas in docs/architecture.md.</summary>
+[Integration]
 public sealed partial class AreaTests
 {
     private const string Core = "src/Daybook.Core";

@@ -1,6 +1,7 @@
 namespace Daybook.Repository.Tests;
 
 /// <summary>Folders of a project depend on each other in one direction, so that a reader can begin at the bottom.</summary>
+[Integration]
 public sealed class FolderTests
 {
     public static TheoryData<string> Projects => [.. Repository.Files("src", ".csproj").Select(path => Path.GetDirectoryName(path)!)];

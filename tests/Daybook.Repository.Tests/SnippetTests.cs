@@ -1,6 +1,7 @@
 namespace Daybook.Repository.Tests;
 
 /// <summary>The C# blocks of each page, put together in their order, are a program that compiles.</summary>
+[Integration]
 public sealed class SnippetTests
 {
     public static TheoryData<string> Pages => [.. PageCode.Pages];

@@ -4,6 +4,7 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Daybook.Repository.Tests;
 
 /// <summary>Other packages reach Core's internals through three doors: the log, the operations and the host interface.</summary>
+[Integration]
 public sealed class SurfaceTests
 {
     private const int MaxTypes = 40;

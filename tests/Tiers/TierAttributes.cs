@@ -5,7 +5,7 @@ using Xunit.Sdk;
 
 namespace Daybook.Tiers;
 
-/// <summary>Marks tests that need a server, a child process or a package build, and the checks of earlier releases. The quick tier
+/// <summary>Marks tests that need a server, a child process or a build, and the checks of earlier releases. The quick tier
 /// leaves them out.</summary>
 [TraitDiscoverer("Xunit.Sdk.TraitDiscoverer", "xunit.core")]
 [AttributeUsage(AttributeTargets.Assembly | AttributeTargets.Class | AttributeTargets.Method)]

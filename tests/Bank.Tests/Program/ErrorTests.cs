@@ -3,6 +3,7 @@ using Bank.Tests.Running;
 namespace Bank.Tests.Program;
 
 /// <summary>What people can do something about is one line on the error output, and an exit code.</summary>
+[Integration]
 public sealed class ErrorTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -3,6 +3,7 @@ using Daybook.BookKeeper.Wire;
 namespace Daybook.BookKeeper.Tests.Connections;
 
 /// <summary>Connections that end, cannot be made, or fall silent.</summary>
+[Integration]
 public sealed class BrokenConnectionTests
 {
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);

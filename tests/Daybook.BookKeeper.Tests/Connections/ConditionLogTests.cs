@@ -5,6 +5,7 @@ using Daybook.Testing.Time;
 
 namespace Daybook.BookKeeper.Tests.Connections;
 
+[Integration]
 public sealed class ConditionLogTests
 {
     private readonly ManualTime _time = new();

@@ -6,6 +6,7 @@ using Daybook.BookKeeper.Wire;
 namespace Daybook.BookKeeper.Tests.Connections;
 
 /// <summary>Requests and answers over sound connections.</summary>
+[Integration]
 public sealed class ConnectionTests
 {
     [Fact]

@@ -6,6 +6,7 @@ using Daybook.BookKeeper.Wire.Proto;
 
 namespace Daybook.BookKeeper.Tests.Connections;
 
+[Integration]
 public sealed class EncryptionTests
 {
     private static SslClientAuthenticationOptions Trusting(X509Certificate2 certificate) => new()

@@ -7,6 +7,7 @@ using Daybook.BookKeeper.Wire.V3;
 namespace Daybook.BookKeeper.Tests.Connections;
 
 /// <summary>Bytes that no bookie should send: never a hang, never a wrong answer, and the next connection works.</summary>
+[Integration]
 public sealed class MalformedAnswerTests
 {
     [Theory]

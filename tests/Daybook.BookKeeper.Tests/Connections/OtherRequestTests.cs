@@ -9,6 +9,7 @@ using ReadRequest = Daybook.BookKeeper.Wire.ReadRequest;
 namespace Daybook.BookKeeper.Tests.Connections;
 
 /// <summary>Batches, LACs, forces, lists, disks; and what goes over which connection.</summary>
+[Integration]
 public sealed class OtherRequestTests
 {
     private static Func<BookKeeperOptions, BookKeeperOptions> V2 => o => o with { Protocol = BookieProtocol.V2 };

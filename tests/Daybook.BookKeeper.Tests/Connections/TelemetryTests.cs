@@ -4,6 +4,7 @@ using Daybook.BookKeeper.Connections;
 
 namespace Daybook.BookKeeper.Tests.Connections;
 
+[Integration]
 public sealed class TelemetryTests
 {
     [Fact]

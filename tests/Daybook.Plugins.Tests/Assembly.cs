@@ -1,0 +1,2 @@
+// The tests compile their plugins.
+[assembly: Integration]
