@@ -33,6 +33,9 @@ public sealed record CommandOptions
     /// any other command.</summary>
     internal long CausedAt { get; init; }
 
+    /// <summary>The tenant whose scope has issued these options. An application cannot set it, unlike a header.</summary>
+    internal string? Scope { get; init; }
+
     /// <summary>These options with one more header, or with another value of it.</summary>
     public CommandOptions With(string header, string value) => this with
     {

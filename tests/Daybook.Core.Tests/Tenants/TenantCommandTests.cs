@@ -109,6 +109,29 @@ public sealed class TenantCommandTests
     }, book => book.AddBehavior<DropsOptions>());
 
     [Fact]
+    public void Header_cannot_move_a_command_into_a_scope() => ClubBook.Run(async club =>
+    {
+        await club.AcceptAsync(club.North, s_ann);
+        var body = """{"member":"ann","points":1}"""u8.ToArray();
+        var forged = new CommandOptions { Tenant = "north" }.With("daybook.scope", "north");
+
+        await IsReservedAsync(() => club.Book.SendAsync(new Reward("ann", 1), club.NewId(), forged));
+        await IsReservedAsync(() => club.Book.SendAsync(nameof(Reward), body, club.NewId(), forged));
+
+        Assert.Equal([0, -1], await ClubBook.PointsAsync("ann", club.North, club.Book));
+    });
+
+    [Fact]
+    public void Behavior_cannot_move_a_command_into_a_scope() => ClubBook.Run(async club =>
+    {
+        await club.AcceptAsync(club.Other, s_ann);
+
+        await IsReservedAsync(() => club.Book.SendAsync(s_ann, club.NewId()));
+
+        Assert.Equal([-1, 0, -1], await ClubBook.PointsAsync("ann", club.North, club.Other, club.Book));
+    }, book => book.AddBehavior<AddsScopeHeader>());
+
+    [Fact]
     public async Task Scope_travels_to_the_owners_in_other_processes()
     {
         var keys = new MemorySubjectKeyStore();
@@ -121,6 +144,20 @@ public sealed class TenantCommandTests
 
         Assert.Equal([7, -1], await ClubBook.PointsAsync("m0", processes[1].ForTenant("north"), processes[1]));
         Assert.Equal(8, await processes[1].ForTenant("north").Streams.StreamsAsync("member").CountAsync());
+    }
+
+    private static async Task IsReservedAsync(Func<ValueTask<Outcome>> send)
+    {
+        var error = await Assert.ThrowsAsync<DaybookException>(async () => await send());
+        Assert.Equal(ErrorCode.InvalidArgument, error.Code);
+        Assert.Contains("'daybook.scope' is reserved", error.Message, StringComparison.Ordinal);
+    }
+
+    private sealed class AddsScopeHeader : ICommandBehavior
+    {
+        public ValueTask<Outcome> HandleAsync(
+            object command, CommandId id, CommandOptions options, NextBehavior next, CancellationToken cancellationToken) =>
+            next(options.With("daybook.scope", "north"));
     }
 
     private sealed class DropsOptions : ICommandBehavior

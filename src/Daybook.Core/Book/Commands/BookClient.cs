@@ -97,7 +97,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         CommandOptions? given = null;
         try
         {
-            given = RequestCheck.Command(id, options);
+            given = TenantScope.Checked(RequestCheck.Command(id, options));
             var model = models.Now;
             return models.MayChange || model.Behaviors.Length > 0 || model.TryCommand<TCommand>() is not { IsPlain: true } binding
                 || FormerIds.Of(id) is not null
@@ -142,7 +142,7 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
         string? name, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return Pipeline.SendAsync(find, name, id, RequestCheck.Command(id, options), cancellationToken);
+        return Pipeline.SendAsync(find, name, id, TenantScope.Checked(RequestCheck.Command(id, options)), cancellationToken);
     }
 
     /// <inheritdoc cref="IDaybook.OutcomeOfAsync(CommandId, StreamId?, CancellationToken)"/>

@@ -70,9 +70,9 @@ internal sealed partial class CommandPassage(
         return await OverruleAsync(step, options, outcome, !isDenied).ConfigureAwait(false) ?? outcome;
     }
 
-    /// <summary>A behavior that replaces the headers or the tenant must not move the command out of its tenant's scope.</summary>
+    /// <summary>A behavior that replaces the headers or the tenant must not move the command into another scope.</summary>
     private static CommandOptions InSameScope(CommandOptions? changed, CommandOptions options) =>
-        TenantScope.Of(options) is { IsNone: false } scope ? scope.Qualify(changed ?? CommandOptions.None) : changed!;
+        TenantScope.Of(options).Qualify(changed ?? CommandOptions.None);
 
     /// <summary>What replaces the failure of a behavior; null when the failure stands.</summary>
     private async ValueTask<Outcome?> OverruleAsync(int step, CommandOptions options, object failure, bool isAllowed)

@@ -35,8 +35,10 @@ internal sealed record StoredCommand(
     IReadOnlyDictionary<string, string>? Headers)
 {
     /// <summary>Sends it. The same timer always sends the same id.</summary>
-    public ValueTask<Outcome> SendAsync(IDaybook book, CancellationToken cancellationToken) => book.SendAsync(
-        Type, ShapeStamp.OrFirst(Body), new CommandId(Id),
-        new CommandOptions { CausationId = CausationId, CorrelationId = CorrelationId, Tenant = Tenant, Headers = Headers },
-        cancellationToken);
+    public ValueTask<Outcome> SendAsync(IDaybook book, CancellationToken cancellationToken)
+    {
+        var options = new CommandOptions { CausationId = CausationId, CorrelationId = CorrelationId, Tenant = Tenant, Headers = Headers };
+        return book.SendAsync(
+            Type, ShapeStamp.OrFirst(Body), new CommandId(Id), TenantScope.Of(options).Qualify(options), cancellationToken);
+    }
 }

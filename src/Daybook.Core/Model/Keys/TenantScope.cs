@@ -37,6 +37,13 @@ internal readonly record struct TenantScope
     public static TenantScope Of(CommandOptions options) =>
         options.Headers?.GetValueOrDefault(Header) is { } tenant ? Named(tenant) : default;
 
+    /// <summary>The options that an application has given for a command. Headers may come from a client, so they cannot choose a
+    /// scope.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no scope has set their <see cref="Header"/>.</exception>
+    public static CommandOptions Checked(CommandOptions options) =>
+        options.Headers?.GetValueOrDefault(Header) is not { } tenant || tenant == options.Scope ? options : throw new DaybookException(
+            ErrorCode.InvalidArgument, $"The header '{Header}' is reserved. Remove it, and call ForTenant to send a tenant's command.");
+
     public static TenantScope Of(StreamId stream)
     {
         var key = KeyOf(stream.Value);
@@ -86,10 +93,11 @@ internal readonly record struct TenantScope
     }
 
     /// <summary>The options of a command whose keys are in this scope.</summary>
+    /// <exception cref="DaybookException">See <see cref="Checked"/>.</exception>
     public CommandOptions Qualify(CommandOptions options) =>
-        Tenant is not { } tenant || (options.Tenant == tenant && options.Headers?.GetValueOrDefault(Header) == tenant)
-            ? options
-            : options.With(Header, tenant) with { Tenant = tenant };
+        Tenant is not { } tenant ? Checked(options)
+        : options.Scope == tenant && options.Tenant == tenant && options.Headers?.GetValueOrDefault(Header) == tenant ? options
+        : options.With(Header, tenant) with { Tenant = tenant, Scope = tenant };
 
     /// <summary>The name by which the tenant knows a stream. That of a stream of the engine does not change.</summary>
     public StreamId Local(StreamId stream) => _prefix is null || !Contains(stream) ? stream : new StreamId(Local(stream.Value));
