@@ -14,7 +14,7 @@ internal sealed class BookModel(
     IEnumerable<AggregateModel> values,
     EventCodec codec, ModelShapes shapes, bool checksFolds)
 {
-    private readonly FrozenDictionary<Type, CommandBinding> _commands = commands.ToFrozenDictionary();
+    private readonly TypeTable<CommandBinding> _commands = new(commands);
     private readonly FrozenDictionary<Type, AggregateModel> _aggregates = aggregates.ToFrozenDictionary();
     private readonly FrozenDictionary<string, AggregateModel> _byCategory =
         aggregates.Values.Concat(values).ToFrozenDictionary(model => model.Category, StringComparer.Ordinal);
@@ -96,14 +96,14 @@ internal sealed class BookModel(
 
     /// <summary>The handler of commands of a type; null when there is none.</summary>
     public CommandBinding<TCommand>? TryCommand<TCommand>()
-        where TCommand : notnull => (CommandBinding<TCommand>?)_commands.GetValueOrDefault(typeof(TCommand));
+        where TCommand : notnull => (CommandBinding<TCommand>?)_commands.Find(typeof(TCommand));
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>.</exception>
     public CommandBinding<TCommand> Command<TCommand>()
         where TCommand : notnull => (CommandBinding<TCommand>)Command(typeof(TCommand));
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>.</exception>
-    public CommandBinding Command(Type type) => _commands.GetValueOrDefault(type) ?? throw new DaybookException(
+    public CommandBinding Command(Type type) => _commands.Find(type) ?? throw new DaybookException(
         ErrorCode.UnknownType, Warnings.WhyLeftOut(type) is { } why
             ? $"No handler is registered for commands of type '{type}'. {why}"
             : $"No handler is registered for commands of type '{type}'; add it with AddHandlersFrom<T> or AddHandlers.");

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Frozen;
 
 namespace Daybook.Core.Model;
 
@@ -13,7 +12,7 @@ namespace Daybook.Core.Model;
 internal sealed class FoldMethods<TCall>(Type state, string name, IReadOnlyDictionary<Type, TCall> methods)
     where TCall : Delegate
 {
-    private readonly FrozenDictionary<Type, TCall> _exact = methods.ToFrozenDictionary();
+    private readonly TypeTable<TCall> _exact = new(methods);
     private readonly ConcurrentDictionary<Type, Type?> _resolved = new();
 
     /// <summary>The types that the methods take.</summary>
@@ -23,7 +22,7 @@ internal sealed class FoldMethods<TCall>(Type state, string name, IReadOnlyDicti
     /// <exception cref="DaybookException">Two methods take the type and neither is more specific.</exception>
     public TCall? For(Type eventType)
     {
-        if (_exact.TryGetValue(eventType, out var call))
+        if (_exact.Find(eventType) is { } call)
             return call;
         return ParameterFor(eventType) is { } parameter ? _exact[parameter] : null;
     }
@@ -34,7 +33,7 @@ internal sealed class FoldMethods<TCall>(Type state, string name, IReadOnlyDicti
 
     private Type? Resolve(Type eventType)
     {
-        if (_exact.ContainsKey(eventType))
+        if (_exact.Find(eventType) is not null)
             return eventType;
         var taking = _exact.Keys.Where(parameter => parameter.IsAssignableFrom(eventType)).ToArray();
         if (taking.Length == 0)

@@ -12,10 +12,10 @@ internal sealed class EventCodec(
     IEventSerializer serializer, IReadOnlyCollection<EventType> types, IReadOnlyDictionary<Type, Func<object, object>> upcasts,
     IReadOnlySet<string> ignored)
 {
-    private readonly FrozenDictionary<Type, EventType> _byType = types.ToFrozenDictionary(type => type.Type);
+    private readonly TypeTable<EventType> _byType = new(types.ToDictionary(type => type.Type));
     private readonly FrozenDictionary<string, Type> _byName = types.ToFrozenDictionary(type => type.Name, type => type.Type,
         StringComparer.Ordinal);
-    private readonly FrozenDictionary<Type, Func<object, object>> _upcasts = upcasts.ToFrozenDictionary();
+    private readonly TypeTable<Func<object, object>> _upcasts = new(upcasts);
 
     public IEventSerializer Serializer => serializer;
 
@@ -44,7 +44,7 @@ internal sealed class EventCodec(
 
     /// <summary>Whether another codec reads the events of some types as this one does.</summary>
     public bool ReadsLike(EventCodec other, Func<Type, bool> which) =>
-        _upcasts.Count == other._upcasts.Count && _upcasts.All(upcast => other._upcasts.GetValueOrDefault(upcast.Key) == upcast.Value)
+        _upcasts.Keys.Count == other._upcasts.Keys.Count && _upcasts.Keys.All(type => other._upcasts.Find(type) == _upcasts[type])
         && Named(which).SetEquals(other.Named(which));
 
     /// <summary>
@@ -217,18 +217,17 @@ internal sealed class EventCodec(
     }
 
     private EventType TypeOf(object @event) =>
-        _byType.TryGetValue(@event.GetType(), out var type)
-            ? type
-            : throw new DaybookException(ErrorCode.UnknownType,
+        _byType.Find(@event.GetType())
+            ?? throw new DaybookException(ErrorCode.UnknownType,
                 $"The type '{@event.GetType()}' is not a registered event type; give it an [EventType] name and register it " +
                 "(AddEvent<T>, or AddHandlersFrom<T> for its assembly).");
 
     /// <summary>Follows the upcasts; one from a type to itself is applied once and ends the chain.</summary>
     public object Upcast(object @event)
     {
-        for (var rounds = 0; _upcasts.TryGetValue(@event.GetType(), out var upcast); rounds++)
+        for (var rounds = 0; _upcasts.Find(@event.GetType()) is { } upcast; rounds++)
         {
-            if (rounds > _upcasts.Count)
+            if (rounds > _upcasts.Keys.Count)
                 throw new DaybookException(ErrorCode.InvalidArgument, $"The upcasts from '{@event.GetType()}' form a cycle.");
             var next = upcast(@event)
                 ?? throw new DaybookException(ErrorCode.HandlerFailed, $"The upcast from '{@event.GetType()}' returned null.");
