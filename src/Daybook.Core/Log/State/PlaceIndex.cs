@@ -1,7 +1,6 @@
 using System.Numerics;
-using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using System.Runtime.Intrinsics.X86;
+using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
 
@@ -11,6 +10,8 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal sealed class PlaceIndex
 {
+    private const int SlotsPerCacheLine = 8;
+
     private static readonly ulong s_seed = (ulong)HashCode.Combine(0) << 32 | 0x9E3779B1;
     private readonly ulong[] _slots; // hash << 32 | place + 1; 0 when empty
     private readonly int _shift;
@@ -45,13 +46,12 @@ internal sealed class PlaceIndex
 
     public Probe Next(Probe probe) => Search(probe.Hash, (probe.Slot + 1) & (_slots.Length - 1));
 
-    /// <summary>Has the processor fetch the slot of a hash that will be looked at soon. A look at an index of millions is a wait for memory
-    /// each time; this one overlaps with other work. Does nothing where the processor has no such instruction.</summary>
-    public unsafe void Prefetch(uint hash)
+    /// <summary>Prefetches the slots of a hash that will be searched for soon. A search often continues in the next cache line.</summary>
+    public void Prefetch(uint hash)
     {
-        if (Sse.IsSupported)
-            // the array may move: the address is a hint, nothing reads it
-            Sse.Prefetch0(Unsafe.AsPointer(ref _slots[(int)(hash >> _shift)]));
+        var slot = (int)(hash >> _shift);
+        CacheHint.Prefetch(ref _slots[slot]);
+        CacheHint.Prefetch(ref _slots[(slot + SlotsPerCacheLine - 1) & (_slots.Length - 1)]);
     }
 
     public void Add(uint hash, int place)

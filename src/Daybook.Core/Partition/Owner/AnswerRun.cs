@@ -1,4 +1,5 @@
 using System.Buffers;
+using Daybook.Core.Common;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
@@ -40,6 +41,7 @@ internal sealed class AnswerRun : IThreadPoolWorkItem
         for (int i; (i = Interlocked.Increment(ref _next) - 1) < _count; taken++)
         {
             var reply = _replies[i];
+            CacheHint.Prefetch(_replies[Math.Min(i + 2, _count - 1)].Request); // usually in the cache of another core
             _replies[i] = default;
             reply.Deliver();
         }

@@ -64,16 +64,8 @@ internal sealed class PartitionMachine
         _participant.QueryUnheard();
     }
 
-    /// <summary>Prefetches the memory that the first inputs of a list will need. Each prefetch waits for its address to be translated,
-    /// and those waits overlap only in a tight loop.</summary>
-    public void Prefetch(PartitionInput? inputs, int most)
-    {
-        for (var window = _context.State.Commands; inputs is not null && most-- > 0; inputs = inputs.Next)
-        {
-            if (inputs is WriteRequest write)
-                window.Prefetch(write.Id);
-        }
-    }
+    /// <inheritdoc cref="InputPrefetch"/>
+    public void Prefetch(PartitionInput? inputs, int most) => InputPrefetch.Run(_context.State, inputs, most);
 
     /// <summary>Deals with one input, and with all that it releases.</summary>
     public void Step(PartitionInput input, PartitionOutput output)
@@ -133,8 +125,8 @@ internal sealed class PartitionMachine
     {
         switch (input)
         {
-            case TransactionMessage message: Receive(message); break;
             case WriteRequest write: Begin(write); break;
+            case TransactionMessage message: Receive(message); break;
             case EntryDurable: _outbox.OnEntryDurable(); _context.Cache.Durable = _context.Batches.Durable; break;
             case ReadRequest read: Read(read); break;
             case MomentRequest read: _coordinator.Begin(read); break;
