@@ -25,8 +25,12 @@ internal readonly record struct IndexedCommand(CommandId Id, long Time, long Cau
 
     private static bool TryReadOther(in RecordCursor cursor, JournalOffset offset, out IndexedCommand command)
     {
+        command = default;
+        if (cursor.Kind is RecordKind.Prepared or RecordKind.Resolved or RecordKind.End) // most records of transactions
+            return false;
         var record = cursor.Read();
-        command = record.HasOutcome ? Of(record.Command, offset) : default;
+        if (record.HasOutcome)
+            command = Of(record.Command, offset);
         return record.HasOutcome;
     }
 }

@@ -37,6 +37,11 @@ internal sealed class PartitionOutput
     /// <summary>The journal shall continue in a new ledger from this offset; reported back as <see cref="LedgerChanged"/>.</summary>
     public JournalOffset? NextLedgerFrom { get; set; }
 
+    /// <summary>Whether there is nothing to carry out before the end of the turn, as after most inputs.</summary>
+    public bool HasNothingDue =>
+        (Entries.Count | Replies.Count | Lookups.Count | Loads.Count | TransformLoads.Count | CommandLoads.Count) == 0
+        && Head is null && NextLedgerFrom is null;
+
     /// <summary>The largest state whose snapshot took more than half of what a record may have; null for none. To be logged.</summary>
     public LargeState? LargeState { get; set; }
 }

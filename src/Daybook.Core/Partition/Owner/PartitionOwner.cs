@@ -162,8 +162,10 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     {
         _mailbox.Collect(); // before the time is read: a command is never older than the answer that it follows from
         if (_failure is null)
+        {
             _machine.BeginTurn(_services.Time.GetUtcNow().UtcTicks, _services.Time.GetElapsedTime(0, now), _output);
-        _machine.Prefetch(_mailbox.Next, MostInputs);
+            _machine.Prefetch(_mailbox.Next, MostInputs);
+        }
         for (var taken = 0; taken < MostInputs && _mailbox.Take() is { } input; taken++)
         {
             if (input is WriteRequest)
@@ -176,7 +178,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
                 TakeSettled();
             else
                 _machine.Step(input, _output);
-            CarryOut();
+            if (!_output.HasNothingDue)
+                CarryOut();
         }
         if (_failure is null)
             EndTurn();
