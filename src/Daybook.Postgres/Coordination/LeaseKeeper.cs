@@ -88,7 +88,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             var wake = new Promise<bool>(_options.Scheduler);
             Interlocked.Exchange(ref _wake, wake);
             var round = Interlocked.Increment(ref _started);
-            var pause = await RoundAsync().ConfigureAwait(false);
+            var pause = await RoundAsync(_leases.Plan()).ConfigureAwait(false);
             EndRound(round);
             using var timer = _options.Time.CreateTimer(
                 static wake => ((Promise<bool>)wake!).TrySetResult(true), wake, _closed ? TimeSpan.Zero : pause, Timeout.InfiniteTimeSpan);
@@ -96,7 +96,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         }
         _leases.LoseAll();
         if (!_failing.IsActive)
-            await RoundAsync().ConfigureAwait(false); // ends the session
+            await RoundAsync(([], [])).ConfigureAwait(false); // ends the session, even if a waiter has not been failed yet
         EndRound(long.MaxValue);
     }
 
@@ -107,9 +107,9 @@ internal sealed class LeaseKeeper : IAsyncDisposable
     }
 
     /// <returns>The time until the next round.</returns>
-    private async Task<TimeSpan> RoundAsync()
+    private async Task<TimeSpan> RoundAsync((string[] Held, string[] Wanted) plan)
     {
-        var (held, wanted) = _leases.Plan();
+        var (held, wanted) = plan;
         var needsSession = held.Length + wanted.Length > 0;
         if (!needsSession && !_hasSession)
             return Timeout.InfiniteTimeSpan;
