@@ -1,3 +1,4 @@
+using Daybook.Postgres.Coordination;
 using Daybook.Postgres.Tests.Store;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Servers;
@@ -29,6 +30,34 @@ public sealed class LeaseTests(SharedPostgres postgres)
         await next.DisposeAsync();
         Assert.Null(await second.HolderOfAsync("p"));
         Assert.Equal("0", await Sql.QueryAsync(database, "select count(*) from daybook_store.sessions"));
+    }
+
+    /// <summary>The last renewal races with the callers, so the test repeats.</summary>
+    [SkippableFact(typeof(MissingToolException)), Soak]
+    public async Task Closing_a_coordinator_acquires_no_lease_for_callers_that_keep_asking()
+    {
+        var database = await postgres.DatabaseAsync();
+        for (var round = 0; round < 10; round++)
+        {
+            await using var parts = new OpenedParts();
+            var coordinator = await parts.CoordinatorAsync(database);
+            await coordinator.AcquireAsync("p");
+            using var closed = new CancellationTokenSource();
+            var callers = Enumerable.Range(0, 4).Select(_ => Task.Factory.StartNew(
+                () => KeepAsking(coordinator, closed.Token), default, TaskCreationOptions.LongRunning, TaskScheduler.Default)).ToList();
+
+            await coordinator.DisposeAsync();
+            await closed.CancelAsync();
+            await Task.WhenAll(callers);
+
+            Assert.Equal("0", await Sql.QueryAsync(database, "select count(*) from daybook_store.sessions"));
+        }
+
+        static void KeepAsking(PostgresCoordinator coordinator, CancellationToken stop)
+        {
+            while (!stop.IsCancellationRequested)
+                _ = Record.ExceptionAsync(() => coordinator.AcquireAsync("p", CancellationToken.None).AsTask());
+        }
     }
 
     [SkippableFact(typeof(MissingToolException))]
