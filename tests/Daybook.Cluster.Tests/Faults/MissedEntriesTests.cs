@@ -40,8 +40,9 @@ public sealed class MissedEntriesTests
         await Tools.ExpectAsync(1, "ledgers", "list", "--book", cluster.Place);
         Assert.Contains("Add --recover-open", await Tools.ExpectAsync(1, "ledgers", "replicate", "--book", cluster.Place),
             StringComparison.Ordinal);
+        var fenced = BookOf(host).Partitions;
         await Tools.ExpectAsync(0, "ledgers", "replicate", "--recover-open", "--book", cluster.Place);
-        await _load.SendAsync(BookOf(host), 20);
+        await SendUntilTakenOverAsync(BookOf(host), fenced);
         await Tools.ExpectAsync(0, "doctor", "--book", cluster.Place);
         await Wait.UntilAsync(async () => (await HealthAsync(host)).Status == HealthStatus.Healthy, "health is green again");
         await _load.ExpectOnceAsync(BookOf(host));
@@ -79,6 +80,14 @@ public sealed class MissedEntriesTests
         await Reading.ExpectAllAsync(fresh, closed.Id, new EntryId(49));
         await Reading.ExpectAllAsync(fresh, open.Id, new EntryId(49));
     }
+
+    /// <summary>An owner finds out that its ledger was closed only when it writes. Commands that fail fast on one partition may never
+    /// make the other write, so a fixed number of them is not enough.</summary>
+    private Task SendUntilTakenOverAsync(Book book, IReadOnlyList<PartitionStatus> fenced) => Wait.UntilAsync(async () =>
+    {
+        var isTakenOver = book.Partitions.Zip(fenced).All(pair => pair.First.IsOwned && pair.First.Epoch != pair.Second.Epoch);
+        return await _load.TrySendAsync(book, 20) && isTakenOver;
+    }, "every partition has a new owner and accepts commands");
 
     private static Task RestartAsync(BookieProcess bookie, params string[] options)
     {
