@@ -23,7 +23,7 @@ internal sealed class Deployment(PublishedImage image, string connectionString) 
         var pod = new Pod(image, connectionString);
         lock (_lock)
             _inFlight[pod] = 0;
-        await pod.PassesAsync("startup");
+        await pod.PassesAsync("startup", image.StartupLimit);
         await pod.PassesAsync("readiness");
         await pod.PassesAsync("liveness");
         lock (_lock)

@@ -25,7 +25,7 @@ internal sealed class Pod : IAsyncDisposable
     public bool IsKilled => _isKilled;
 
     /// <summary>Waits until a probe of the manifest succeeds.</summary>
-    public Task PassesAsync(string probe) => Wait.UntilAsync(async () =>
+    public Task PassesAsync(string probe, TimeSpan? atMost = null) => Wait.UntilAsync(async () =>
     {
         if (Process.HasExited)
             Assert.Fail($"The replica has exited:\n{Process.OutputTail}");
@@ -38,7 +38,7 @@ internal sealed class Pod : IAsyncDisposable
         {
             return false;
         }
-    }, $"the {probe} probe succeeded");
+    }, $"the {probe} probe succeeded", atMost);
 
     public Task KillAsync()
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -27,6 +28,9 @@ internal sealed class PublishedImage(string solution)
     public TimeSpan RequestTimeout => JsonNode.Parse(File.ReadAllText(Path.Combine(_app, "appsettings.json")))!
         ["Daybook"]![nameof(RequestTimeout)].Deserialize<TimeSpan>();
 
+    /// <summary>How long the manifest lets a replica take to start.</summary>
+    public TimeSpan StartupLimit => TimeSpan.FromSeconds(StartupSetting("periodSeconds") * StartupSetting("failureThreshold"));
+
     /// <summary>The path that a probe requests, such as <c>readiness</c>.</summary>
     public string PathOf(string probe) => InManifest($@"{probe}Probe:\s+httpGet:\s+path: (\S+)");
 
@@ -44,6 +48,9 @@ internal sealed class PublishedImage(string solution)
         _dockerfile.Where(line => line.StartsWith($"{name} ", StringComparison.Ordinal)).Select(line => line[(name.Length + 1)..]);
 
     private string[] Command(string instruction) => JsonSerializer.Deserialize<string[]>(Instructions(instruction).Single())!;
+
+    private int StartupSetting(string name) =>
+        int.Parse(InManifest($@"(?s)startupProbe:.*?{name}: (\d+)"), CultureInfo.InvariantCulture);
 
     private string InManifest(string pattern) => Assert.Single(Regex.Matches(_manifest, pattern)).Groups[1].Value;
 }
