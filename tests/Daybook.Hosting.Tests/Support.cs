@@ -108,12 +108,17 @@ internal sealed class TestHost : IAsyncDisposable
     public async Task ExpectStandbyAsync(string reason)
     {
         Assert.Equal(HealthStatus.Healthy, (await HealthAsync("live")).Status);
-        var ready = await HealthAsync("ready");
-        Assert.Equal(HealthStatus.Unhealthy, ready.Status);
-        Assert.Contains(reason, ready.Description, StringComparison.Ordinal);
+        await Wait.UntilAsync(async () => // a slow host finishes starting before it knows the reason
+        {
+            var ready = await HealthAsync("ready");
+            Assert.Equal(HealthStatus.Unhealthy, ready.Status);
+            return ready.Description!.Contains(reason, StringComparison.Ordinal);
+        }, $"health named '{reason}'");
         var refused = await Assert.ThrowsAsync<DaybookException>(() => PutAsync("a", 1));
         Assert.Equal((ErrorCode.NotOwner, true), (refused.Code, refused.IsTransient));
         Assert.Contains(reason, refused.Message, StringComparison.Ordinal);
+        await Wait.UntilAsync(
+            () => Log.Lines.Any(line => line.Contains("stands by", StringComparison.Ordinal)), "the log named the standby");
         Assert.Single(Log.Lines, line => line.Contains("stands by", StringComparison.Ordinal));
     }
 

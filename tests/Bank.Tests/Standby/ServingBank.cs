@@ -41,9 +41,12 @@ internal sealed class ServingBank : IAsyncDisposable
     public async Task ExpectStandbyAsync(string reason, bool hasReadModels = true)
     {
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/health/live")).Status);
-        var ready = await GetAsync("/health/ready");
-        Assert.Equal(HttpStatusCode.ServiceUnavailable, ready.Status);
-        Assert.Contains(reason, ready.Text, StringComparison.Ordinal);
+        await Wait.UntilAsync(async () => // a slow host opens its port before it knows the reason
+        {
+            var ready = await GetAsync("/health/ready");
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, ready.Status);
+            return ready.Text.Contains(reason, StringComparison.Ordinal);
+        }, $"health named '{reason}'");
         Assert.Equal(HttpStatusCode.OK, (await GetAsync("/")).Status);
         if (hasReadModels)
             Assert.Equal(HttpStatusCode.OK, (await GetAsync("/balances")).Status);
