@@ -2,8 +2,8 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// How a journal is taken over, as a pure state machine: raise the epoch by compare-and-set, recover (fence) the last ledger unless it is
-/// closed, create the next, put it into the list by compare-and-set, and only then write (design §1, invariants J2, J3, F1, F3). Feed it
-/// what happened; it returns the next effect.
+/// closed, create the next, put it into the list by compare-and-set, and only then write (invariants J2, J3, F1, F3). Feed it what
+/// happened; it returns the next effect.
 /// </summary>
 internal sealed class TakeoverMachine(Epoch leaseEpoch)
 {
