@@ -24,7 +24,9 @@ public sealed class ReleasedInterfaceTests
     public async Task Gateway_keeps_its_routes()
     {
         await using var app = Application();
-        app.MapDaybook().MapEvents();
+        var gateway = app.MapDaybook();
+        gateway.MapEvents();
+        gateway.MapReadTogether();
         ReleasedLists.ExpectKept("gateway.routes.txt", Routes.Of(app));
     }
 

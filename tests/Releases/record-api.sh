@@ -55,7 +55,11 @@ fi
 # Command lines and HTTP routes: the checkout's own tests list them.
 if [ -d "$checkout/tests/Daybook.Compatibility.Tests" ]; then
   for tests in Daybook.Compatibility.Tests Bank.Tests; do
-    DAYBOOK_RECORD_API=$api dotnet test "$checkout/tests/$tests" -c Release -v:q --filter "FullyQualifiedName~ReleasedInterfaceTests"
+    DAYBOOK_RECORD_API=$api dotnet test "$checkout/tests/$tests" -c Release --no-build -v:q --results-directory "$work/results" \
+      --filter "FullyQualifiedName~ReleasedInterfaceTests"
+  done
+  for list in daybook.commands.txt bank.commands.txt; do
+    [ -s "$api/$list" ] || { echo "The tests did not write $list. Run: dotnet build $checkout/Framework.sln -c Release" >&2; exit 1; }
   done
 else
   echo "This checkout cannot list its commands and routes. Write them to $target by hand; see api.md." >&2
