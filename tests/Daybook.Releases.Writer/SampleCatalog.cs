@@ -3,6 +3,14 @@ using Daybook.Releases.Accounts;
 using Daybook.Releases.Archive;
 using Daybook.Releases.Features;
 #endif
+#if !BEFORE_0_2_0
+using Daybook.Releases.Atomic;
+using Daybook.Releases.Batches;
+using Daybook.Releases.Commands;
+using Daybook.Releases.DeadLetters;
+using Daybook.Releases.Grains;
+using Daybook.Releases.Scopes;
+#endif
 using Daybook.Releases.Keys;
 using Daybook.Releases.Samples;
 using Daybook.Releases.Truncation;
@@ -27,12 +35,23 @@ internal static class SampleCatalog
         ["repartitioned"] = (folder, _) => new RepartitionedSample(folder),
         ["truncated-timers"] = (folder, _) => new TruncatedTimersSample(folder),
 #endif
+#if !BEFORE_0_2_0
+        ["accounts-all-postgres"] = (folder, postgres) => new PostgresSample(folder) { Postgres = postgres, IsAllInPostgres = true },
+        ["features-all-postgres"] = (folder, postgres) => new FeaturesSample(folder) { Postgres = postgres, IsAllInPostgres = true },
+        ["atomic"] = (folder, _) => new AtomicSample(folder),
+        ["atomic-postgres"] = (folder, postgres) => new AtomicSample(folder) { Postgres = postgres },
+        ["batches"] = (folder, _) => new BatchesSample(folder),
+        ["command-index"] = (folder, _) => new CommandIndexSample(folder),
+        ["dead-letters"] = (folder, _) => new DeadLettersSample(folder),
+        ["grains"] = (folder, _) => new GrainsSample(folder),
+        ["tenants"] = (folder, _) => new TenantsSample(folder),
+#endif
     };
 
     public static IEnumerable<string> Names => s_all.Keys;
 
     /// <param name="name">One of <see cref="Names"/>.</param>
     /// <param name="folder">Where its files are, or go.</param>
-    /// <param name="postgres">The database, for a sample with read models in PostgreSQL.</param>
+    /// <param name="postgres">The database, for a sample whose name ends with <c>-postgres</c>.</param>
     public static Sample Create(string name, string folder, string? postgres = null) => s_all[name](folder, postgres);
 }

@@ -19,6 +19,7 @@ public sealed class StoredBookTests
         string[] expected = ["accounts", "accounts-postgres", "bank", "in-doubt", "keys", "killed", "truncated"];
         Assert.Contains("0.1.0-preview", Fixture.Releases);
         Assert.Contains("0.1.0", Fixture.Releases);
+        Assert.Contains("0.2.0", Fixture.Releases);
         foreach (var release in Fixture.Releases.OrderBy(name => Version.Parse(name.Split('-')[0])).ThenByDescending(name => name.Length))
         {
             Assert.All(expected, name => Assert.True(File.Exists(Fixture.ArchiveOf(release, name)), $"{release} lacks '{name}'."));

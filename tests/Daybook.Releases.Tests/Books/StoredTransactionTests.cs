@@ -5,7 +5,8 @@ namespace Daybook.Releases.Tests.Books;
 /// <summary>The books of each release, read by transaction.</summary>
 public sealed class StoredTransactionTests
 {
-    public static TheoryData<string, string> Books => Fixture.Of("accounts", "in-doubt", "killed", "repartitioned", "truncated");
+    public static TheoryData<string, string> Books =>
+        Fixture.Of("accounts", "batches", "in-doubt", "killed", "repartitioned", "truncated");
 
     [Theory, Soak]
     [MemberData(nameof(Books))]

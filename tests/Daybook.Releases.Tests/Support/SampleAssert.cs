@@ -6,6 +6,9 @@ namespace Daybook.Releases.Tests.Support;
 /// <summary>What holds for a sample wherever its read models are.</summary>
 internal static class SampleAssert
 {
+    /// <summary>A clock that starts a minute after the pending timers are due.</summary>
+    public static TimeProvider AfterDue { get; } = new LaterTime(FeaturesSample.Due.AddMinutes(1) - DateTimeOffset.UtcNow);
+
     /// <summary>The book reads as its release recorded, retries have no effect, and a new command survives a restart.</summary>
     public static async Task IsWholeAsync(Sample sample)
     {
@@ -55,10 +58,9 @@ internal static class SampleAssert
     /// <summary>The pending timer fires once, also across a restart; the one that has fired and the cancelled one do not.</summary>
     public static async Task TimersFireOnceAsync(Sample sample)
     {
-        var later = new LaterTime(FeaturesSample.Due.AddMinutes(1) - DateTimeOffset.UtcNow);
         foreach (var probe in (string[])["first probe", "second probe"])
         {
-            await using var book = await sample.OpenAsync(later);
+            await using var book = await sample.OpenAsync(AfterDue);
             await book.SendAsync(new Hold(probe, FeaturesSample.Due.AddSeconds(1)), new CommandId(Guid.NewGuid()));
             await Wait.UntilAsync(async () => await ExpiriesAsync(book, "pending") > 0 && await ExpiriesAsync(book, probe) > 0,
                 "the timers fired");

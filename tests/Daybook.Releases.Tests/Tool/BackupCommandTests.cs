@@ -7,6 +7,8 @@ public sealed class BackupCommandTests
 {
     public static TheoryData<string, string> Books => Fixture.Of("accounts", "killed", "keys", "truncated");
 
+    public static TheoryData<string, string> Features => Fixture.Of("atomic", "batches", "command-index", "dead-letters", "grains");
+
     [SkippableTheory]
     [MemberData(nameof(Books))]
     public async Task Restored_backup_is_whole(string release, string name)
@@ -16,6 +18,10 @@ public sealed class BackupCommandTests
         await InProcessTool.RunAsync(["verify", "--from", fixture["backups"]]);
         await AssertRestoresAsync(fixture, fixture["backups"]);
     }
+
+    [Theory, Soak]
+    [MemberData(nameof(Features))]
+    public Task Restored_backup_has_what_each_feature_stored(string release, string name) => Restored_backup_is_whole(release, name);
 
     [Theory]
     [InlineData("truncated", true)]

@@ -3,7 +3,7 @@ using Daybook.Releases.Tests.Support;
 
 namespace Daybook.Releases.Tests.Tool;
 
-/// <summary>Earlier releases kept the progress of reactions in SQLite alone. The tool carries it into the books that it makes.</summary>
+/// <summary>The tool carries the progress of reactions into the books that it makes. Before 0.2.0 it was in SQLite alone.</summary>
 public sealed class ReactionProgressTests
 {
     public static TheoryData<string, string> Books => Fixture.Of("accounts", "killed", "repartitioned");
@@ -15,8 +15,8 @@ public sealed class ReactionProgressTests
     public async Task Parked_reaction_continues_in_a_restored_book(string release, string name)
     {
         using var fixture = new Fixture(release, name);
-        var isUnopened = name == "repartitioned"; // it has no read models yet, and its progress is among its former positions
-        Assert.Equal(isUnopened, (await BackUpAndRestoreAsync(fixture)).Contains("Warning", StringComparison.Ordinal));
+        var warns = (release, name) is ("0.1.0", "repartitioned"); // it has no read models yet, and no progress records
+        Assert.Equal(warns, (await BackUpAndRestoreAsync(fixture)).Contains("Warning", StringComparison.Ordinal));
         await SampleAssert.ReactionContinuesAsync((AccountsSample)fixture.Sample);
     }
 

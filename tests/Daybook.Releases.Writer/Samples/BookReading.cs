@@ -8,7 +8,8 @@ namespace Daybook.Releases.Samples;
 /// <summary>Reads a book into lines of text, by the members that every release has.</summary>
 internal static class BookReading
 {
-    public static async Task<string> StateAsync<TState>(this Book book, object key, long? at = null, Func<TState, object>? show = null)
+    public static async Task<string> StateAsync<TState>(
+        this IDaybook book, object key, long? at = null, Func<TState, object>? show = null)
         where TState : class
     {
         var read = await book.ReadAsync<TState>(key, at is { } version ? new StreamVersion(version) : null);

@@ -1,23 +1,38 @@
 using System.Diagnostics;
+#if !BEFORE_0_2_0
+using Daybook.Postgres;
+#endif
 using Npgsql;
 
 namespace Daybook.Releases.Samples;
 
-/// <summary>Read models in PostgreSQL, as a file of plain SQL.</summary>
+/// <summary>The schemas of a sample in PostgreSQL, as a file of plain SQL.</summary>
 internal static class PostgresDump
 {
-    public const string FileName = "read-models.sql";
     public const string Schema = "sample";
 
     /// <summary>The scratch server that <c>pg_virtualenv</c> has started for the writer. User and password come from its variables
     /// too.</summary>
     public static string Connection => $"Host={Variable("PGHOST")};Port={Variable("PGPORT")};Database={Variable("PGDATABASE")}";
 
-    public static Task ClearAsync(string connection) => ExecuteAsync(connection, $"drop schema if exists {Schema} cascade");
+#if !BEFORE_0_2_0
+    /// <summary>For a whole book. Scratch servers run without fsync, and a busy machine must not cost the book a lease.</summary>
+    public static PostgresOptions OptionsFor(string connection) => new()
+    {
+        ConnectionString = connection,
+        Schema = Schema,
+        RequiresFsync = false,
+        LeaseTime = TimeSpan.FromMinutes(5),
+        Timeout = TimeSpan.FromMinutes(5),
+    };
+#endif
+
+    public static Task ClearAsync(string connection) =>
+        ExecuteAsync(connection, $"drop schema if exists {Schema}, {Schema}_store, {Schema}_keys cascade");
 
     public static async Task WriteAsync(string file)
     {
-        string[] arguments = ["--schema", Schema, "--inserts", "--no-owner", "--no-privileges", "--file", file];
+        string[] arguments = ["--schema", $"{Schema}*", "--inserts", "--no-owner", "--no-privileges", "--file", file];
         using var dump = Process.Start("pg_dump", arguments);
         await dump.WaitForExitAsync();
         if (dump.ExitCode != 0)

@@ -16,6 +16,12 @@ internal abstract class Sample(string folder) : IServiceProvider
     /// <summary>The database of the read models; null keeps them in SQLite.</summary>
     public string? Postgres { get; init; }
 
+    /// <summary>Whether the ledgers, the coordination records and the keys of data subjects are in <see cref="Postgres"/> too.</summary>
+    public bool IsAllInPostgres { get; init; }
+
+    /// <summary>The SQL that recreates what the sample has in <see cref="Postgres"/>.</summary>
+    public string Dump => PathOf(IsAllInPostgres ? "book.sql" : "read-models.sql");
+
     public string Folder { get; private set; } = folder;
 
     public string BookFolder => PathOf("book");
@@ -43,7 +49,7 @@ internal abstract class Sample(string folder) : IServiceProvider
             await PostgresDump.ClearAsync(Postgres);
         await WriteAsync();
         if (Postgres is not null)
-            await PostgresDump.WriteAsync(PathOf(PostgresDump.FileName));
+            await PostgresDump.WriteAsync(Dump);
         var (description, retries) = await ReadCopyAsync();
         await File.WriteAllLinesAsync(PathOf("recorded.txt"), description);
         await File.WriteAllLinesAsync(PathOf("retries.txt"), retries);
@@ -78,9 +84,12 @@ internal abstract class Sample(string folder) : IServiceProvider
     /// <summary>Supplies the projections and reactions that belong to this instance.</summary>
     public virtual object? GetService(Type serviceType) => null;
 
-    protected virtual DaybookBuilder Builder()
+    protected virtual DaybookBuilder Builder() => UseStores(new DaybookBuilder());
+
+    /// <summary>Sets the stores and the options that all samples share.</summary>
+    protected DaybookBuilder UseStores(DaybookBuilder builder)
     {
-        var builder = new DaybookBuilder().UseEmbedded(BookFolder, SmallStore).Configure(options =>
+        builder.Configure(options =>
         {
             (options.Partitions, options.SnapshotEvery, options.CommandWindow, options.MaxRecordBytes) = (Partitions, 5, 1000, 16 * 1024);
             options.HandlerTimeout = TimeSpan.FromMinutes(5);
@@ -90,6 +99,11 @@ internal abstract class Sample(string folder) : IServiceProvider
             (options.RecoveryPointEvery, options.OwnershipTimeout) = (1000, TimeSpan.FromMinutes(5));
 #endif
         });
+#if !BEFORE_0_2_0
+        if (IsAllInPostgres)
+            return builder.UsePostgres(PostgresDump.OptionsFor(Postgres!));
+#endif
+        builder.UseEmbedded(BookFolder, SmallStore);
         return Postgres is null
             ? builder
             : builder.UsePostgresProjections(Postgres, options => options with { Schema = PostgresDump.Schema });
