@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Loader;
 using Daybook.Hosting;
 using Daybook.Orleans;
 using Microsoft.Extensions.DependencyInjection;
@@ -27,6 +28,7 @@ internal sealed class SampleSilo(IHost host) : IAsyncDisposable
             .AddDaybookGrainStorage(NoteGrain.Provider)
             .AddDaybookLogConsistencyProviderAsDefault());
         builder.AddDaybook(book);
+        IgnoreOtherLoadContexts(builder.Services);
         var host = builder.Build();
         await host.StartAsync();
         return new SampleSilo(host);
@@ -40,6 +42,14 @@ internal sealed class SampleSilo(IHost host) : IAsyncDisposable
     {
         await host.StopAsync();
         host.Dispose();
+    }
+
+    /// <summary>Orleans registers the grains of all loaded assemblies. The tool's <c>--app</c> may have loaded this one again.</summary>
+    private static void IgnoreOtherLoadContexts(IServiceCollection services)
+    {
+        var foreign = services.Where(service => service.ImplementationType is { } type
+            && AssemblyLoadContext.GetLoadContext(type.Assembly) != AssemblyLoadContext.Default);
+        foreign.ToList().ForEach(service => services.Remove(service));
     }
 
     private static int AnyPort()
