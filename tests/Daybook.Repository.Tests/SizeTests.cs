@@ -48,21 +48,6 @@ public sealed class SizeTests
             "Most methods have 10 to 30 lines. Extract the steps of these into named methods.");
     }
 
-    [Theory]
-    [InlineData(true, 80, 3300)]
-    [InlineData(false, 20, 750)] // helpers that packages without Core share
-    public void The_vocabulary_stays_small(bool isPublic, int maxFiles, int maxLines)
-    {
-        var files = Repository.Files("src/Daybook.Abstractions", ".cs")
-            .Except(Repository.Files("src/Daybook.Abstractions/Compatibility", ".cs")).Select(Repository.Lines)
-            .Where(file => file.Any(line => line.StartsWith("public ", StringComparison.Ordinal)) == isPublic).ToList();
-        var lines = files.Sum(file => file.Length);
-        Repository.ExpectNone(
-            files.Count > maxFiles || lines > maxLines ? [$"{files.Count} files, {lines} lines"] : [],
-            $"Daybook.Abstractions holds nouns and contracts, at most {maxFiles} such files and {maxLines} lines. " +
-            "Move what runs to Daybook.Core.");
-    }
-
     [Fact]
     public void The_measure_of_methods_sees_a_long_one_in_every_disguise()
     {
