@@ -18,6 +18,7 @@ using Daybook.Cli.Projections;
 using Daybook.Cli.Status;
 using Daybook.Cli.Streams;
 using Daybook.Cli.Transactions;
+using Daybook.Cli.Upgrades;
 using Daybook.Files;
 using Daybook.Terminals;
 
@@ -113,6 +114,7 @@ internal static class DaybookTool
             BackupCommands.Backups(),
             PromoteCommand.Create(),
             RepartitionCommand.Create(variable),
+            UpgradeCommands.Create(variable),
             KeyCommands.Create(),
             SchemaCommand.Create(),
             FailoverCommands.Create(),

@@ -53,6 +53,8 @@ public static class SiloExtensions
             () => provider.GetRequiredService<RemoteSilos>().Of(provider.GetRequiredService<BookSilos>().Self)));
         services.AddSingleton<Askers>();
         services.AddSingleton<BookSilos>();
+        services.AddSingleton<OlderSilos>();
+        services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(provider => provider.GetRequiredService<OlderSilos>());
         services.AddSingleton<IGrainPropertiesProvider, BookSiloMark>();
         OtherErrorsCodec.AddTo(services);
         services.AddSingleton<SiloCache>();

@@ -34,8 +34,8 @@ public sealed partial class AreaTests
     [Fact]
     public void The_engine_knows_nothing_about_personal_data()
     {
-        // These describe what is stored: the formats of entries, coordination records, and what a promoted book leaves behind.
-        string[] storedFormat = ["EntryFrame.cs", "BookKeys.cs", "CheckRecords.cs", "BookIdentity.cs"];
+        // These describe what is stored: coordination records, and what a promoted book leaves behind.
+        string[] storedFormat = ["BookKeys.cs", "CheckRecords.cs", "BookIdentity.cs"];
         string[] areas = ["Log", "Partition", "Rpc"];
 
         Repository.ExpectNone(
@@ -43,7 +43,7 @@ public sealed partial class AreaTests
             from file in Repository.Files($"{Core}/{area}", ".cs")
             where !storedFormat.Contains(Path.GetFileName(file))
             from line in Repository.Lines(file)
-            where PersonalData().IsMatch(area == "Log" ? line.Replace("PersonalFormat", "", StringComparison.Ordinal) : line)
+            where PersonalData().IsMatch(line)
             select $"{file}: {line.Trim()}",
             "Personal data is a feature. Use one of the points under \"Where features attach\" in docs/architecture.md.");
     }

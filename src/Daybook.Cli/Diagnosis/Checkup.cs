@@ -39,8 +39,8 @@ internal sealed class Checkup
     }
 
     /// <summary>Does what a takeover does, with a lease, a record and a ledger that belong to no book and are deleted afterwards.</summary>
-    public Task RehearseAsync(BookAddress.Stored address, CancellationToken cancellationToken) => RunAsync("leases, records and ledgers",
-        async () =>
+    public Task<bool> RehearseAsync(BookAddress.Stored address, CancellationToken cancellationToken) =>
+        RunAsync("leases, records and ledgers", async () =>
         {
             await using var stores = await address.ChooseExisting().Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
             await BookDoctor.RehearseAsync(stores, cancellationToken).ConfigureAwait(false);

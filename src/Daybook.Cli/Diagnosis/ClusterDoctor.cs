@@ -21,8 +21,10 @@ internal static class ClusterDoctor
         if (!await checkup.RunAsync("ZooKeeper", () => ClockAsync(cluster.Client.ZooKeeper, cancellationToken)).ConfigureAwait(false))
             return;
         await checkup.RunAsync("bookies", () => BookiesAsync(cluster.Client, cancellationToken)).ConfigureAwait(false);
-        await checkup.RehearseAsync(cluster, cancellationToken).ConfigureAwait(false);
+        var opens = await checkup.RehearseAsync(cluster, cancellationToken).ConfigureAwait(false);
         await checkup.RunAsync("copies", () => CopiesAsync(cluster, cancellationToken)).ConfigureAwait(false);
+        if (opens)
+            await LevelDoctor.RunAsync(checkup, cluster, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task<string> CopiesAsync(BookAddress.OnCluster cluster, CancellationToken cancellationToken)

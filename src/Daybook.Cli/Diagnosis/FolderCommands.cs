@@ -45,6 +45,8 @@ internal static class FolderCommands
                 var isWhole = await RunAsync(folder, place.Under(words), apply: false, found).ConfigureAwait(false) == Whole;
                 checkup.Add(new CheckReport("ledgers and records", isWhole, $"{found}".TrimEnd()));
                 await DiskDoctor.RunAsync(checkup, folder).ConfigureAwait(false);
+                if (isWhole && File.Exists(Path.Combine(folder, "coordination", "FORMAT")))
+                    await LevelDoctor.RunAsync(checkup, address, token).ConfigureAwait(false);
             }
             if (address is BookAddress.InPostgres database)
                 await PostgresBookDoctor.RunAsync(checkup, database, token).ConfigureAwait(false);

@@ -33,8 +33,9 @@ internal static class PostgresBookDoctor
             checkup.Add(new CheckReport("schema", facts.MayCreate, $"there is no book in '{options.Schema}' yet" + (facts.MayCreate
                 ? "; the first start creates it"
                 : ", and the user may not create schemas. Grant CREATE on the database, or run the SQL from 'daybook schema --role'.")));
-        else if (await checkup.RunAsync("schema", () => VerifyAsync(options, cancellationToken)).ConfigureAwait(false))
-            await checkup.RehearseAsync(book, cancellationToken).ConfigureAwait(false);
+        else if (await checkup.RunAsync("schema", () => VerifyAsync(options, cancellationToken)).ConfigureAwait(false)
+            && await checkup.RehearseAsync(book, cancellationToken).ConfigureAwait(false))
+            await LevelDoctor.RunAsync(checkup, book, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task<string> VerifyAsync(PostgresOptions options, CancellationToken cancellationToken)

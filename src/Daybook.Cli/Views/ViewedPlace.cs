@@ -7,9 +7,11 @@ namespace Daybook.Cli.Views;
 
 /// <summary>The options that name a book to be looked at: one whose ledgers are read, or one that a node shows.</summary>
 /// <param name="variable">Looks up an environment variable.</param>
-internal sealed class ViewedPlace(Func<string, string?> variable)
+/// <param name="isWritable">Whether the command changes the book.</param>
+internal sealed class ViewedPlace(Func<string, string?> variable, bool isWritable = false)
 {
-    private readonly BookPlace _place = new(", or http://HOST:PORT for a running node that serves the dashboard");
+    private readonly BookPlace _place =
+        new(", or http://HOST:PORT for a running node that serves the dashboard") { IsWritable = isWritable };
     private readonly TokenOption _token = new(variable);
 
     public void AddTo(Command command)

@@ -149,6 +149,9 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>Its ledgers and records.</summary>
     internal Opening<StoredBook> Storage => _engine.Storage;
 
+    /// <summary>Its level.</summary>
+    internal CurrentLevel Level => _engine.Level;
+
     /// <summary>Its options.</summary>
     internal DaybookOptions Options => _engine.Plan.Options;
 

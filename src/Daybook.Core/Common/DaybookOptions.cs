@@ -94,6 +94,12 @@ public sealed partial class DaybookOptions
     /// </summary>
     public int MaxTracesPerSecond { get; set; } = 100;
 
+    /// <summary>
+    /// Finalizes an upgrade of Daybook automatically, once this process has seen no process of an older release for this long. After that
+    /// you cannot roll Daybook back. A restart begins the wait again. Default null: the book keeps its level until an operator finalizes.
+    /// </summary>
+    public TimeSpan? FinalizeUpgradeAfter { get; set; }
+
     /// <summary>Checks every option.</summary>
     /// <exception cref="DaybookException">One is out of its range (<see cref="ErrorCode.InvalidArgument"/>);
     /// the message names it.</exception>
@@ -114,6 +120,7 @@ public sealed partial class DaybookOptions
         Within(nameof(MaxTracesPerSecond), MaxTracesPerSecond, 0, int.MaxValue);
         Within(nameof(HandlerTimeout), (long)HandlerTimeout.TotalMilliseconds, 100, int.MaxValue, " ms");
         Within(nameof(RequestTimeout), (long)RequestTimeout.TotalMilliseconds, 100, 60 * 60 * 1000, " ms");
+        Within(nameof(FinalizeUpgradeAfter), (long)(FinalizeUpgradeAfter?.TotalMilliseconds ?? 0), 0, 365L * 24 * 60 * 60 * 1000, " ms");
         Within(nameof(OwnershipTimeout), (long)OwnershipTimeout.TotalMilliseconds, 0, 24 * 60 * 60 * 1000, " ms");
     }
 

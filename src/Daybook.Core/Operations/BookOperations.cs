@@ -112,6 +112,9 @@ internal abstract class BookOperations : IAsyncDisposable
     /// <summary>Deletes a dead letter.</summary>
     public Task DropAsync(DeadLetter letter, CancellationToken cancellationToken) => ActAsync("drop", AddressOf(letter), cancellationToken);
 
+    /// <inheritdoc cref="BookAdmin.FinalizeUpgradeAsync"/>
+    public virtual Task FinalizeUpgradeAsync(CancellationToken cancellationToken) => ActAsync("finalize", [], cancellationToken);
+
     public abstract ValueTask DisposeAsync();
 
     /// <returns>The node's note, if the action has not done all that was asked.</returns>

@@ -30,6 +30,7 @@ internal static class Catalog
         RejectedReport.OfPartition,
         TransactionsReport.InDoubt,
         LetterQueries.List,
+        UpgradeQuery.Status,
     ];
 
     /// <summary>The queries that run on the owner of a partition.</summary>

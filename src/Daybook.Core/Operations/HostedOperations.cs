@@ -119,6 +119,13 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
         return await _book.DeadLetters.DropAsync(reaction, stream, version, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <inheritdoc cref="BookAdmin.FinalizeUpgradeAsync"/>
+    public async Task FinalizeUpgradeAsync(string user, CancellationToken cancellationToken)
+    {
+        await RecordAsync(new OperatorAction(user, "finalize"), cancellationToken).ConfigureAwait(false);
+        await _book.Admin.FinalizeUpgradeAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     public void Dispose() => _book.Dispose();
 
     private async Task RecordAsync(OperatorAction action, CancellationToken cancellationToken)

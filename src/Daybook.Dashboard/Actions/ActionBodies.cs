@@ -37,6 +37,9 @@ internal sealed record Settlement(int Partition);
 /// <param name="Version">The version of the event there.</param>
 internal sealed record Letter(string Reaction, string Stream, long Version);
 
+/// <summary>A request to finalize an upgrade. It has no arguments.</summary>
+internal sealed record Finalization;
+
 /// <summary>What an action has done.</summary>
 /// <param name="Note">What an operator should know of it; null for nothing.</param>
 internal sealed record ActionResult(string? Note = null);
@@ -50,5 +53,6 @@ internal sealed record ActionResult(string? Note = null);
 [JsonSerializable(typeof(Move))]
 [JsonSerializable(typeof(Settlement))]
 [JsonSerializable(typeof(Letter))]
+[JsonSerializable(typeof(Finalization))]
 [JsonSerializable(typeof(ActionResult))]
 internal sealed partial class ActionJson : JsonSerializerContext;

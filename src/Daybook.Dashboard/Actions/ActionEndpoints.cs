@@ -35,6 +35,7 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
         endpoints.Map<Rebuild>(group, "rebuild", (user, body, token) => book.RebuildAsync(user, body.Projection, token));
         endpoints.Map<Acceptance>(group, "accept", (user, body, token) => book.AcceptIncompleteAsync(user, body.Projection, token));
         endpoints.Map<Move>(group, "move", (user, body, token) => book.MoveAsync(user, body.Partition, body.Process, token));
+        endpoints.Map<Finalization>(group, "finalize", (user, _, token) => book.FinalizeUpgradeAsync(user, token));
         endpoints.MapWithResult<Truncation>(group, "truncate", endpoints.TruncateAsync);
         endpoints.MapWithResult<Letter>(group, "replay", endpoints.ReplayAsync);
         endpoints.MapWithResult<Letter>(group, "drop", endpoints.DropAsync);
@@ -67,7 +68,8 @@ internal sealed class ActionEndpoints(HostedOperations book, string policy)
         var mayAct = await MayActAsync(context).ConfigureAwait(false);
         string[] possible =
         [
-            "resume", "truncate", "replay", "drop", .. book.CanRebuild ? new[] { "rebuild" } : [], .. book.CanMove ? new[] { "move" } : [],
+            "resume", "truncate", "replay", "drop", "finalize",
+            .. book.CanRebuild ? new[] { "rebuild" } : [], .. book.CanMove ? new[] { "move" } : [],
         ];
         return TypedResults.Json(mayAct ? possible : [], ActionJson.Default.StringArray);
     }

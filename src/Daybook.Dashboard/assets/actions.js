@@ -58,6 +58,12 @@ export const askToTruncate = (partition, start, ledger, refresh) => ask({
   body: () => ({ partition: Number(partition), before: ledger.first }),
 });
 
+export const askToFinalize = (status, refresh) => ask({
+  name: 'finalize', isDanger: true, button: 'Finalize', title: `Raise the book to level ${status.newestLevel}?`, refresh,
+  about: `This cannot be undone: Daybook ${status.level} can no longer open the book. Commands continue meanwhile.`,
+  body: () => ({}),
+});
+
 const addressOf = ({ reaction, stream, version }) => ({ reaction, stream, version });
 
 export const askToReplay = (letter, refresh) => ask({

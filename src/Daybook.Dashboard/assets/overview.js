@@ -4,6 +4,7 @@ import { duration, each, el, fetchJson, number, plural, rate, row, tableOf, text
 import { withoutHealthyEngineRows } from './engine.js';
 import { partitionList } from './partitions.js';
 import { parts } from './parts.js';
+import { upgrade } from './upgrade.js';
 
 const ChartSeconds = 180, RateSeconds = 10;
 const states = { CatchingUp: 'catching up' };
@@ -68,7 +69,7 @@ export function overview(main) {
   const perSecond = el('span.big', null, '–'), refused = el('span.also'), median = el('span.big', null, '–'), p99 = el('span.also');
   const commandsChart = chart('Commands per second in the last three minutes', rate, ['area', 'main', 'wrong']);
   const latencyChart = chart('Median and 99th percentile latency in the last three minutes', duration, ['main', 'second']);
-  const projections = tableOf(columns), commands = tableOf(commandColumns), processes = tableOf(processColumns), partitions = partitionList(), others = parts();
+  const projections = tableOf(columns), commands = tableOf(commandColumns), processes = tableOf(processColumns), partitions = partitionList(), others = parts(), level = upgrade();
   const none = el('p.empty', null, 'The book has no projections.');
   const commandNote = el('p.soft'), partitionNote = el('p'), owners = section('Processes', null, processes.table);
   main.replaceChildren(
@@ -80,7 +81,7 @@ export function overview(main) {
     section('Projections and reactions', null, projections.table, none),
     owners,
     section('Partitions', partitionNote, partitions.node),
-    others.node);
+    others.node, level.node);
 
   return refresh;
 
@@ -97,7 +98,7 @@ export function overview(main) {
     owners.hidden = now.processes.length < 2;
     each(processes.body, now.processes, p => p.name, p => row(processColumns, p));
     text(partitionNote, `${plural(now.partitions.count, 'partition')}, ${number(now.partitions.records)} records`);
-    await Promise.all([partitions.refresh(now.partitions.count), others.refresh()]);
+    await Promise.all([partitions.refresh(now.partitions.count), others.refresh(), level.refresh()]);
   }
 }
 

@@ -12,7 +12,7 @@ namespace Daybook.Embedded.Coordination;
 /// </summary>
 /// <remarks>Writes are rare (a few for each takeover), so each replaces one small file as a whole. After a failed write it
 /// reads the file and writes it once more before it does anything else, for what is in the folder is unknown.</remarks>
-public sealed partial class LocalCoordinator : ICoordinator, IAsyncDisposable
+public sealed partial class LocalCoordinator : ICoordinator, IProcessList, IAsyncDisposable
 {
     private readonly CoordinationStore _store;
     private readonly Scheduler _scheduler;
@@ -90,6 +90,10 @@ public sealed partial class LocalCoordinator : ICoordinator, IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>Only this process can use it.</summary>
+    ValueTask<IReadOnlyList<RunningProcess>> IProcessList.ListProcessesAsync(CancellationToken cancellationToken) =>
+        new([RunningProcess.Here]);
 
     /// <summary>Ends every lease, waits for the write that runs, and lets go of the folder.</summary>
     public async ValueTask DisposeAsync()

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Orleans.Metadata;
 
 namespace Daybook.Orleans.Partitions;
@@ -9,8 +10,11 @@ namespace Daybook.Orleans.Partitions;
 internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService members, IClusterManifestProvider manifests,
     ILocalSiloDetails self)
 {
-    /// <summary>The property in the manifest.</summary>
+    /// <summary>The property in the manifest. Its value is the silo's newest level.</summary>
     public const string Mark = "daybook.owns-partitions";
+
+    /// <summary>The value of the property in releases before 0.3.0.</summary>
+    private const string OlderMark = "true";
 
     private GrainType PartitionType => grains.GetGrain<IPartitionGrain>(0).GetGrainId().Type;
 
@@ -18,8 +22,10 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
     public SiloAddress Self => self.SiloAddress;
 
     /// <summary>Those that are active.</summary>
-    public HashSet<SiloAddress> Active() => [.. WithBook(
-        members.CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress))];
+    public HashSet<SiloAddress> Active() => [.. WithBook(AllActive())];
+
+    /// <summary>The active silos that host the book with a release before 0.3.0. They get no partitions.</summary>
+    public IEnumerable<SiloAddress> Older() => Marked(AllActive(), mark => mark == OlderMark);
 
     /// <summary>Whether an active silo lacks the book.</summary>
     public bool HasOthers() => members.CurrentSnapshot.Members.Values.Count(member => member.Status == SiloStatus.Active) > Active().Count;
@@ -42,11 +48,16 @@ internal sealed class BookSilos(IGrainFactory grains, IClusterMembershipService 
         }
     }
 
-    private IEnumerable<SiloAddress> WithBook(IEnumerable<SiloAddress> silos)
+    private IEnumerable<SiloAddress> AllActive() =>
+        members.CurrentSnapshot.Members.Values.Where(member => member.Status == SiloStatus.Active).Select(member => member.SiloAddress);
+
+    private IEnumerable<SiloAddress> WithBook(IEnumerable<SiloAddress> silos) => Marked(silos, mark => mark != OlderMark);
+
+    private IEnumerable<SiloAddress> Marked(IEnumerable<SiloAddress> silos, Func<string, bool> matches)
     {
         var (type, known) = (PartitionType, manifests.Current.Silos);
         return silos.Where(silo => known.TryGetValue(silo, out var manifest) && manifest.Grains.TryGetValue(type, out var grain)
-            && grain.Properties.ContainsKey(Mark));
+            && grain.Properties.TryGetValue(Mark, out var mark) && matches(mark));
     }
 }
 
@@ -56,6 +67,6 @@ internal sealed class BookSiloMark : IGrainPropertiesProvider
     public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
     {
         if (grainClass == typeof(PartitionGrain))
-            properties[BookSilos.Mark] = "true";
+            properties[BookSilos.Mark] = BookLevels.Newest.ToString();
     }
 }

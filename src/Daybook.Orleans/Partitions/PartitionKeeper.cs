@@ -12,7 +12,7 @@ namespace Daybook.Orleans.Partitions;
 /// </summary>
 internal sealed partial class PartitionKeeper(
     SiloPartitions partitions, IGrainFactory grains, IClusterMembershipService members, BookSilos book, RemoteSilos remote,
-    MoveRehearsal rehearsal,
+    MoveRehearsal rehearsal, OlderSilos older,
     Scheduler scheduler, TimeProvider time,
     ILogger<PartitionKeeper> log, GrainBook? grainStreams = null)
     : ILifecycleParticipant<ISiloLifecycle>, IDisposable
@@ -91,6 +91,7 @@ internal sealed partial class PartitionKeeper(
         using var late = new CancellationTokenSource(s_pause, time);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stopping);
         await book.KnownAsync(ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await older.EvictAsync().ConfigureAwait(false);
         var silos = book.Active();
         if (!silos.Contains(book.Self))
             return;

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Daybook.Coordination;
 using Daybook.Postgres.Store;
 using Npgsql;
 
@@ -19,9 +19,6 @@ internal readonly record struct SessionBeat(Guid Id, long Beat, TimeSpan LeaseTi
 /// <summary>The statements on the tables <c>sessions</c> and <c>leases</c>, for one session. One caller at a time.</summary>
 internal sealed class LeaseTable(StoreDatabase database)
 {
-    private static readonly string s_holder =
-        string.Create(CultureInfo.InvariantCulture, $"process {Environment.ProcessId} on {Environment.MachineName}");
-
     private readonly StoreConnection _connection = database.NewConnection();
     private readonly string _renew =
         $"select r.*, {database.Schema}.guard($9) as daybook_guard from {database.Schema}.renew($1, $2, $3, $4, $5, $6, $7, $8) r";
@@ -35,14 +32,19 @@ internal sealed class LeaseTable(StoreDatabase database)
         (await database.ReadAsync(
             $"select holder from {database.Schema}.leases join {database.Schema}.sessions on id = session " +
             "where name = $1 and renewed_at + lease_time > now()",
-            row => row.GetString(0), cancellationToken, name).ConfigureAwait(false)).SingleOrDefault();
+            row => RunningProcess.Parse(row.GetString(0)).Name, cancellationToken, name).ConfigureAwait(false)).SingleOrDefault();
+
+    /// <summary>The processes whose sessions have not expired by the server's clock.</summary>
+    internal static Task<List<RunningProcess>> ListProcessesAsync(StoreDatabase database, CancellationToken cancellationToken) =>
+        database.ReadAsync($"select holder from {database.Schema}.sessions where renewed_at + lease_time > now()",
+            row => RunningProcess.Parse(row.GetString(0)), cancellationToken);
 
     /// <summary>In one statement: renews the session, ends expired ones, releases what is not held, and acquires what is free.</summary>
     /// <returns>The held and wanted leases, whoever has them now.</returns>
     internal async Task<LeaseRow[]> RenewAsync(string[] held, string[] wanted, SessionBeat[] expired, CancellationToken cancellationToken)
     {
-        var renewal = new Statement<LeaseRow[]>(_renew, Read, Session, ++_beat, s_holder, database.Options.LeaseTime, held, wanted,
-            Array.ConvertAll(expired, session => session.Id), Array.ConvertAll(expired, session => session.Beat));
+        var renewal = new Statement<LeaseRow[]>(_renew, Read, Session, ++_beat, RunningProcess.Here.Label, database.Options.LeaseTime,
+            held, wanted, Array.ConvertAll(expired, session => session.Id), Array.ConvertAll(expired, session => session.Beat));
         return (await _connection.RunAsync(renewal with { Writes = true, CallsGuard = true }, cancellationToken).ConfigureAwait(false))[0];
     }
 

@@ -4,7 +4,7 @@ using Daybook.Postgres.Store;
 namespace Daybook.Postgres.Coordination;
 
 /// <summary>Coordination records and leases in PostgreSQL. It uses no session state, so it works through PgBouncer.</summary>
-public sealed class PostgresCoordinator : ICoordinator, IAsyncDisposable
+public sealed class PostgresCoordinator : ICoordinator, IProcessList, IAsyncDisposable
 {
     private readonly StoreDatabase _database;
     private readonly RecordTable _records;
@@ -65,6 +65,9 @@ public sealed class PostgresCoordinator : ICoordinator, IAsyncDisposable
         CoordinationKey.Check(name);
         return await LeaseTable.HolderOfAsync(_database, name, cancellationToken).ConfigureAwait(false);
     }
+
+    async ValueTask<IReadOnlyList<RunningProcess>> IProcessList.ListProcessesAsync(CancellationToken cancellationToken) =>
+        await LeaseTable.ListProcessesAsync(_database, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Releases all leases and closes the connections. Later calls fail with <see cref="ErrorCode.Closed"/>.</summary>
     public async ValueTask DisposeAsync()

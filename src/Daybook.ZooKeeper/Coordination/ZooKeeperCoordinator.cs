@@ -15,12 +15,12 @@ namespace Daybook.ZooKeeper.Coordination;
 /// with <see cref="InDoubtException"/> if it is a write that may have been carried out. Cancelling a write leaves its outcome open too.
 /// Every read sees what was answered before it, to any client (invariant C8); decide by writes all the same.
 /// </remarks>
-public sealed class ZooKeeperCoordinator : ICoordinator, IAsyncDisposable
+public sealed class ZooKeeperCoordinator : ICoordinator, IProcessList, IAsyncDisposable
 {
     /// <summary>The longest reply, which is the listing of a shelf: about six million records of offloaded ledgers.</summary>
     private const int ListingBytes = 64 * 1024 * 1024;
 
-    private static readonly byte[] s_process = Encoding.UTF8.GetBytes($"process {Environment.ProcessId} on {Environment.MachineName}");
+    private static readonly byte[] s_process = Encoding.UTF8.GetBytes(RunningProcess.Here.Label);
 
     private readonly SessionKeeper _sessions;
     private readonly RecordStore _store;
@@ -132,8 +132,12 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IAsyncDisposable
         CoordinationKey.Check(name);
         var payload = await OnSessionAsync(
             $"lease '{name}'", client => _leases.HolderAsync(client, name, cancellationToken), cancellationToken).ConfigureAwait(false);
-        return payload is { Length: > 0 } ? Encoding.UTF8.GetString(payload) : null;
+        return payload is { Length: > 0 } ? ProcessOf(payload).Name : null;
     }
+
+    async ValueTask<IReadOnlyList<RunningProcess>> IProcessList.ListProcessesAsync(CancellationToken cancellationToken) =>
+        (await OnSessionAsync("the leases", client => _leases.AllPayloadsAsync(client, cancellationToken), cancellationToken)
+            .ConfigureAwait(false)).ConvertAll(ProcessOf);
 
     /// <summary>Closes the session; every lease ends with it.</summary>
     public ValueTask DisposeAsync() => _sessions.DisposeAsync();
@@ -143,6 +147,8 @@ public sealed class ZooKeeperCoordinator : ICoordinator, IAsyncDisposable
     private static ZooKeeperOptions WithLongListings(ZooKeeperOptions options) =>
         options.MaxFrameBytes is > 2 * CoordinationKey.MaxValueBytes and < ListingBytes ? options with { MaxFrameBytes = ListingBytes }
             : options;
+
+    private static RunningProcess ProcessOf(byte[] payload) => RunningProcess.Parse(Encoding.UTF8.GetString(payload));
 
     private StoredRecord Checked(string key, ReadOnlyMemory<byte> value)
     {

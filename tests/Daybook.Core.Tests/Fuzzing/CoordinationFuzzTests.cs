@@ -58,6 +58,10 @@ public sealed class CoordinationFuzzTests
     public Task Key_naming() => RunAsync(bytes => NamingRecord.Parse(bytes), """{"format":1,"naming":"Exact","mixed":false}""");
 
     [Fact]
+    public Task Level() => RunAsync(
+        bytes => NamingRecord.Parse(bytes), """{"format":2,"naming":"Exact","mixed":false,"level":"0.2.0","raising":"0.3.0"}""");
+
+    [Fact]
     public Task Body_with_personal_data() =>
         RunAsync(bytes => SealedBody.Read(bytes, out _), """{"$p":{"ann":"AAEC","bob":"AA=="},"a":1}""");
 

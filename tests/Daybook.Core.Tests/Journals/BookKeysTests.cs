@@ -15,7 +15,7 @@ public sealed class BookKeysTests
 
     [Theory]
     [InlineData("BeforeCut", "subscriptions/mail reactions/pay.0 book/naming")]
-    [InlineData("AfterCut", "shapes/0")]
+    [InlineData("AfterCut", "book/naming shapes/0")]
     [InlineData("Backup", "subscriptions/mail reactions/pay.0 book/naming shapes/0")]
     [InlineData("Promotion", "subscriptions/mail reactions/pay.0 book/naming shapes/0 plugins book/former/0 book/former")]
     [InlineData("Repartition", "subscriptions/mail reactions/pay.0 shapes/0 plugins")]

@@ -115,7 +115,7 @@ public sealed class JournalCursorTests
     private static async Task AppendAsync(Journal journal, JournalOffset next, Epoch epoch)
     {
         var entry = new byte[EntryFrame.HeaderBytes];
-        new EntryFrame(epoch, next, 2).Seal(entry, EntryFrame.BaseFormat);
+        new EntryFrame(epoch, next, 2).Seal(entry, EntryFormat.Of(2));
         await journal.AppendAsync(entry);
     }
 }

@@ -33,7 +33,7 @@ public sealed class JournalManifestTests
     {
         var refused = Assert.Throws<DaybookException>(() => JournalManifest.Parse(Key, new JournalManifest { Format = 9 }.ToBytes()));
         Assert.Equal(ErrorCode.NewerFormat, refused.Code);
-        Assert.Contains("has format 9; this version reads up to 6", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("has format 9; this version reads up to 7", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

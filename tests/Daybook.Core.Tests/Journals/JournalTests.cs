@@ -209,7 +209,7 @@ public sealed class JournalTests
         {
             var entry = new byte[EntryFrame.HeaderBytes];
             var frame = new EntryFrame(journal.Epoch, next, count);
-            frame.Seal(entry, EntryFrame.BaseFormat);
+            frame.Seal(entry, EntryFormat.Of(2));
             await journal.AppendAsync(entry);
             next = frame.Next;
         }

@@ -177,7 +177,7 @@ public sealed class LongChainTests
     private static async Task<JournalOffset> AppendAsync(Journal owner)
     {
         var (entry, frame) = (new byte[EntryFrame.HeaderBytes], new EntryFrame(owner.Epoch, owner.Manifest.Recent[^1].First, 1));
-        frame.Seal(entry, EntryFrame.BaseFormat);
+        frame.Seal(entry, EntryFormat.Of(2));
         await owner.AppendAsync(entry);
         return frame.Next;
     }

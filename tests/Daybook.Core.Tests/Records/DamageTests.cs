@@ -60,7 +60,7 @@ public sealed class DamageTests
     private static byte[] Entry(long first, int count)
     {
         var entry = new byte[EntryFrame.HeaderBytes + 5];
-        new EntryFrame(new Epoch(1), new JournalOffset(first), count).Seal(entry, EntryFrame.BaseFormat);
+        new EntryFrame(new Epoch(1), new JournalOffset(first), count).Seal(entry, EntryFormat.Of(2));
         return entry;
     }
 

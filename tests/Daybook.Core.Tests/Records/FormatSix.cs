@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Memory;
 using Daybook.Subjects;
 
@@ -35,18 +37,20 @@ internal sealed class FormatSix
 
     public static CommandId IdOf(object command) => CommandId.From("format-6", command.GetType().Name);
 
-    /// <summary>A new book with the fixed keys.</summary>
+    /// <summary>A new book at level 0.2.0 with the fixed keys.</summary>
     public static async Task<FormatSix> EmptyAsync()
     {
         var stores = new FormatSix();
         await stores.Keys.AddAsync([AnnsKey, HashKey]);
+        await stores.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
         return stores;
     }
 
     /// <summary>The book in the fixture.</summary>
     public static async Task<FormatSix> StoredAsync()
     {
-        var (stores, fixture) = (await EmptyAsync(), JournalFixture.Read(File));
+        var (stores, fixture) = (new FormatSix(), JournalFixture.Read(File));
+        await stores.Keys.AddAsync([AnnsKey, HashKey]);
         await using var ledger = await stores.Ledgers.CreateAsync(fixture.Of("metadata").Single());
         foreach (var (name, bytes) in fixture.Entries)
         {

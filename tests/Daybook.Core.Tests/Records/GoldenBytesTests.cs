@@ -100,7 +100,7 @@ public sealed class GoldenBytesTests
                     else if (kind == RecordKind.Rejected && bytes[at] == RejectedTransfer)
                         BinaryPrimitives.WriteInt64LittleEndian(time, cursor.Read().Command.Time.AddSeconds(-2).UtcTicks);
                 }
-                frame.Seal(bytes, bytes[1]);
+                frame.Seal(bytes, EntryFormat.Of(bytes));
             }
         }
         return fixture.ToString();

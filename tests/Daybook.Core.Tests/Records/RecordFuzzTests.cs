@@ -79,11 +79,11 @@ public sealed class RecordFuzzTests
     public void Newer_formats_are_refused_by_name()
     {
         var entry = (byte[])_entries[0].Bytes.Clone();
-        entry[1] = 10;
+        entry[1] = 11;
         var frame = Assert.Throws<DaybookException>(() => EntryFrame.Open(entry, new LedgerId(1), new EntryId(0)));
         Assert.Equal(ErrorCode.NewerFormat, frame.Code);
-        Assert.Contains("format 10; this version reads up to 9", frame.Message, StringComparison.Ordinal);
-        var record = Assert.Throws<DaybookException>(() => JournalManifest.Parse("journals/3", "{\"format\":7}"u8));
+        Assert.Contains("format 11; this version reads up to 10", frame.Message, StringComparison.Ordinal);
+        var record = Assert.Throws<DaybookException>(() => JournalManifest.Parse("journals/3", "{\"format\":8}"u8));
         Assert.Equal(ErrorCode.NewerFormat, record.Code);
     }
 
@@ -92,7 +92,7 @@ public sealed class RecordFuzzTests
     {
         if (entry.Length >= EntryFrame.HeaderBytes)
             new EntryFrame(new Epoch(BitConverter.ToInt64(entry, 8)), new JournalOffset(BitConverter.ToInt64(entry, 16)),
-                BitConverter.ToInt32(entry, 24)).Seal(entry, entry[1]);
+                BitConverter.ToInt32(entry, 24)).Seal(entry, EntryFormat.Of(entry));
         return entry;
     }
 

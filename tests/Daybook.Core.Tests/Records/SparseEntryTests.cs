@@ -24,7 +24,7 @@ public sealed class SparseEntryTests
     [Fact]
     public void Entry_of_format_6_has_format_7_however_often_its_events_expire()
     {
-        var entry = Entry(EntryFrame.PersonalFormat);
+        var entry = Entry(format: 6);
         var once = SparseEntry.Fill(SparseEntry.Write(entry, [(36, 6)]));
         Assert.Equal(6, once.Span[1]);
         var twice = SparseEntry.Write(entry with { Data = once }, [(36, 6), (44, 3)]);
@@ -46,11 +46,11 @@ public sealed class SparseEntryTests
         }
     }
 
-    private static JournalEntry Entry(byte format = EntryFrame.BaseFormat)
+    private static JournalEntry Entry(byte format = 2)
     {
         byte[] bytes = [.. new byte[EntryFrame.HeaderBytes], .. Enumerable.Range(1, 20).Select(i => (byte)i)];
         var frame = new EntryFrame(new Epoch(7), new JournalOffset(3), 1);
-        frame.Seal(bytes, format);
+        frame.Seal(bytes, EntryFormat.Of(format));
         return new JournalEntry(default, 0, frame, bytes);
     }
 }

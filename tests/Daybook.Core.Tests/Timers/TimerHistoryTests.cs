@@ -113,8 +113,8 @@ public sealed class TimerHistoryTests
             + "03612F31" + "05" + "01" + "00" + "23000000" // stream a/1, version 5, one event, no previous record, length
             + "1C" + Convert.ToHexString("daybook.command-scheduled.v1"u8) + "02000000" + "7B7D",
             Convert.ToHexString(entry.AsSpan(EntryFrame.HeaderBytes)));
-        Assert.Equal(EntryFrame.BaseFormat, entry[1]);
-        Assert.Equal(EntryFrame.PersonalFormat, (await EncodeAsync("""{"Body":{"$personal":{"a/1":""}}}"""))[1]);
+        Assert.Equal(2, entry[1]);
+        Assert.Equal(6, (await EncodeAsync("""{"Body":{"$personal":{"a/1":""}}}"""))[1]);
 
         static ValueTask<byte[]> EncodeAsync(string body) =>
             TimerLedger.EncodeAsync(default, default, new[] { Scheduled(body) }.ToAsyncEnumerable(), s_transform, default).SingleAsync();

@@ -162,7 +162,7 @@ public sealed class KeyNamingTests
     }
 
     [Theory]
-    [InlineData("""{"format":2,"naming":"Other"}""", ErrorCode.NewerFormat)]
+    [InlineData("""{"format":3,"naming":"Other"}""", ErrorCode.NewerFormat)]
     [InlineData("""{"format":1}""", ErrorCode.Corrupted)]
     [InlineData("garbage", ErrorCode.Corrupted)]
     public async Task Record_that_cannot_be_read_keeps_the_book_closed(string record, ErrorCode code)

@@ -40,7 +40,7 @@ internal sealed class ReleasedBook(Func<DaybookBuilder, DaybookBuilder> model)
 
     private async Task WriteAsync(DaybookBuilder builder, BookNaming naming, Func<Book, Task> write)
     {
-        var record = await Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(naming));
+        var record = await Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(naming, StoredLevel.Oldest));
         await using (var book = await builder.OpenAsync())
             await write(book);
         await Records.DeleteAsync(BookKeys.Naming, record.Version);

@@ -12,7 +12,7 @@ public sealed class ReadingCommandTests
     private static readonly string[] s_others =
     [
         "import marten", "import jsonl", "promote", "repartition", "restore", "ledgers replicate", "ledgers show", "transactions resolve",
-        "dead-letters replay", "dead-letters drop", "failover accept-loss", "failover no-loss",
+        "dead-letters replay", "dead-letters drop", "failover accept-loss", "failover no-loss", "upgrade finalize",
     ];
 
     public static TheoryData<string, string> Closed => Fixture.Of("accounts");

@@ -22,6 +22,7 @@ internal static class ReadingCommands
         ["transactions", "show", "0.1.1"],
         ["dead-letters", "list"],
         ["ledgers", "list"],
+        ["upgrade", "status"],
         ["doctor"],
         ["repair"],
         ["verify"],

@@ -14,6 +14,9 @@ internal sealed record ExpectedBook
 
     public int Release { get; set; }
 
+    /// <summary>Whether the book has the newest level. A copy has the level of its source.</summary>
+    public bool IsFinalized { get; set; }
+
     /// <summary>The commands that the book has to remember.</summary>
     public ImmutableList<SentCommand> Sent { get; set; } = [];
 

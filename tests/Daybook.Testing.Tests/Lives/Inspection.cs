@@ -75,6 +75,7 @@ internal sealed class Inspection(Life life)
             foreach (var feature in life.Expected.Features)
                 await feature.CompareAsync(inspection);
             await life.Transactions.CompareAsync(inspection);
+            await new Levels(life).CompareAsync(inspection);
         }
         catch (DaybookException e)
         {

@@ -19,7 +19,7 @@ internal sealed class Life
         application.Keys.Clear();
         Log = new LifeLog(() => Deployment!.Calendar.GetUtcNow(), trace);
         Deployment = new Deployment(scheduler, application, random, Log);
-        Expected = new ExpectedBook { Release = random.Next(1, Application.LastRelease) };
+        Expected = new ExpectedBook { Release = random.Next(1, Application.LastRelease), IsFinalized = seed % 2 == 0 };
         (Clients, Rush) = (new Clients(this), new Rush(this));
     }
 
@@ -57,6 +57,7 @@ internal sealed class Life
     {
         var (@operator, site) = (new Operator(this), Deployment.Site);
         Log.Note($"release {Expected.Release} on {site.Partitions} partitions");
+        await new Levels(this).PrepareAsync();
         await CheckedAsync(() => Deployment.StartAsync(Expected.Release));
         foreach (var step in steps)
         {

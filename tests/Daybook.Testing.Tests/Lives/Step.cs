@@ -28,6 +28,7 @@ internal enum Operation
     Expire,
     Offload,
     LoseBrokerTail,
+    FinalizeUpgrade,
 }
 
 /// <summary>One step of a life. It has its own seed, so it makes the same choices when other steps are left out.</summary>

@@ -21,13 +21,13 @@ public sealed class KeptFormatTests
     }
 
     [Fact]
-    public async Task Restored_journal_states_format_6_for_an_encrypted_result()
+    public async Task Restored_journal_keeps_the_format_of_its_entries()
     {
         var (under, records) = (new MemoryUnderStore(), new MemoryCoordinator());
         await using (var book = await FilledAsync())
             await book.BackUpAsync(under);
         await new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(records)).RestoreAsync(under);
-        Assert.Equal([6], await FormatsAsync(LedgerPurpose.Journal));
+        Assert.Equal([10], await FormatsAsync(LedgerPurpose.Journal));
     }
 
     private async Task<Book> FilledAsync()

@@ -19,7 +19,7 @@ public sealed class KeptNamingTests
             await book.RepartitionAsync(new DaybookBuilder().UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(records)), 2);
         }
 
-        Assert.Equal(naming, (await NamingRecord.FindAsync(ledgers, records, default)).Chosen);
+        Assert.Equal(naming, (await NamingRecord.FindAsync(ledgers, records, default)).Naming.Chosen);
         foreach (var partition in (int[])[0, 1])
         {
             var manifest = await new ManifestRecord(records, BookKeys.Manifest(new PartitionId(partition))).ReadWholeAsync(default);

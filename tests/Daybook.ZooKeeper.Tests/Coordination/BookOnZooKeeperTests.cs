@@ -5,6 +5,7 @@ using Daybook.Servers;
 using Daybook.Servers.Debian;
 using Daybook.Servers.Network;
 using Daybook.Servers.ZooKeeper;
+using Daybook.ZooKeeper.Recipes;
 using Daybook.ZooKeeper.Tests.Client;
 using Daybook.ZooKeeper.Tests.Recipes;
 
@@ -19,6 +20,25 @@ public sealed class BookOnZooKeeperTests(RecipeServer shared)
 
     /// <summary>The clock of the sessions that go through a proxy.</summary>
     private readonly SkippingTime _time = new();
+
+    [SkippableFact(typeof(MissingToolException)), Integration]
+    public async Task Standby_that_registers_no_level_is_listed_as_an_older_process_while_it_waits()
+    {
+        var server = await shared.StartedAsync();
+        await using var book = await OpenAsync(server.ConnectString);
+        await using var sessions = new SessionKeeper(Clients.Options(server.ConnectString));
+        using var stop = new CancellationTokenSource();
+        Assert.Empty((await book.Admin.GetUpgradeStatusAsync()).OlderProcesses!);
+
+        var waiting = new ZooKeeperLeases(sessions, _root)
+            .AcquireAsync("partitions/0", "process 7 on old-host"u8.ToArray(), cancellationToken: stop.Token);
+
+        await Wait.UntilAsync(
+            async () => (await book.Admin.GetUpgradeStatusAsync()).OlderProcesses is ["process 7 on old-host"], "the standby is listed");
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting);
+        await Wait.UntilAsync(async () => (await book.Admin.GetUpgradeStatusAsync()).OlderProcesses is [], "the standby has left");
+    }
 
     [SkippableFact(typeof(MissingToolException)), Integration]
     public async Task F1_book_that_is_cut_off_acknowledges_nothing_after_another_took_over()

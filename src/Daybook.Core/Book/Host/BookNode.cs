@@ -27,6 +27,11 @@ internal sealed class BookNode(
     /// <summary>Waits until the book's coordinator is open. Throws an error that waiting does not cure.</summary>
     public required Func<CancellationToken, Task<ICoordinator>> CoordinatorAsync { get; init; }
 
+    public required Opening<StoredBook> Storage { private get; init; }
+
+    /// <summary>Whether the book's store is open, which means that this process was admitted to it.</summary>
+    public bool IsOpen => Storage.Value is not null;
+
     /// <summary>Whether this process has a valid lease of a book with one owner.</summary>
     public bool OwnsBook => Ownership is ElectedOwnership { IsValid: true };
 
@@ -41,6 +46,14 @@ internal sealed class BookNode(
     {
         var decoder = new RecordDecoder(response);
         return MessageBodies.ReadError(ref decoder);
+    }
+
+    /// <summary>Waits for the first attempt to open the book's store. Throws an error that waiting does not cure.</summary>
+    public async Task TriedAsync(CancellationToken cancellationToken)
+    {
+        await Storage.TriedAsync(cancellationToken).ConfigureAwait(false);
+        if (Storage.Why is { } why && !BookReadiness.MayPass(why))
+            throw why;
     }
 
     public PartitionId PartitionOf(StreamId stream) => router.Map.Of(stream);

@@ -22,6 +22,8 @@ internal sealed class HostedStorage : IAsyncDisposable
 
     public StoredBook Storage { get; }
 
+    public CurrentLevel Level => _book.Level;
+
     public Scheduler Scheduler => _book.Scheduler;
 
     public TimeProvider Time => _book.Time;

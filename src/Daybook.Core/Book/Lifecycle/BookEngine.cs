@@ -27,13 +27,15 @@ internal sealed class BookEngine
         (Plan, _readiness, _codec) = (plan, new BookReadiness(scheduler), new MessageCodec(plan.Models, BookId));
         Storage = Parts.Own(new Opening<StoredBook>("store of the book", open, _readiness, scheduler, time, plan.Logger));
         _agreement = new BookAgreement(plan.Agree, Storage);
-        Progress = Parts.Own(new BookProgress(Storage, scheduler, time, plan.Logger));
+        Level = new CurrentLevel(Storage, scheduler);
+        Upgrade = new BookUpgrade(plan, Storage, Level);
+        Progress = Parts.Own(new BookProgress(Storage, scheduler, time, plan.Logger) { Import = Upgrade.ReactionStartingAsync });
         var readModels = Parts.Own(new ReadModels(plan.ReadModels, _readiness, _closing, time, plan.Logging));
         _atomic = new AtomicSource(options.Partitions);
         Projections = Parts.Own(
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
         Services = NewServices();
-        Router = Parts.Own(new PartitionRouter(Services, Projections.Attach));
+        Router = Parts.Own(new PartitionRouter(Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned));
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
@@ -55,6 +57,10 @@ internal sealed class BookEngine
     public OwnedParts Parts { get; } = new();
 
     public Opening<StoredBook> Storage { get; }
+
+    public CurrentLevel Level { get; }
+
+    public BookUpgrade Upgrade { get; }
 
     public BookProgress Progress { get; }
 
@@ -104,17 +110,19 @@ internal sealed class BookEngine
         Logging = Plan.Logging,
         Consumers = Plan.ReadModels.Names,
         Arriving = (partition, epoch, end, token) => Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
+        Replayed = Upgrade.ReplayedAsync,
         Leaving = Progress.LeaveAsync,
     };
 
     private IBookOwnership NewOwnership() => Network switch
     {
-        null => new BookOwnership(Storage, _readiness, Plan.Scheduler, Plan.Time),
+        null => WholeOwnership(),
         { HasOneOwner: true } network => new ElectedOwnership(
-            new BookOwnership(Storage, _readiness, Plan.Scheduler, Plan.Time), new SpreadOwnership(Storage, _agreement),
-            () => network.ReachesOwner),
-        _ => new SpreadOwnership(Storage, _agreement),
+            WholeOwnership(), new SpreadOwnership(Storage, _agreement), () => network.ReachesOwner),
+        _ => new SpreadOwnership(Storage, _agreement) { Level = Level },
     };
+
+    private BookOwnership WholeOwnership() => new(Storage, _readiness, Plan.Scheduler, Plan.Time) { Level = Level };
 
     private LocalDeadLetters NewDeadLetters() => new(
         new LetterContext(
@@ -139,6 +147,7 @@ internal sealed class BookEngine
             Network = Network,
             Ownership = Services.Ownership,
             CoordinatorAsync = CoordinatorAsync,
+            Storage = Storage,
         };
     }
 

@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Core.Upgrade;
 using Daybook.Ledgers;
 using Microsoft.Extensions.Logging;
 
@@ -24,6 +25,7 @@ internal static partial class BookFactory
         BookFeatures.Started(book);
         var ended = new EndedBook(engine.Storage, engine.Router, engine.Services.Ownership, plan.Scheduler, plan.Time);
         engine.Parts.Own(new BackgroundWork(ended.RunAsync, plan.Scheduler)).Start();
+        engine.Parts.Own(new BackgroundWork(engine.Upgrade.WatchAsync, plan.Scheduler)).Start();
         return book;
     }
 
@@ -33,12 +35,12 @@ internal static partial class BookFactory
             plan.Ledgers, plan.Coordinator,
             plan.Tiers is not { } tiers ? null
                 : (ledgers, records) => tiers(ledgers, records, plan.Seams.CachePeers, plan.Scheduler, plan.Time, plan.Logging),
-            ledgers => Check(plan.Limits, ledgers), plan.Options.Partitions, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken)
-            .ConfigureAwait(false);
+            ledgers => Check(plan.Limits, ledgers), plan.Options.Partitions, plan.KeyNaming, plan.Scheduler.NewRandom(), cancellationToken,
+            book => DeletedEventsWarning.RunAsync(book, plan.Retention is not null, plan.Logger, cancellationToken)).ConfigureAwait(false);
         try
         {
-            if (storage.IsAdopted && await MayHaveHiddenGapsAsync(storage, plan, cancellationToken).ConfigureAwait(false))
-                LogUnknownCompleteness(plan.Logger);
+            if (plan.Seams.Network is { HasOneOwner: false })
+                await MixedCluster.RefuseAsync(storage, cancellationToken).ConfigureAwait(false);
             await BookFeatures.AdmitAsync(storage, plan, cancellationToken).ConfigureAwait(false);
         }
         catch
@@ -51,14 +53,6 @@ internal static partial class BookFactory
             LogMixedNaming(plan.Logger);
         return storage;
     }
-
-    /// <summary>0.1.0 parked a projection at truncated records, but passed over expired events and the gaps in a re-partitioned book. A
-    /// truncation may have deleted the evidence of both.</summary>
-    private static ValueTask<bool> MayHaveHiddenGapsAsync(StoredBook storage, BookPlan plan, CancellationToken cancellationToken) =>
-        storage.ReadJournalsAsync(cancellationToken).AnyAsync(
-            async (journal, token) => (journal.Start.Value > 0 && (plan.Retention is not null || storage.Former is not null))
-                || await journal.HasExpiredAsync(token).ConfigureAwait(false),
-            cancellationToken);
 
     private static void Check(PartitionLimits limits, ILedgerStore ledgers)
     {
@@ -75,8 +69,4 @@ internal static partial class BookFactory
 
     [LoggerMessage(1203, LogLevel.Warning, "The book may have two spellings of decimal and time keys; choose one with UseKeyNaming")]
     private static partial void LogMixedNaming(ILogger logger);
-
-    [LoggerMessage(1349, LogLevel.Warning,
-        "Read models that 0.1.0 built after events were deleted may be incomplete. Compare them with the aggregates")]
-    private static partial void LogUnknownCompleteness(ILogger logger);
 }

@@ -1,5 +1,6 @@
 using Daybook.Core.Features;
 using Daybook.Core.Log;
+using Daybook.Core.Upgrade;
 
 namespace Daybook;
 
@@ -13,9 +14,13 @@ internal static class BookFeatures
     public static void Attach(Book book, BookEngine engine)
     {
         var (models, sendsTimers) = (engine.Plan.Models, engine.Plan.ReadModels.SendsTimers);
-        engine.Local.Truncation.Carry = new TimerCarrier(models, engine.Storage, sendsTimers).CarryAsync;
+        engine.Local.Truncation.Carry = new TimerCarrier(models, engine.Storage, sendsTimers)
+        {
+            NotUpgraded = new CutBeforeImport(models, sendsTimers).CarryAsync,
+        }.CarryAsync;
         if (sendsTimers)
-            engine.Projections.Timers = new TimerRecovery(book, models, () => book.ReadModels.Opened().Sink, engine.Plan.Logger);
+            engine.Projections.Timers = new TimerRecovery(
+                models, () => book.ReadModels.Opened().Sink, (table, token) => engine.Upgrade.TimersStartingAsync(book, table, token));
         else
             engine.Projections.Unsent = new UnsentTimers(engine.Services, engine.Plan.Logger);
         if (engine.Plan.Retention is { } rules)

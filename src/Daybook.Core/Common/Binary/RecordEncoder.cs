@@ -14,8 +14,8 @@ internal sealed class RecordEncoder(int initialCapacity = 16 * 1024) : IBufferWr
 
     public int Capacity => _buffer.Length;
 
-    /// <summary>The earliest journal format that has everything that was written; 0 if any format has.</summary>
-    public byte Format { get; private set; }
+    /// <summary>The journal features that the written bytes use.</summary>
+    public EntryFeatures Features { get; private set; }
 
     public ReadOnlyMemory<byte> WrittenMemory => _buffer.AsMemory(0, Length);
 
@@ -26,11 +26,11 @@ internal sealed class RecordEncoder(int initialCapacity = 16 * 1024) : IBufferWr
     {
         Length = length;
         if (length == 0)
-            Format = 0;
+            Features = EntryFeatures.None;
     }
 
-    /// <summary>What is written next is not in the formats before this one.</summary>
-    public void Require(byte format) => Format = Math.Max(Format, format);
+    /// <summary>Notes features that the next bytes use.</summary>
+    public void Require(EntryFeatures features) => Features |= features;
 
     public void Advance(int count) => Length += count;
 

@@ -27,6 +27,9 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
     /// <summary>It is open whenever a partition is owned.</summary>
     public StoredBook Storage => storage.Value!;
 
+    /// <summary>The upgrade step that replaces a tentative start with the sink's checkpoint, and returns what the book then has.</summary>
+    public required Func<string, PartitionId, ProgressState, CancellationToken, ValueTask<ProgressState>> Import { get; init; }
+
     public DateTimeOffset Now => time.GetUtcNow();
 
     public ProgressRecorder Of(string reaction, PartitionId partition)

@@ -67,7 +67,7 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
     {
         var cached = await sink.StartAsync(partition, feed.Epoch, Current.Next, cancellationToken).ConfigureAwait(false);
         if (cached <= bound && Volatile.Read(ref _isTentative))
-            await AdoptAsync(cached, feed.Epoch, cancellationToken).ConfigureAwait(false);
+            await ImportAsync(cached, feed.Epoch, cancellationToken).ConfigureAwait(false);
         var next = Current.Next;
         if (cached >= next)
             return cached;
@@ -109,15 +109,10 @@ internal sealed class ProgressRecorder(string reaction, PartitionId partition, B
             _recorded = _epoch == due.Epoch && due.Next > _recorded ? due.Next : _recorded;
     }
 
-    /// <summary>Replaces a tentative start with what the sink has. That is the same offset, unless the reaction is older than its
-    /// record.</summary>
-    private async ValueTask AdoptAsync(JournalOffset cached, Epoch epoch, CancellationToken cancellationToken)
+    private async ValueTask ImportAsync(JournalOffset cached, Epoch epoch, CancellationToken cancellationToken)
     {
-        var state = await ChangeAsync(
-            found => found is null || (found.IsTentative && found.Epoch <= epoch.Value)
-                ? ProgressState.StartingAt(cached, epoch, book.Now)
-                : found,
-            cancellationToken).ConfigureAwait(false);
+        var state = await book.Import(reaction, partition, ProgressState.StartingAt(cached, epoch, book.Now), cancellationToken)
+            .ConfigureAwait(false);
         new CheckpointRules(new ProjectionId(reaction, 1)).CheckClaim(partition, epoch, new Epoch(state.Epoch));
         lock (_lock)
             (_next, _recorded, _isTentative) = (state.Next, state.Next, false);

@@ -21,10 +21,4 @@ internal static partial class TimerLog
 
     [LoggerMessage(1115, LogLevel.Warning, "Partition {Partition} may have pending timers, but AddTimers() was not called: {Reason}")]
     public static partial void TimersUnknown(this ILogger logger, PartitionId partition, string reason);
-
-    [LoggerMessage(1310, LogLevel.Error, "Timers that partition {Partition} set before offset {Offset} are lost, if any were pending")]
-    public static partial void TimersLost(this ILogger logger, PartitionId partition, JournalOffset offset);
-
-    [LoggerMessage(1311, LogLevel.Information, "{Count} timers of partition {Partition} were adopted from the read models")]
-    public static partial void TimersAdopted(this ILogger logger, int count, PartitionId partition);
 }

@@ -111,7 +111,7 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         var commands = await CommandsAsync(own, start, cancellationToken).ConfigureAwait(false);
         return new JournalManifest
         {
-            Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = timers, Commands = commands,
+            Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = timers, Commands = commands, Level = now?.Level,
         };
     }
 

@@ -29,12 +29,10 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
     /// <summary>Whether the index reaches back to the start of the journal.</summary>
     public bool IsComplete => Index is { } index && index.Start <= journal.Manifest.Start;
 
-    private CommandIndex? Index => journal.Manifest.Commands;
+    public CommandIndex? Index => journal.Manifest.Commands;
 
-    /// <summary>
-    /// Indexes what a replay has pushed out of the window, before the partition serves. If there was no index, an earlier owner may have
-    /// had a larger window, so it goes back to the end of the retention or of the largest window. The rest is left to the backfill.
-    /// </summary>
+    /// <summary>Indexes what a replay has pushed out of the window, before the partition serves. If there was no index, the new one
+    /// <see cref="CommandIndex.IsAdopting"/>.</summary>
     public async ValueTask CloseGapAsync(CommandWindow window, CancellationToken cancellationToken)
     {
         if (window.Count == 0 || (Index is null && window.Count < window.Capacity))
@@ -42,11 +40,15 @@ internal sealed class CommandIndexer(Journal journal, OpenRuns runs, RetentionCl
         var oldest = window.LocationOf(window.Oldest);
         if (FirstUnindexed(window) == window.Oldest)
             await CoverAsync(oldest, oldest, isTakeover: true, cancellationToken).ConfigureAwait(false);
-        for (var left = CommandIndex.MostInMemory; Index is { IsAdopting: true } index;)
-        {
-            left -= await _editor.BackfillAsync(index, left, cancellationToken).ConfigureAwait(false);
-            await MergeSmallAsync(cancellationToken).ConfigureAwait(false);
-        }
+    }
+
+    /// <summary>Adds one run before the start of the index. Call it before the partition serves.</summary>
+    /// <returns>The number of commands that it has read.</returns>
+    public async ValueTask<int> BackfillAsync(CommandIndex index, int enough, CancellationToken cancellationToken)
+    {
+        var seen = await _editor.BackfillAsync(index, enough, cancellationToken).ConfigureAwait(false);
+        await MergeSmallAsync(cancellationToken).ConfigureAwait(false);
+        return seen;
     }
 
     /// <summary>The number of the first command in a window that the index may lack. It reads nothing.</summary>

@@ -109,7 +109,7 @@ internal sealed class CommandRunBuilder(long key, JournalOffset from, long horiz
     {
         var start = Items.Values.Length;
         if (HasOutcomes)
-            KeptOutcome.Write(Items.Values, record, entry.Data.Span[1]);
+            KeptOutcome.Write(Items.Values, record, entry.Features);
         return start;
     }
 

@@ -8,10 +8,10 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal static class KeptOutcome
 {
-    public static void Write(RecordEncoder encoder, in RecordCursor cursor, byte format)
+    public static void Write(RecordEncoder encoder, in RecordCursor cursor, EntryFeatures features)
     {
         var record = cursor.Read();
-        encoder.WriteByte(format);
+        encoder.WriteByte(EntryFormat.Least(features).Number);
         encoder.WriteByte((byte)cursor.Kind);
         if (record.Step == TransactionStep.Decided)
             RecordBodies.BeginDecision(encoder, record.Transaction, []);
@@ -21,7 +21,7 @@ internal static class KeptOutcome
             encoder.WriteRaw(cursor.Body);
     }
 
-    public static byte FormatOf(ReadOnlySpan<byte> value) => Math.Max(value[0], EntryFrame.BaseFormat);
+    public static EntryFeatures FeaturesOf(ReadOnlySpan<byte> value) => EntryFormat.Of(value[0]).Features;
 
     public static RecordKind KindOf(ReadOnlySpan<byte> value) => (RecordKind)value[1];
 

@@ -91,7 +91,7 @@ internal static class JournalCut
     {
         var count = (int)(end.Value - entry.Frame.First.Value);
         var head = entry.Data.Span[..entry.Places()[count]].ToArray();
-        (entry.Frame with { Count = count }).Seal(head, head[1]);
+        (entry.Frame with { Count = count }).Seal(head, EntryFormat.Of(head));
         return head;
     }
 }

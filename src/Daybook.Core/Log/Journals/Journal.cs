@@ -142,6 +142,10 @@ internal sealed class Journal(
             },
             cancellationToken);
 
+    /// <summary>Raises <see cref="JournalManifest.Level"/>.</summary>
+    public ValueTask RaiseAsync(Version level, CancellationToken cancellationToken) =>
+        ChangeAsync((r, _) => new(r with { Level = level }), cancellationToken);
+
     /// <summary>Replaces <see cref="JournalManifest.Unchecked"/>.</summary>
     public ValueTask SetUncheckedAsync(IReadOnlyDictionary<string, JournalOffset> bounds, CancellationToken cancellationToken) =>
         ChangeAsync((r, _) => new(r with { Unchecked = bounds.Count == 0 ? null : bounds }), cancellationToken);

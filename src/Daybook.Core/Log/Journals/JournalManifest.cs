@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
@@ -18,11 +19,20 @@ internal sealed record JournalManifest
 
     private const int TimersFormat = 5;
 
-    /// <summary>The newest that can be read: runs of command ids.</summary>
-    private const int NewestFormat = 6;
+    private const int RunsFormat = 6;
+
+    /// <summary>The newest that can be read: it has a <see cref="Level"/>, which decides what else it may have.</summary>
+    private const int NewestFormat = 7;
 
     /// <summary>The earliest format that has all that the manifest uses.</summary>
     public int Format { get; init; } = 1;
+
+    /// <summary>The level that the journal was raised to; null for 0.2.0. No older release can take the journal over.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Version? Level { get; init; }
+
+    /// <summary>The level whose formats the owner may write.</summary>
+    internal Version WritesAt => Level ?? BookLevels.V02;
 
     public Epoch Epoch { get; init; }
 
@@ -109,7 +119,8 @@ internal sealed record JournalManifest
         && Ledgers.All(ledger => earlier.Find(ledger.Id) is not { } before || before.Stored == ledger.Stored);
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(
-        Commands is { Runs.Count: > 0 } ? this with { Format = NewestFormat }
+        Level is not null ? this with { Format = NewestFormat }
+        : Commands is { Runs.Count: > 0 } ? this with { Format = RunsFormat }
         : Timers?.Ledger is not null ? this with { Format = TimersFormat }
         : Earlier is not null ? this with { Format = PagedFormat }
         : IsSealed ? this with { Format = SealedFormat }
@@ -127,6 +138,7 @@ internal sealed record JournalManifest
         {
             throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' is not a journal record: {e.Message}", e);
         }
+        BookLevels.RequireKnown(manifest?.Level);
         if (manifest?.Format > NewestFormat)
             throw new DaybookException(ErrorCode.NewerFormat,
                 $"The coordination record '{key}' has format {manifest.Format}; this version reads up to {NewestFormat}.");

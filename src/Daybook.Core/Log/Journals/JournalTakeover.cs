@@ -39,7 +39,7 @@ internal sealed class JournalTakeover(
     /// <exception cref="DaybookException"><see cref="ErrorCode.StaleEpoch"/> when another owner was faster.</exception>
     public async ValueTask<Journal> RunAsync(Epoch leaseEpoch, CancellationToken cancellationToken)
     {
-        var machine = new TakeoverMachine(leaseEpoch);
+        var machine = new TakeoverMachine(leaseEpoch, journal.Level);
         var effect = TakeoverMachine.Start;
         while (true)
         {
@@ -58,7 +58,7 @@ internal sealed class JournalTakeover(
                         await ledgers.DeleteAsync(orphan, cancellationToken).ConfigureAwait(false);
                     if (known is not null || await HasSameOwnerAsync(cancellationToken).ConfigureAwait(false))
                     {
-                        (known, _writer, machine, effect) = (null, null, new TakeoverMachine(leaseEpoch), TakeoverMachine.Start);
+                        (known, _writer, machine, effect) = (null, null, new(leaseEpoch, journal.Level), TakeoverMachine.Start);
                         break;
                     }
                     throw new DaybookException(ErrorCode.StaleEpoch, $"Another owner took over '{_key}' at the same time.");

@@ -90,6 +90,9 @@ internal sealed record JournalIdentity(Guid Book, int Partitions, PartitionId Pa
     /// <inheritdoc cref="LedgerOrigin.PreviewNames"/>
     public bool PreviewNames { get; init; }
 
+    /// <summary>The <see cref="JournalManifest.Level"/> that the journal gets if it does not exist yet.</summary>
+    public Version? Level { get; init; }
+
     /// <summary>The key of the manifest.</summary>
     public string Key => BookKeys.Manifest(Partition);
 

@@ -5,9 +5,11 @@ namespace Daybook.Core.Log;
 /// closed, create the next, put it into the list by compare-and-set, and only then write (invariants J2, J3, F1, F3). Feed it what
 /// happened; it returns the next effect.
 /// </summary>
-internal sealed class TakeoverMachine(Epoch leaseEpoch)
+/// <param name="leaseEpoch">The epoch of the new owner's lease.</param>
+/// <param name="level">The <see cref="JournalManifest.Level"/> of the journal if it is new.</param>
+internal sealed class TakeoverMachine(Epoch leaseEpoch, Version? level = null)
 {
-    private JournalManifest _manifest = new();
+    private JournalManifest _manifest = new() { Level = level };
     private long? _version;
     private JournalLedger? _emptied;
     private LedgerId? _created;

@@ -11,7 +11,7 @@ internal static class CommandAttributes
     /// <summary>Writes what the handler returned beside its events.</summary>
     public static void Write(RecordEncoder encoder, in EventData result)
     {
-        encoder.Require(format: 4);
+        encoder.Require(EntryFeatures.Results);
         var place = encoder.BeginLength();
         encoder.WriteByte(ResultKind);
         var body = StoredEvent.Begin(encoder, result.Type);

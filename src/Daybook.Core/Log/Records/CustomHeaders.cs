@@ -25,7 +25,7 @@ internal static class CustomHeaders
 
     public static void Write(RecordEncoder encoder, CommandOptions options)
     {
-        encoder.Require(format: 3);
+        encoder.Require(EntryFeatures.Headers);
         var place = encoder.BeginLength();
         if (options.CausedAt != 0)
         {

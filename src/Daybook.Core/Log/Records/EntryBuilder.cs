@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
@@ -64,8 +65,12 @@ internal sealed class EntryBuilder : IDisposable
     /// <summary>The size the record begun last has by now.</summary>
     public int RecordBytes => Encoder.Length - _recordStart;
 
-    public void Seal(Epoch epoch) =>
-        new EntryFrame(epoch, First, Count).Seal(Encoder.Slice(0, Encoder.Length), Math.Max(Encoder.Format, EntryFrame.BaseFormat));
+    /// <summary>Writes the frame in a format that every level allows.</summary>
+    public void Seal(Epoch epoch) => Seal(epoch, BookLevels.V02);
+
+    /// <summary>Writes the frame in the format of a level.</summary>
+    public void Seal(Epoch epoch, Version level) =>
+        new EntryFrame(epoch, First, Count).Seal(Encoder.Slice(0, Encoder.Length), EntryFormat.For(Encoder.Features, level));
 
     public void Dispose() => Encoder.Dispose();
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
 
@@ -14,30 +15,15 @@ internal readonly record struct EntryFrame(Epoch Epoch, JournalOffset First, int
     public const int HeaderBytes = 32;
     private const byte Magic = 0xDB;
 
-    /// <summary>The format of entries that use nothing newer.</summary>
-    public const byte BaseFormat = 2;
-
-    /// <summary>The format of entries with personal data outside events. Their layout is that of format 4, but a reader of that format
-    /// would take the ciphertext for the value.</summary>
-    public const byte PersonalFormat = 6;
-
-    /// <summary>The format of entries with a <see cref="EventGroup.IsFollower">follower</see>, its commit, or the end of several
-    /// transactions in one record. It includes <see cref="PersonalFormat"/>.</summary>
-    public const byte BatchFormat = 8;
-
-    /// <summary>The newest format that can be read.</summary>
-    public const byte NewestFormat = SparseEntry.BatchFormat;
-
     public JournalOffset Next => First.Plus(Count);
 
     /// <summary>Writes the header over the first 32 bytes of a finished entry.</summary>
     /// <param name="entry">The entry.</param>
-    /// <param name="format">The earliest format that has all that its records use.</param>
-    public void Seal(Span<byte> entry, byte format)
+    /// <param name="format">Has all features that its records use.</param>
+    public void Seal(Span<byte> entry, EntryFormat format)
     {
         entry[0] = Magic;
-        entry[1] = format;
-        BinaryPrimitives.WriteUInt16LittleEndian(entry[2..], 0);
+        format.Write(entry);
         BinaryPrimitives.WriteInt64LittleEndian(entry[8..], Epoch.Value);
         BinaryPrimitives.WriteInt64LittleEndian(entry[16..], First.Value);
         BinaryPrimitives.WriteInt32LittleEndian(entry[24..], Count);
@@ -52,15 +38,19 @@ internal readonly record struct EntryFrame(Epoch Epoch, JournalOffset First, int
     {
         if (entry.Length < HeaderBytes || entry[0] != Magic)
             throw Damaged(ledger, id, "it is not a journal entry");
-        if (entry[1] > NewestFormat)
+        if (entry[1] > EntryFormat.Last)
             throw new DaybookException(ErrorCode.NewerFormat,
-                $"Entry {id} of ledger {ledger} has journal format {entry[1]}; this version reads up to {NewestFormat}.");
-        if (entry[1] == 0 || entry[2] != 0 || entry[3] != 0)
+                $"Entry {id} of ledger {ledger} has journal format {entry[1]}; this version reads up to {EntryFormat.Last}.");
+        if (entry[1] == 0 || (entry[1] < EntryFormat.Last && (entry[2] != 0 || entry[3] != 0)))
             throw Damaged(ledger, id, "its format or reserved bytes make no sense");
         if (BinaryPrimitives.ReadInt32LittleEndian(entry[28..]) != entry.Length - HeaderBytes)
             throw Damaged(ledger, id, "its length does not match");
         if (BinaryPrimitives.ReadUInt32LittleEndian(entry[4..]) != Checksum(entry))
             throw Damaged(ledger, id, "its checksum does not match");
+        if (EntryFormat.Of(entry).Unknown is not EntryFeatures.None and var unknown)
+            throw new DaybookException(ErrorCode.NewerFormat,
+                $"Entry {id} of ledger {ledger} needs journal features that this version does not have (0x{(ushort)unknown:X4}). Run " +
+                "the version that wrote it, or a later one.");
         var frame = new EntryFrame(
             new Epoch(BinaryPrimitives.ReadInt64LittleEndian(entry[8..])),
             new JournalOffset(BinaryPrimitives.ReadInt64LittleEndian(entry[16..])),

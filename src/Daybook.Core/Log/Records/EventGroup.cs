@@ -49,7 +49,7 @@ internal readonly ref struct EventGroup(
     /// <summary>The same for a group that <see cref="IsFollower"/>.</summary>
     public static int BeginFollower(RecordEncoder encoder, string stream, long firstVersion, int count)
     {
-        encoder.Require(EntryFrame.BatchFormat);
+        encoder.Require(EntryFeatures.Batches);
         return Begin(encoder, stream, firstVersion, count, Location.None);
     }
 

@@ -1,3 +1,5 @@
+using Daybook.Core.Common;
+
 namespace Daybook.Core.Log;
 
 /// <summary>A verified entry of a journal.</summary>
@@ -9,6 +11,9 @@ internal readonly record struct JournalEntry(LedgerId Ledger, uint Entry, EntryF
 {
     /// <summary>Before the first record.</summary>
     public RecordCursor Records => new(Data.Span);
+
+    /// <summary>What its records may use.</summary>
+    public EntryFeatures Features => EntryFormat.Of(Data.Span).Features;
 
     /// <summary>Where its records stand, in order.</summary>
     public List<int> Places()

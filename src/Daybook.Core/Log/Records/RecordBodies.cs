@@ -54,7 +54,7 @@ internal static class RecordBodies
     /// prepared record, in order, with the last record of that group's stream.</summary>
     public static void WritePrevious(RecordEncoder encoder, Location previous)
     {
-        encoder.Require(EntryFrame.BatchFormat);
+        encoder.Require(EntryFeatures.Batches);
         encoder.WriteLocation(previous);
     }
 
@@ -62,7 +62,7 @@ internal static class RecordBodies
     public static void WriteEnd(RecordEncoder encoder, params ReadOnlySpan<TransactionId> transactions)
     {
         if (transactions.Length > 1)
-            encoder.Require(EntryFrame.BatchFormat);
+            encoder.Require(EntryFeatures.Batches);
         foreach (var transaction in transactions)
             encoder.WriteTransaction(transaction);
     }

@@ -6,7 +6,7 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// Finds what needs <see cref="EntryFrame.PersonalFormat"/>: an encrypted result, detail of a rejection or command of a timer, and a claim
+/// Finds what needs <see cref="EntryFeatures.SealedValues"/>: an encrypted result, detail of a rejection or command of a timer, and a claim
 /// that is named by a hash. It reads the finished records, because a participant gets its events only as bytes.
 /// </summary>
 internal readonly struct SealedForms(IValueTransform transform)
@@ -22,8 +22,8 @@ internal readonly struct SealedForms(IValueTransform transform)
         {
             if (!AreIn(record.Read()))
                 continue;
-            entry.Encoder.Require(EntryFrame.PersonalFormat);
-            state.NoteFormat(EntryFrame.PersonalFormat);
+            entry.Encoder.Require(EntryFeatures.SealedValues);
+            state.NoteFeatures(EntryFeatures.SealedValues);
             return;
         }
     }

@@ -8,14 +8,6 @@ namespace Daybook.Core.Log;
 /// </summary>
 internal static class SparseEntry
 {
-    public const byte Format = 5;
-
-    /// <summary>The same for an entry of <see cref="EntryFrame.PersonalFormat"/>.</summary>
-    public const byte PersonalFormat = 7;
-
-    /// <summary>The same for an entry of <see cref="EntryFrame.BatchFormat"/>.</summary>
-    public const byte BatchFormat = 9;
-
     /// <summary>No entry is larger: it has a batch and two records at most.</summary>
     private const int MostBytes = 64 << 20;
 
@@ -36,12 +28,8 @@ internal static class SparseEntry
         encoder.WriteBytes(entry.Data.Span[at..]);
         encoder.WriteVarint(0);
         var bytes = encoder.WrittenSpan.ToArray();
-        entry.Frame.Seal(bytes, entry.Data.Span[1] switch
-        {
-            EntryFrame.BatchFormat => BatchFormat,
-            EntryFrame.PersonalFormat => PersonalFormat,
-            _ => Format,
-        });
+        var format = EntryFormat.Of(entry.Data.Span);
+        entry.Frame.Seal(bytes, format.With(format.Features | EntryFeatures.Sparse));
         return bytes;
     }
 
@@ -50,18 +38,14 @@ internal static class SparseEntry
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>
     public static ReadOnlyMemory<byte> Fill(ReadOnlyMemory<byte> stored)
     {
-        if (!IsSparse(stored.Span[1]))
+        var format = EntryFormat.Of(stored.Span);
+        if (!format.IsSparse)
             return stored;
         var entry = new byte[Run(stored.Span, [])];
         Run(stored.Span, entry);
-        entry[1] = FilledFormat(entry[1]); // for the next write of it
+        format.With(format.Features & ~EntryFeatures.Sparse).Write(entry); // for the next write of it
         return entry;
     }
-
-    /// <summary>The format that an entry has when nothing is left out.</summary>
-    public static byte FilledFormat(byte format) => IsSparse(format) ? (byte)(format - 1) : format;
-
-    private static bool IsSparse(byte format) => format is Format or PersonalFormat or BatchFormat;
 
     /// <summary>Copies what was kept, unless there is nowhere to.</summary>
     /// <returns>The length of the whole entry.</returns>

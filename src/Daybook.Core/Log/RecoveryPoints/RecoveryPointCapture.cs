@@ -56,7 +56,7 @@ internal sealed class RecoveryPointCapture : IDisposable
         }
         if (!_full.TryDequeue(out var entry))
             return null;
-        entry.Encoder.Require(_state.RecoveryFormat);
+        entry.Encoder.Require(_state.RecoveryFeatures);
         entry.Seal(epoch);
         return entry;
     }
@@ -135,7 +135,7 @@ internal sealed class RecoveryPointCapture : IDisposable
             }
             if (prepared.IsFollower)
             {
-                _open.Encoder.Require(EntryFrame.BatchFormat);
+                _open.Encoder.Require(EntryFeatures.Batches);
                 _open.Encoder.WriteByte(1);
             }
             _open.Complete();

@@ -31,7 +31,7 @@ internal sealed class RecoveryPointRestore(PartitionState state)
 
     public void Apply(ReadOnlySpan<byte> entry)
     {
-        state.NoteFormat(entry[1]);
+        state.NoteFeatures(EntryFormat.Of(entry).Features);
         var cursor = new RecordCursor(entry);
         while (cursor.MoveNext())
             Apply(cursor.Kind, cursor.Body);

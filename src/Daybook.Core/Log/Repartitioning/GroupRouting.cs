@@ -71,11 +71,11 @@ internal sealed class GroupRouting(TargetJournal[] journals)
     }
 
     /// <summary>Copies a snapshot to its stream's partition.</summary>
-    public void Keep(RecordCursor record, byte format)
+    public void Keep(RecordCursor record, EntryFeatures features)
     {
         var snapshot = record.Read().Snapshot;
         var head = Fill(snapshot.Stream, snapshot.Version);
-        var at = journals[_map.Of(snapshot.Stream).Value].Copy(record.Kind, record.Body, format);
+        var at = journals[_map.Of(snapshot.Stream).Value].Copy(record.Kind, record.Body, features);
         (head.Snapshot, head.SnapshotVersion) = (at, snapshot.Version);
     }
 
@@ -88,7 +88,7 @@ internal sealed class GroupRouting(TargetJournal[] journals)
         {
             var count = (int)Math.Min(version - head.Version, MostMissing);
             var transaction = new TransactionId(journal.Partition, default, ++_number);
-            var (at, encoder) = journal.Begin(RecordKind.Prepared, EntryFrame.BaseFormat);
+            var (at, encoder) = journal.Begin(RecordKind.Prepared, EntryFeatures.None);
             RecordBodies.WritePrepared(encoder, transaction, new CommandHeader(new CommandId(Guid.AllBitsSet), 0, CommandOptions.None, 0),
                 groups: 1);
             journal.WriteGroup(head, count, new byte[count * StoredEvent.LeastBytes], hasExpired: true);

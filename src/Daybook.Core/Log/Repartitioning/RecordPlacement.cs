@@ -1,4 +1,5 @@
 using System.Text;
+using Daybook.Core.Common;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Log;
@@ -34,12 +35,12 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     public void Place(SourceJournal from, EntrySlice slice)
     {
         _routing.IsTruncated |= from.IsTruncated;
-        var format = Math.Max(from.Entry.Data.Span[1], EntryFrame.BaseFormat); // a filled entry never states a sparse format
+        var features = from.Entry.Features; // a filled entry is never sparse
         var offset = from.Entry.Frame.First;
         for (var record = from.Entry.Records; offset < slice.Next && record.MoveNext(); offset = offset.Plus(1))
         {
             if (offset >= slice.First)
-                Place(from, record, format);
+                Place(from, record, features);
         }
     }
 
@@ -55,9 +56,9 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
                 continue;
             var transaction = new TransactionId(from, epoch, ++_number);
             if (!TimerSearch.IsNeeded(record))
-                Commit(transaction, record, entry.Data.Span[1]);
+                Commit(transaction, record, entry.Features);
             else if (search.StreamOf(record) is { } stream)
-                CommitTo(stream, transaction, record, entry.Data.Span[1]);
+                CommitTo(stream, transaction, record, entry.Features);
             else
                 throw Refused(from, "the read models had a timer that none of its streams has set. Truncate it after that timer has ended");
         }
@@ -67,9 +68,9 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     public void Place(SourceJournal from, ReadOnlySpan<byte> kept)
     {
         if (KeptOutcome.Read(kept) is { IsAccepted: true } record)
-            Accept(from, record, KeptOutcome.FormatOf(kept), isRemembered: true);
+            Accept(from, record, KeptOutcome.FeaturesOf(kept), isRemembered: true);
         else
-            Remember(from, KeptOutcome.KindOf(kept), KeptOutcome.BodyOf(kept), KeptOutcome.FormatOf(kept));
+            Remember(from, KeptOutcome.KindOf(kept), KeptOutcome.BodyOf(kept), KeptOutcome.FeaturesOf(kept));
     }
 
     /// <summary>Gives streams whose first events were truncated the versions that they had.
@@ -91,32 +92,32 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     public void End()
     {
         foreach (var (_, prepared) in _prepared.Where(each => _decided.Contains(each.Key.Transaction)).OrderBy(each => each.Value.Order))
-            Commit(prepared.Body, prepared.Format);
+            Commit(prepared.Body, prepared.Features);
         _prepared.Clear();
     }
 
-    private void Place(SourceJournal from, RecordCursor cursor, byte format)
+    private void Place(SourceJournal from, RecordCursor cursor, EntryFeatures features)
     {
         var record = cursor.Read();
         record.ThrowIfUnknown(from.Entry.Ledger);
         if (from.MayLackTimers && TimerHistory.EventsIn(record, default) is not null)
             throw NotAdopted(from.Partition);
         if (record.IsAccepted)
-            Accept(from, record, format, from.Remembers(record.Command));
+            Accept(from, record, features, from.Remembers(record.Command));
         else if (record.HasOutcome && from.Remembers(record.Command))
-            Remember(from, cursor.Kind, cursor.Body, format);
+            Remember(from, cursor.Kind, cursor.Body, features);
         else if (record.IsSnapshot)
-            _routing.Keep(cursor, format);
+            _routing.Keep(cursor, features);
         switch (record.Step)
         {
             case TransactionStep.Prepared:
-                _prepared[(from.Partition, record.Transaction)] = new Pending(cursor.Body.ToArray(), format, ++_order);
+                _prepared[(from.Partition, record.Transaction)] = new Pending(cursor.Body.ToArray(), features, ++_order);
                 break;
             case TransactionStep.Decided:
                 _decided.Add(record.Transaction);
                 break;
             case TransactionStep.Committed when _prepared.Remove((from.Partition, record.Transaction), out var prepared):
-                Commit(prepared.Body, prepared.Format);
+                Commit(prepared.Body, prepared.Features);
                 break;
             case TransactionStep.Aborted:
                 _prepared.Remove((from.Partition, record.Transaction));
@@ -129,13 +130,13 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     }
 
     /// <summary>Places an accepted command, and its events in one old partition.</summary>
-    private void Accept(SourceJournal from, in JournalRecord events, byte format, bool isRemembered)
+    private void Accept(SourceJournal from, in JournalRecord events, EntryFeatures features, bool isRemembered)
     {
         var transaction = events.Step == TransactionStep.None ? new TransactionId(from.Partition, epoch, ++_number) : events.Transaction;
         var participants = events.Participants.Count == 0 ? [] : events.Participants.ToArray();
         if (events.Groups is { Left: 1 } only && PartitionMap.IsOwnStream(only.Next().Stream))
         {
-            Repeat(from, events, format);
+            Repeat(from, events, features);
             return;
         }
         _routing.Route(events.Groups);
@@ -148,7 +149,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         {
             var journal = journals[partition.Value];
             var isWhole = holders.Count == 1 && events.Step == TransactionStep.None; // a decision may have branches in its own journal
-            var (at, encoder) = journal.Begin(isWhole ? RecordKind.Events : RecordKind.Decision, format);
+            var (at, encoder) = journal.Begin(isWhole ? RecordKind.Events : RecordKind.Decision, features);
             if (!isWhole)
                 RecordBodies.BeginDecision(encoder, transaction, Without(partition, others));
             EventsRecord.Write(encoder, events.Command, events.ResultVersion, _routing.CountIn(partition));
@@ -166,7 +167,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
 
     /// <summary>A partition's own stream does not name the aggregates of its timers. Every heir gets all of it:
     /// records about other partitions' timers have no effect there.</summary>
-    private void Repeat(SourceJournal from, in JournalRecord events, byte format)
+    private void Repeat(SourceJournal from, in JournalRecord events, EntryFeatures features)
     {
         var group = events.Groups.Next();
         if (group.FirstVersion == 1)
@@ -175,7 +176,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         {
             var journal = journals[partition.Value];
             var head = journal.State.Streams.GetOrAdd(_map.OwnStreamOf(partition).Value);
-            var (at, encoder) = journal.Begin(RecordKind.Events, format);
+            var (at, encoder) = journal.Begin(RecordKind.Events, features);
             EventsRecord.Write(encoder, events.Command, head.Version + group.Count, groups: 1);
             journal.WriteGroup(head, group.Count, group.Events, group.HasExpired);
             journal.Complete();
@@ -185,19 +186,19 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     }
 
     /// <summary>Places the events of a participant, once they are committed.</summary>
-    private void Commit(byte[] body, byte format)
+    private void Commit(byte[] body, EntryFeatures features)
     {
         var prepared = new JournalRecord(RecordKind.Prepared, body);
-        Commit(prepared.Transaction, prepared, format);
+        Commit(prepared.Transaction, prepared, features);
     }
 
-    private void Commit(TransactionId transaction, in JournalRecord prepared, byte format)
+    private void Commit(TransactionId transaction, in JournalRecord prepared, EntryFeatures features)
     {
         _routing.Route(prepared.Groups);
         foreach (var partition in _routing.Partitions)
         {
             var journal = journals[partition.Value];
-            var (at, encoder) = journal.Begin(RecordKind.Prepared, format);
+            var (at, encoder) = journal.Begin(RecordKind.Prepared, features);
             RecordBodies.WritePrepared(encoder, transaction, prepared.Command, _routing.CountIn(partition));
             _routing.Write(prepared.Groups, partition);
             journal.Complete();
@@ -206,12 +207,12 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     }
 
     /// <summary>Places the only group of a record at the same version of another stream.</summary>
-    private void CommitTo(StreamId stream, TransactionId transaction, in JournalRecord record, byte format)
+    private void CommitTo(StreamId stream, TransactionId transaction, in JournalRecord record, EntryFeatures features)
     {
         var group = record.Groups.Next();
         var head = _routing.Fill(Encoding.UTF8.GetBytes(stream.Value), group.FirstVersion - 1);
         var journal = journals[_map.Of(stream).Value];
-        var (at, encoder) = journal.Begin(RecordKind.Prepared, format);
+        var (at, encoder) = journal.Begin(RecordKind.Prepared, features);
         RecordBodies.WritePrepared(encoder, transaction, record.Command, groups: 1);
         journal.WriteGroup(head, group.Count, group.Events, hasExpired: false);
         journal.Complete();
@@ -219,12 +220,12 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     }
 
     /// <summary>Copies a conflict to the partition of its stream. A rejection names no stream, so every heir gets it.</summary>
-    private void Remember(SourceJournal from, RecordKind kind, ReadOnlySpan<byte> body, byte format)
+    private void Remember(SourceJournal from, RecordKind kind, ReadOnlySpan<byte> body, EntryFeatures features)
     {
         var record = new JournalRecord(kind, body);
         var outcome = record.Outcome(default);
         foreach (var partition in outcome is Outcome.Conflict conflict ? [_map.Of(conflict.Stream)] : _heirs[from.Partition.Value])
-            journals[partition.Value].Remember(record.Command, journals[partition.Value].Copy(kind, body, format), isIndexed: true);
+            journals[partition.Value].Remember(record.Command, journals[partition.Value].Copy(kind, body, features), isIndexed: true);
     }
 
     private static DaybookException NotAdopted(PartitionId partition) => Refused(partition,
@@ -234,5 +235,5 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         $"The book was not re-partitioned, because partition {partition} would lose timers: {why}.");
 
     /// <summary>A prepared record, the format of its entry, and its place in the order of preparation.</summary>
-    private readonly record struct Pending(byte[] Body, byte Format, long Order);
+    private readonly record struct Pending(byte[] Body, EntryFeatures Features, long Order);
 }

@@ -152,7 +152,8 @@ internal sealed class RepartitionAttempt(
         IReadOnlyList<ReactionProgress> reactions, CancellationToken cancellationToken)
     {
         var consumers = new MovedConsumers(former, starts, _id, new PartitionMap(options.Partitions));
-        await Book.WriteAsync(BookKeys.Naming, NamingRecord.ToBytes(naming), cancellationToken).ConfigureAwait(false);
+        var level = new StoredLevel((await StoredLevel.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false)).Level);
+        await Book.WriteAsync(BookKeys.Naming, NamingRecord.ToBytes(naming, level), cancellationToken).ConfigureAwait(false);
         await Book.WriteAsync(BookKeys.Partitions, new PartitionsRecord(options.Partitions).ToBytes(), cancellationToken)
             .ConfigureAwait(false);
         await former.WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);

@@ -59,23 +59,23 @@ internal sealed class TargetJournal(
 
     /// <summary>Begins a record. <see cref="Complete"/> ends it.</summary>
     /// <param name="kind">Its kind.</param>
-    /// <param name="format">The format of the entry that its parts come from.</param>
+    /// <param name="features">The features of the entry that its parts come from.</param>
     /// <returns>Its location, and the encoder for its body.</returns>
-    public (Location At, RecordEncoder Encoder) Begin(RecordKind kind, byte format)
+    public (Location At, RecordEncoder Encoder) Begin(RecordKind kind, EntryFeatures features)
     {
         if (_open.Entry.Encoder.Length > EntryBytes)
             TurnPage();
-        _open.Entry.Encoder.Require(format);
-        State.NoteFormat(format);
+        _open.Entry.Encoder.Require(features);
+        State.NoteFeatures(features);
         return (_open.Entry.Begin(kind), _open.Entry.Encoder);
     }
 
     public void Complete() => _open.Entry.Complete();
 
     /// <summary>Copies a record that points to no other.</summary>
-    public Location Copy(RecordKind kind, ReadOnlySpan<byte> body, byte format)
+    public Location Copy(RecordKind kind, ReadOnlySpan<byte> body, EntryFeatures features)
     {
-        var (at, encoder) = Begin(kind, format);
+        var (at, encoder) = Begin(kind, features);
         encoder.WriteRaw(body);
         Complete();
         return at;
@@ -110,7 +110,7 @@ internal sealed class TargetJournal(
     /// <returns>The location of the record that makes its events visible.</returns>
     public Location Resolve(TransactionId transaction, Location prepared)
     {
-        var (at, encoder) = Begin(RecordKind.Resolved, EntryFrame.BaseFormat);
+        var (at, encoder) = Begin(RecordKind.Resolved, EntryFeatures.None);
         RecordBodies.WriteResolved(encoder, transaction, committed: true, prepared);
         Complete();
         return at;
@@ -119,7 +119,7 @@ internal sealed class TargetJournal(
     /// <summary>Notes that a transaction which was decided here has ended in all partitions.</summary>
     public void Forget(TransactionId transaction)
     {
-        RecordBodies.WriteEnd(Begin(RecordKind.End, EntryFrame.BaseFormat).Encoder, transaction);
+        RecordBodies.WriteEnd(Begin(RecordKind.End, EntryFeatures.None).Encoder, transaction);
         Complete();
     }
 

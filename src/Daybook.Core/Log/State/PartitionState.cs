@@ -1,3 +1,5 @@
+using Daybook.Core.Common;
+
 namespace Daybook.Core.Log;
 
 /// <summary>
@@ -19,9 +21,9 @@ internal sealed class PartitionState(int commandWindow)
     /// <summary>Transactions this partition decided to commit, and the participants that have not durably resolved them.</summary>
     public Dictionary<TransactionId, PartitionId[]> Decided { get; } = [];
 
-    /// <summary>The format that a recovery point states. A version that would refuse entries of the journal must not skip them by
+    /// <summary>The features that a recovery point states. A version that would refuse entries of the journal must not skip them by
     /// starting from a recovery point.</summary>
-    public byte RecoveryFormat { get; private set; } = EntryFrame.BaseFormat;
+    public EntryFeatures RecoveryFeatures { get; private set; }
 
     /// <summary>An empty state whose commands are only added, not looked up, until <see cref="CommandWindow.EndFilling"/>.</summary>
     public static PartitionState ToFill(int commandWindow)
@@ -31,10 +33,7 @@ internal sealed class PartitionState(int commandWindow)
         return state;
     }
 
-    /// <summary>Notes the format of an entry of the journal or of its recovery point.</summary>
-    public void NoteFormat(byte format)
-    {
-        if (format >= EntryFrame.PersonalFormat) // an entry states only the highest format that it needs
-            RecoveryFormat = Math.Max(RecoveryFormat, SparseEntry.FilledFormat(format));
-    }
+    /// <summary>Notes the features of an entry of the journal or of its recovery point.</summary>
+    public void NoteFeatures(EntryFeatures features) =>
+        RecoveryFeatures |= features & ~(EntryFeatures.Sparse | EntryFeatures.Headers | EntryFeatures.Results); // 0.1.0 reads those
 }

@@ -14,7 +14,7 @@ internal sealed class Replay(PartitionState state)
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Apply(JournalEntry entry, JournalOffset from)
     {
-        state.NoteFormat(entry.Data.Span[1]);
+        state.NoteFeatures(entry.Features);
         var cursor = entry.Records;
         var offset = entry.Frame.First;
         while (cursor.MoveNext())

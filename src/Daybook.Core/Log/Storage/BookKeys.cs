@@ -8,6 +8,8 @@ internal static class BookKeys
 {
     public const string Id = "book/id";
     public const string Partitions = "book/partitions";
+
+    /// <summary>The key naming and the level.</summary>
     public const string Naming = "book/naming";
 
     /// <summary>The positions of the book that this one was re-partitioned from. Its parts are one level below.</summary>
@@ -54,7 +56,7 @@ internal static class BookKeys
 
         // After the progress of reactions: a letter is written before the progress passes its event.
         (DeadLetters, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
-        (Naming, false, CopyKind.BeforeCut | CopyKind.Promotion), // re-partitioning rebuilds it
+        (Naming, false, CopyKind.Backup | CopyKind.Promotion), // again after the cut, for its level; re-partitioning rebuilds it
         (Shapes, true, CopyKind.AfterCut | CopyKind.Promotion | CopyKind.Repartition),
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
         (Incomplete, true, CopyKind.Promotion), // every other copy builds its read models again

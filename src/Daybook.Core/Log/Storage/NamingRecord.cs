@@ -8,67 +8,100 @@ using Daybook.Ledgers;
 namespace Daybook;
 
 /// <summary>
-/// The coordination record that says how a book spells keys. A book without one is recognized by its ledgers: only 0.1.0-preview created
-/// them without metadata. Layout in docs/journal-format.md.
+/// The coordination record with a book's key naming and its level. They share a record because 0.2.0 checks its format at every start, so
+/// one write both raises the level and keeps that release out. Layout in docs/journal-format.md.
 /// </summary>
 /// <param name="Format">The format of the record.</param>
 /// <param name="Naming">See <see cref="BookNaming.Chosen"/>.</param>
 /// <param name="Mixed">See <see cref="BookNaming.IsMixed"/>.</param>
-internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
+/// <param name="Level">See <see cref="StoredLevel.Level"/>; null in format 1.</param>
+/// <param name="Raising">See <see cref="StoredLevel.Raising"/>.</param>
+internal sealed record NamingRecord(
+    int Format, KeyNaming? Naming, bool Mixed,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Version? Level = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Version? Raising = null)
 {
-    private const int NewestFormat = 1;
+    private const int LevelFormat = 2;
 
-    /// <summary>The naming of a book, from its record or from its ledgers. Writes nothing.</summary>
-    public static async ValueTask<BookNaming> FindAsync(ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken)
-        => await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is { } record
+    /// <summary>The naming and level of a book, from its record or from its journals. Writes nothing.</summary>
+    public static async ValueTask<(BookNaming Naming, StoredLevel Level)> FindAsync(
+        ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken) =>
+        await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) is { } record
             ? Parse(record.Value.Span)
-            : (await RecognizeAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false)).Naming;
+            : await RecognizeAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>Records the naming of a book, and the application's choice if it has made one. Call it before the first write.</summary>
-    /// <returns>The naming, and whether this call has written the first record of a book that had journals.</returns>
-    public static async ValueTask<(BookNaming Naming, bool IsAdopted)> EstablishAsync(
+    /// <summary>Creates the record if it is missing, and adds the application's choice of naming. Call it before the first write.</summary>
+    public static async ValueTask<(BookNaming Naming, StoredLevel Level)> EstablishAsync(
         ILedgerStore ledgers, ICoordinator coordinator, KeyNaming? choice, CancellationToken cancellationToken)
     {
         while (true)
         {
             var record = await coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false);
-            var (found, isAdopted) = record is null
+            var (found, level) = record is null
                 ? await RecognizeAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false)
-                : (Parse(record.Value.Span), false);
+                : Parse(record.Value.Span);
             var naming = found.With(choice);
-            try
-            {
-                if (record is null || naming != found)
-                    await SettledWrite.WriteAsync(coordinator, BookKeys.Naming, ToBytes(naming), record?.Version, cancellationToken)
-                        .ConfigureAwait(false);
-                return (naming, isAdopted);
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
-            {
-                // Another process wrote the record first.
-            }
+            if ((record is not null && naming == found)
+                || await TryWriteAsync(coordinator, naming, level, record?.Version, cancellationToken).ConfigureAwait(false))
+                return (naming, level);
         }
     }
 
-    public static byte[] ToBytes(BookNaming naming) =>
-        JsonSerializer.SerializeToUtf8Bytes(new(NewestFormat, naming.Chosen, naming.IsMixed), NamingRecordJson.Default.NamingRecord);
+    /// <returns>False if another process has written the record since that version.</returns>
+    public static async ValueTask<bool> TryWriteAsync(
+        ICoordinator coordinator, BookNaming naming, StoredLevel level, long? version, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await SettledWrite.WriteAsync(coordinator, BookKeys.Naming, ToBytes(naming, level), version, cancellationToken)
+                .ConfigureAwait(false);
+            return true;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.VersionMismatch)
+        {
+            return false;
+        }
+    }
 
-    /// <exception cref="DaybookException">The record is damaged, or of a later format.</exception>
-    public static BookNaming Parse(ReadOnlySpan<byte> bytes) =>
-        VersionedRecord.Parse(BookKeys.Naming, bytes, NewestFormat, NamingRecordJson.Default.NamingRecord) is
-            { Format: NewestFormat } record and ({ Naming: KeyNaming.Exact or KeyNaming.Preview } or { Naming: null, Mixed: true })
-            ? new(record.Naming, record.Mixed)
-            : throw VersionedRecord.Damaged(BookKeys.Naming, "It does not specify a key naming.");
+    public static byte[] ToBytes(BookNaming naming, StoredLevel level) => JsonSerializer.SerializeToUtf8Bytes(
+        level == StoredLevel.Oldest
+            ? new(1, naming.Chosen, naming.IsMixed)
+            : new(LevelFormat, naming.Chosen, naming.IsMixed, level.Level, level.Raising),
+        NamingRecordJson.Default.NamingRecord);
 
-    private static async ValueTask<(BookNaming Naming, bool HasJournals)> RecognizeAsync(
+    /// <exception cref="DaybookException">The record is damaged, or this release is too old for it.</exception>
+    public static (BookNaming Naming, StoredLevel Level) Parse(ReadOnlySpan<byte> bytes)
+    {
+        var record = VersionedRecord.Parse(BookKeys.Naming, bytes, LevelFormat, NamingRecordJson.Default.NamingRecord);
+        BookLevels.RequireKnown(record?.Raising ?? record?.Level);
+        if (record is not ({ Naming: KeyNaming.Exact or KeyNaming.Preview } or { Naming: null, Mixed: true }))
+            throw VersionedRecord.Damaged(BookKeys.Naming, "It does not specify a key naming.");
+        return (new(record.Naming, record.Mixed), record switch
+        {
+            { Format: 1 } => StoredLevel.Oldest,
+            { Format: LevelFormat, Level: { } level } when level >= BookLevels.V02 => new(level, record.Raising),
+            _ => throw VersionedRecord.Damaged(BookKeys.Naming, "It does not specify a level."),
+        });
+    }
+
+    /// <summary>A book without journals is new. Otherwise the record is lost or an earlier release wrote none.</summary>
+    private static async ValueTask<(BookNaming Naming, StoredLevel Level)> RecognizeAsync(
         ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken)
     {
-        var (byPreview, byLater) = (false, false);
         var manifests = await LedgerAudit.ReadManifestsAsync(coordinator, cancellationToken).ConfigureAwait(false);
-        foreach (var manifest in manifests.Values)
+        return (await RecognizeNamingAsync(ledgers, manifests.Values, cancellationToken).ConfigureAwait(false),
+            new StoredLevel(manifests.Values.Max(manifest => manifest.WritesAt) ?? BookLevels.Newest));
+    }
+
+    /// <summary>Only 0.1.0-preview created ledgers without metadata.</summary>
+    private static async ValueTask<BookNaming> RecognizeNamingAsync(
+        ILedgerStore ledgers, IEnumerable<JournalManifest> manifests, CancellationToken cancellationToken)
+    {
+        var (byPreview, byLater) = (false, false);
+        foreach (var manifest in manifests)
         {
             if (await RecordsPreviewNamesAsync(ledgers, manifest, cancellationToken).ConfigureAwait(false))
-                return (BookNaming.Mixed, true); // the record was lost, and with it the choice: the existing streams decide
+                return BookNaming.Mixed; // the record was lost, and with it the choice: the existing streams decide
             foreach (var (link, next) in manifest.Ledgers.Zip(manifest.Ledgers.Skip(1).Append(null)))
             {
                 // A missing ledger was truncated meanwhile, or is lost: the takeover of its partition reports that.
@@ -87,7 +120,7 @@ internal sealed record NamingRecord(int Format, KeyNaming? Naming, bool Mixed)
                     break; // 0.1.0-preview cannot continue a journal that a later release has written to
             }
         }
-        return (!byPreview ? BookNaming.Exact : byLater ? BookNaming.Mixed : BookNaming.Preview, manifests.Count > 0);
+        return !byPreview ? BookNaming.Exact : byLater ? BookNaming.Mixed : BookNaming.Preview;
     }
 
     private static async ValueTask<bool> RecordsPreviewNamesAsync(

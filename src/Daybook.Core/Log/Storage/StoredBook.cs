@@ -26,8 +26,8 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
     /// <summary>How it spells keys in the names of streams.</summary>
     public BookNaming Naming { get; init; } = BookNaming.Exact;
 
-    /// <summary>Whether only releases up to 0.1.0 had opened it before.</summary>
-    public bool IsAdopted { get; init; }
+    /// <summary>Its level when it was opened. <see cref="CurrentLevel"/> follows it from there.</summary>
+    public Version Level { get; init; } = BookLevels.V02;
 
     /// <summary>Knows where the replicas of its ledgers are; null in a store that has one of each.</summary>
     public IReplicatedLedgers? Replicas { get; init; }
@@ -75,7 +75,8 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
     public static async ValueTask<StoredBook> OpenAsync(
         Func<CancellationToken, ValueTask<ILedgerStore>> ledgers, Func<CancellationToken, ValueTask<ICoordinator>> coordinator,
         Func<ILedgerStore, ICoordinator, ILedgerStore>? tiers,
-        Action<ILedgerStore> check, int partitions, KeyNaming? choice, Random random, CancellationToken cancellationToken)
+        Action<ILedgerStore> check, int partitions, KeyNaming? choice, Random random, CancellationToken cancellationToken,
+        Func<StoredBook, ValueTask>? identified = null)
     {
         var book = await AttachAsync(ledgers, coordinator, cancellationToken, check).ConfigureAwait(false);
         try
@@ -91,9 +92,10 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
                 Id = await BookIdentity.EstablishAsync(records, random, cancellationToken).ConfigureAwait(false),
                 Former = await FormerPositions.ReadAsync(records, cancellationToken).ConfigureAwait(false),
             };
-            var (naming, isAdopted) = await NamingRecord.EstablishAsync(book.Ledgers, records, choice, cancellationToken)
-                .ConfigureAwait(false);
-            return book with { Naming = naming, IsAdopted = isAdopted };
+            if (identified is not null)
+                await identified(book).ConfigureAwait(false);
+            var (naming, level) = await NamingRecord.EstablishAsync(book.Ledgers, records, choice, cancellationToken).ConfigureAwait(false);
+            return book with { Naming = naming, Level = level.Level };
         }
         catch
         {
@@ -116,8 +118,14 @@ internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator
                 "There is no book here: no process has opened one yet. Check the folder or the address.");
 
     /// <summary>The naming of a book that was only attached.</summary>
-    public ValueTask<BookNaming> ReadNamingAsync(CancellationToken cancellationToken) =>
-        NamingRecord.FindAsync(Ledgers, Coordinator, cancellationToken);
+    public async ValueTask<BookNaming> ReadNamingAsync(CancellationToken cancellationToken) =>
+        (await NamingRecord.FindAsync(Ledgers, Coordinator, cancellationToken).ConfigureAwait(false)).Naming;
+
+    /// <summary>The names of the running processes that do not support a level; null if the coordinator cannot tell.</summary>
+    public async ValueTask<IReadOnlyList<string>?> FindOlderProcessesAsync(Version level, CancellationToken cancellationToken) =>
+        Coordinator is not IProcessList list ? null
+            : [.. (await list.ListProcessesAsync(cancellationToken).ConfigureAwait(false))
+                .Where(process => process.NewestLevel < level).Select(process => process.Name).Distinct().Order(StringComparer.Ordinal)];
 
     /// <summary>A reader of a partition's journal, which knows no ledgers until it is given a manifest.</summary>
     public JournalReader NewReader(PartitionId partition) =>

@@ -13,6 +13,15 @@ internal sealed record StoredJournal(PartitionId Partition, JournalReader Reader
 
     public RecoveryPoint? RecoveryPoint => Reader.Manifest.RecoveryPoint;
 
+    /// <inheritdoc cref="JournalManifest.WritesAt"/>
+    public Version Level => Reader.Manifest.WritesAt;
+
+    /// <inheritdoc cref="JournalManifest.HasAllTimers"/>
+    public bool HasAllTimers => Reader.Manifest.HasAllTimers;
+
+    /// <summary>Whether a takeover has begun to index its command ids, and has not finished.</summary>
+    public bool IsBeingIndexed => Reader.Manifest.Commands is { IsAdopting: true };
+
     /// <summary>Its ledgers, oldest first.</summary>
     public async ValueTask<IReadOnlyList<JournalLedger>> ReadLedgersAsync(CancellationToken cancellationToken) =>
         (await Reader.WholeAsync(cancellationToken).ConfigureAwait(false)).Ledgers;

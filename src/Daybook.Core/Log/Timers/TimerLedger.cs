@@ -74,7 +74,7 @@ internal static class TimerLedger
             if (entry.Encoder.Length > EntryBytes)
                 yield return Seal(entry, epoch);
             if (transform.IsSealed(recorded.Data.Span, orInside: true))
-                entry.Encoder.Require(EntryFrame.PersonalFormat);
+                entry.Encoder.Require(EntryFeatures.SealedValues);
             Add(entry, recorded);
         }
         if (entry.Count > 0)

@@ -31,7 +31,7 @@ internal readonly ref struct EventAttributes
     /// <param name="tags">The tags, in order.</param>
     public static void Write(RecordEncoder encoder, string? contentType, ReadOnlySpan<string> tags)
     {
-        encoder.Require(format: 3);
+        encoder.Require(EntryFeatures.Headers);
         encoder.WriteByte(0); // an empty type name, which no event has
         var place = encoder.BeginLength();
         if (contentType is not null)

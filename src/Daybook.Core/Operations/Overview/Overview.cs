@@ -1,4 +1,4 @@
-using Daybook.Memory;
+using Daybook.Coordination;
 using Daybook.Projections;
 
 namespace Daybook.Core.Operations;
@@ -19,7 +19,7 @@ internal static class Overview
     }
 
     private static OverviewReport Of(BookLook look, CommandRate[] seconds, IReadOnlyDictionary<string, CommandRate> commands) => new(
-        look.At, ProcessName.Here,
+        look.At, RunningProcess.Here.Name,
         [.. look.Troubles.Take(MostTroubles).Select(trouble => new Trouble(trouble.Key, $"{trouble.Value}"))], look.Troubles.Count,
         ProcessesOf(look), TotalsOf(look), ProjectionsOf(look),
         [.. look.Report.Projections.Where(status => IsHalted(look, status)).Take(MostTroubles).Select(HaltOf)],

@@ -18,4 +18,7 @@ internal interface IBookSource
 
     /// <inheritdoc cref="IDeadLetters.ListAsync"/>
     Task<IReadOnlyList<DeadLetter>> DeadLettersAsync(string? reaction, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="BookAdmin.GetUpgradeStatusAsync"/>
+    Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken);
 }

@@ -54,6 +54,12 @@ internal sealed class RunningBook : IBookSource, IDisposable
 
     public IDeadLetters DeadLetters => new RoutedDeadLetters(Host);
 
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the stores are not open, and no request should wait for
+    /// them.</exception>
+    public BookAdmin Admin => Local?.Storage.Why is { } why
+        ? throw new DaybookException(ErrorCode.Unavailable, $"The store of the book is not open: {why.Message}", why)
+        : Injected.Admin;
+
     private IBookHost Host => _services.GetRequiredKeyedService<IBookHost>(_key);
 
     private IDaybook Injected => _services.GetRequiredKeyedService<IDaybook>(_key);
@@ -103,6 +109,9 @@ internal sealed class RunningBook : IBookSource, IDisposable
 
     public Task<IReadOnlyList<DeadLetter>> DeadLettersAsync(string? reaction, CancellationToken cancellationToken) =>
         DeadLetters.ListAsync(reaction, cancellationToken).AsTask();
+
+    public Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken) =>
+        Admin.GetUpgradeStatusAsync(cancellationToken).AsTask();
 
     public void Dispose() => Meter.Dispose();
 }

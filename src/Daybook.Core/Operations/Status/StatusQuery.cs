@@ -1,6 +1,6 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Rpc;
-using Daybook.Memory;
 using Daybook.Projections;
 
 namespace Daybook.Core.Operations;
@@ -19,7 +19,7 @@ internal sealed class StatusQuery(PartitionId partition) : RpcRequest<ProcessSta
         if (owner.Router.Closing.HasBegun)
             throw BookClosing.Error();
         var partitions = owner.Router.Status().Where(status => status.IsOwned || status.Error is not null);
-        return new(new ProcessStatus(ProcessName.Here, [.. partitions], owner.Projections.Status));
+        return new(new ProcessStatus(RunningProcess.Here.Name, [.. partitions], owner.Projections.Status));
     }
 
     public override ProcessStatus ReadResponse(ref RecordDecoder decoder) => SentStatus.Read(ref decoder);

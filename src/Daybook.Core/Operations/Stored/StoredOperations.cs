@@ -7,7 +7,7 @@ using Daybook.Scheduling;
 
 namespace Daybook.Core.Operations;
 
-/// <summary>Runs queries on the ledgers and records of a book. It takes nothing over and writes nothing.</summary>
+/// <summary>Runs queries on the ledgers and records of a book. It takes nothing over, and its queries write nothing.</summary>
 internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<CancellationToken, ValueTask> explainMissingLedger)
     : BookOperations
 {
@@ -29,6 +29,9 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
         }
         return rows;
     }
+
+    public override Task FinalizeUpgradeAsync(CancellationToken cancellationToken) =>
+        new LevelRaise(book, Scheduler.ThreadPool, TimeProvider.System).RunAsync(cancellationToken).AsTask();
 
     public override IAsyncEnumerable<StreamReport> StreamsAsync(string prefix, CancellationToken cancellationToken) =>
         _source.ReplayAllAsync(cancellationToken).SelectMany(partition =>

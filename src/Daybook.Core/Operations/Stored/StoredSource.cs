@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Core.Upgrade;
 using Daybook.Reactions;
 
 namespace Daybook.Core.Operations;
@@ -58,6 +59,9 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
         await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false); // a wrong address must not look like an empty list
         return await new LetterStore(book.Coordinator).ReadPendingAsync(reaction, cancellationToken).ConfigureAwait(false);
     }
+
+    public Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken) =>
+        UpgradeSteps.ReadStatusAsync(book, cancellationToken);
 
     private async Task<PartitionId[]> ListPartitionsAsync(CancellationToken cancellationToken) =>
         [.. Enumerable.Range(0, await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).Select(i => new PartitionId(i))];

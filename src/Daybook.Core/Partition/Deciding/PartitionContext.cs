@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -18,7 +19,7 @@ internal sealed class PartitionContext
         (_ownership, State, Model, Limits, Watch) = (ownership, state, model, limits, watch);
         Cache = new StateCache(limits.CachedStates);
         Locks = new LockTable(Cache);
-        Batches = new BatchQueue(ownership.Ledger, ownership.Next);
+        Batches = new BatchQueue(ownership.Ledger, ownership.Next) { Level = ownership.Level };
         Outbox = new Outbox(ownership, Batches, limits);
         History = new CommandHistory(this);
     }
@@ -98,7 +99,7 @@ internal sealed class PartitionContext
     {
         if (Model.Codec.Transforms)
             new SealedForms(Model.Codec.Transform).Mark(Batches.Open.Entry, State);
-        State.NoteFormat(Batches.Open.Entry.Encoder.Format);
+        State.NoteFeatures(Batches.Open.Entry.Encoder.Features);
     }
 
     /// <summary>Has the open entry written.</summary>
@@ -118,4 +119,8 @@ internal sealed class PartitionContext
 /// <param name="SharesOrder">Whether the store keeps one order between this partition's entries and those of another, so that a message to
 /// it may leave before the entry that it rests on is durable.</param>
 internal readonly record struct Ownership(
-    PartitionId Id, PartitionMap Map, Epoch Epoch, LedgerId Ledger, JournalOffset Next, Func<PartitionId, bool> SharesOrder);
+    PartitionId Id, PartitionMap Map, Epoch Epoch, LedgerId Ledger, JournalOffset Next, Func<PartitionId, bool> SharesOrder)
+{
+    /// <summary>The level of the journal at the takeover.</summary>
+    public Version Level { get; init; } = BookLevels.V02;
+}

@@ -37,7 +37,7 @@ internal sealed class Recorder(PartitionContext context)
         using var record = Begin(RecordKind.Events);
         EventsRecord.Write(record.Encoder, request.Header(context.Now), head.Version + request.Count, groups: 1);
         var place = EventGroup.Begin(record.Encoder, head.Name, head.Version + 1, request.Count, head.Last);
-        record.Encoder.Require(request.Events.Format);
+        record.Encoder.Require(request.Events.Features);
         record.Encoder.WriteRaw(request.Events.WrittenSpan);
         EventGroup.End(record.Encoder, place);
         return record.Commit();

@@ -46,6 +46,8 @@ internal sealed partial class IndexWorker : IDisposable
         try
         {
             await _indexer.CloseGapAsync(state.Commands, cancellationToken).ConfigureAwait(false);
+            if (_services.Replayed is { } replayed)
+                await replayed(_partition, _indexer, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (Runs.Current.Index is null && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
         {

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 
@@ -22,6 +23,9 @@ internal sealed class BatchQueue
     /// <summary>Records are written here.</summary>
     public Batch Open { get; private set; }
 
+    /// <summary>The level in the journal's manifest, which decides the format of entries.</summary>
+    public Version Level { get; set; } = BookLevels.V02;
+
     public int InFlight => _inFlight.Count;
 
     /// <summary>Batches sealed and not yet durable, oldest first.</summary>
@@ -40,7 +44,7 @@ internal sealed class BatchQueue
     public Batch Seal(Epoch epoch)
     {
         var batch = Open;
-        batch.Entry.Seal(epoch);
+        batch.Entry.Seal(epoch, Level);
         _inFlight.Add(batch);
         LedgerBytes += batch.Entry.Bytes.Length;
         Open = NewBatch(batch.Number + 1, batch.Entry.Entry + 1, batch.Entry.Next);

@@ -1,6 +1,5 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
-using Daybook.Memory;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
@@ -79,6 +78,9 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
     private volatile ILease? _lease;
     private volatile DaybookException? _elsewhere;
 
+    /// <summary>Is read after each wait for the lease, because it may have been raised beyond this release meanwhile.</summary>
+    public CurrentLevel? Level { get; init; }
+
     public bool IsWhole => true;
 
     public DaybookException? Why => storage.Why ?? _elsewhere;
@@ -97,7 +99,8 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
         var opened = await storage.OpenedAsync(cancellationToken).ConfigureAwait(false);
         if (_lease is not null && !IsHeld)
             await ReleaseAsync().ConfigureAwait(false);
-        _lease ??= await WaitAsync(opened, cancellationToken).ConfigureAwait(false);
+        _lease ??= await AdmitAsync(await WaitAsync(opened, cancellationToken).ConfigureAwait(false), cancellationToken)
+            .ConfigureAwait(false);
         (_elsewhere, Owner) = (null, null);
         return new OwnedBook(opened, _lease);
     }
@@ -114,6 +117,22 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
             await lease.DisposeAsync().ConfigureAwait(false);
     }
 
+    /// <summary>Gives the lease up unless this release supports the book's level, so that a newer process can take it.</summary>
+    private async ValueTask<ILease> AdmitAsync(ILease lease, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (Level is not null)
+                await Level.RefreshAsync(cancellationToken).ConfigureAwait(false);
+            return lease;
+        }
+        catch
+        {
+            await lease.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
     private async ValueTask<ILease> WaitAsync(StoredBook book, CancellationToken cancellationToken)
     {
         // Later, a holder with the name of this process may be this very request, or another book in the process.
@@ -128,7 +147,7 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
             var asking = HolderAsync(book, cancellationToken);
             if (await Task.WhenAny(acquiring, asking).ConfigureAwait(false) != asking)
                 continue;
-            if (await asking.ConfigureAwait(false) is { } holder && (wasHeld || holder != ProcessName.Here))
+            if (await asking.ConfigureAwait(false) is { } holder && (wasHeld || holder != RunningProcess.Here.Name))
                 StandBy(holder, $"Another process owns the book: {holder}. This one takes over when that process ends or loses its lease.");
             else if (patience == s_askAgainAfter)
                 StandBy(null, "The lease of the book has not been granted yet: the coordinator is slow, or the lease is held elsewhere.");

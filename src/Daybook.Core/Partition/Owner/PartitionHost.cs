@@ -260,7 +260,10 @@ internal sealed partial class PartitionHost(
     }
 
     private JournalIdentity IdentityIn(OwnedBook book) =>
-        new(book.Storage.Id, services.Map.Count, id) { PreviewNames = book.Storage.Naming.HasPreviewNames };
+        new(book.Storage.Id, services.Map.Count, id)
+        {
+            PreviewNames = book.Storage.Naming.HasPreviewNames, Level = book.Storage.Level > BookLevels.V02 ? book.Storage.Level : null,
+        };
 
     private PartitionRecovery NewRecovery() => new(services.CommandWindow, e => LogRecoveryPointFailed(id, e));
 

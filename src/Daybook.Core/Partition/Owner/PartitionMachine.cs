@@ -147,6 +147,7 @@ internal sealed class PartitionMachine
             case PeerDown down: _coordinator.PeerDown(down.Peer, down.Ended); _participant.PeerDown(down.Peer, down.Ended); break;
             case LedgerAged: _roll.Begin(); break;
             case LedgerChanged changed: Continue(changed.Ledger); break;
+            case LevelRaised raised: _context.Batches.Level = raised.Level; break;
             case ModelChanged changed: _context.Adopt(changed.Model); _decider.Forget(); break;
             case DependencyChanged: _context.Cache.Invalidate(); break;
             case OwnershipBegan: _participant.Start(); _coordinator.Start(); break;

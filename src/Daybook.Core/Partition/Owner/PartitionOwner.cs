@@ -49,7 +49,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
             OwnStreamAtTakeover = new StreamView(own.Version, own.Last, own.Snapshot, own.SnapshotVersion, null);
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
-            _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers);
+            _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers) { Level = journal.Manifest.WritesAt };
         _watch = new HandlerWatch();
         _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch)
         {
@@ -73,6 +73,9 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     public OwnerReads Reads { get; }
 
     public PartitionFeed Feed { get; }
+
+    /// <summary>Is cancelled when the ownership ends.</summary>
+    public CancellationToken Ended => _ended.Token;
 
     /// <inheritdoc cref="PartitionMap.OwnStreamOf"/>
     public StreamId OwnStream => _services.Map.OwnStreamOf(Id);

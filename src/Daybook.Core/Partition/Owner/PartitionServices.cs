@@ -41,6 +41,9 @@ internal sealed record PartitionServices
     /// takeover.</summary>
     public Func<PartitionId, Epoch, JournalOffset, CancellationToken, Task>? Arriving { get; init; }
 
+    /// <summary>Runs the upgrade steps that a new owner needs before it accepts work. If it fails, so does the takeover.</summary>
+    public Func<PartitionId, CommandIndexer, CancellationToken, ValueTask>? Replayed { get; init; }
+
     /// <summary>Is awaited before an owner that leaves in order releases its lease. Never throws.</summary>
     public Func<PartitionId, Task>? Leaving { get; init; }
 }

@@ -4,7 +4,7 @@ using Daybook.Scheduling;
 namespace Daybook.Memory;
 
 /// <summary>Records and leases in memory: the reference for what the contract means, and the coordinator of tests.</summary>
-public sealed class MemoryCoordinator : ICoordinator
+public sealed class MemoryCoordinator : ICoordinator, IProcessList
 {
     private readonly Lock _lock = new();
     private readonly SortedDictionary<string, CoordinationRecord> _records = new(StringComparer.Ordinal);
@@ -67,8 +67,12 @@ public sealed class MemoryCoordinator : ICoordinator
     public ValueTask<string?> HolderOfAsync(string name, CancellationToken cancellationToken = default)
     {
         CoordinationKey.Check(name);
-        return new(Queue(name).IsHeld ? ProcessName.Here : null);
+        return new(Queue(name).IsHeld ? RunningProcess.Here.Name : null);
     }
+
+    /// <summary>Only this process can use it.</summary>
+    ValueTask<IReadOnlyList<RunningProcess>> IProcessList.ListProcessesAsync(CancellationToken cancellationToken) =>
+        new([RunningProcess.Here]);
 
     /// <summary>Takes a lease from its holder, as an expired session would, and gives it to the next in line.</summary>
     /// <param name="name">The lease; one that nobody holds is left alone.</param>

@@ -61,6 +61,24 @@ public sealed class ZooKeeperLeases(SessionKeeper sessions, string root)
         return node?.Data;
     }
 
+    /// <summary>The payloads of all who hold or wait for any lease. Empty payloads are left out.</summary>
+    internal async Task<List<byte[]>> AllPayloadsAsync(ZooKeeperClient client, CancellationToken cancellationToken)
+    {
+        var lines = await client.AskFreshAsync($"{Root}/leases", () => client.ChildrenAsync($"{Root}/leases", cancellationToken),
+            cancellationToken).OrNullAsync().ConfigureAwait(false);
+        var payloads = await Task.WhenAll((lines?.Names ?? []).Select(name => PayloadsInAsync(LineOf(name)))).ConfigureAwait(false);
+        return [.. payloads.SelectMany(line => line).Select(node => node?.Data ?? []).Where(payload => payload.Length > 0)];
+
+        async Task<NodeData?[]> PayloadsInAsync(string line)
+        {
+            var nodes = await client.AskAsync(() => client.ChildrenAsync(line, cancellationToken), cancellationToken)
+                .OrNullAsync().ConfigureAwait(false);
+            return await Task.WhenAll((nodes?.Names ?? []).DistinctBy(LeaseQueue.AttemptOf).Select(node =>
+                client.AskAsync(() => client.GetAsync($"{line}/{node}", cancellationToken), cancellationToken).OrNullAsync()))
+                .ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Where the last epoch is.</summary>
     internal string RecordOf(string name) => $"{Root}/epochs/{Node(name)}";
 

@@ -57,8 +57,8 @@ public sealed class FormatEightTests
         var point = await participant.Prepare(2, Alice).Commit(1, 2).TakePointAsync();
         var restored = new PartitionState(1);
         new RecoveryPointRestore(restored).Apply(point);
-        restored.NoteFormat(EntryFrame.PersonalFormat);
-        Assert.Equal((8, 8), (point[1], restored.RecoveryFormat));
+        restored.NoteFeatures(EntryFeatures.SealedValues);
+        Assert.Equal((8, 8), (point[1], EntryFormat.Least(restored.RecoveryFeatures).Number));
     }
 
     [Theory]

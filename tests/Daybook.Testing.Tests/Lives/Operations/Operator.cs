@@ -40,6 +40,7 @@ internal sealed class Operator(Life life)
             Operation.Expire => _cleanup.ExpireAsync(random),
             Operation.Offload => _cleanup.OffloadAsync(),
             Operation.LoseBrokerTail => LoseBrokerTailAsync(random),
+            Operation.FinalizeUpgrade => new Levels(life).FinalizeAsync(random),
             _ => throw new ArgumentOutOfRangeException(nameof(step)),
         };
     }

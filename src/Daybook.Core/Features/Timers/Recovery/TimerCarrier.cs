@@ -10,9 +10,12 @@ namespace Daybook.Core.Features;
 /// </summary>
 /// <param name="models">Reads the events.</param>
 /// <param name="storage">The book; open whenever a partition is owned.</param>
-/// <param name="sendsTimers">Whether this program runs timers. If so, they have been adopted and the failed ones handled by now.</param>
+/// <param name="sendsTimers">Whether this program runs timers. If so, the failed ones have been handled by now.</param>
 internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> storage, bool sendsTimers)
 {
+    /// <summary>Takes over for a journal that lacks some timers, because its upgrade is not complete.</summary>
+    public required Func<PartitionOwner, StreamView, TruncationPlan, CancellationToken, ValueTask<CarriedTimers>> NotUpgraded { get; init; }
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: only a program that runs timers can truncate this
     /// journal without losing any.</exception>
     public async ValueTask<CarriedTimers> CarryAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken)
@@ -22,8 +25,8 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
         var isMarked = sendsTimers || own.Version > 0; // the mark may be truncated, but the version of its stream stays
         if (!isMarked && manifest.Timers is { Ledger: null } none)
             return none with { Next = plan.Recorded };
-        if (!manifest.HasAllTimers && isMarked && await HasRunTimersAsync(owner, own, cancellationToken).ConfigureAwait(false))
-            throw NotAdopted(owner.Id);
+        if (!manifest.HasAllTimers)
+            return await NotUpgraded(owner, own, plan, cancellationToken).ConfigureAwait(false);
 
         // 0.1.0 set timers without a mark. One look at the whole journal rules them out for all later truncations.
         var history = new TimerHistory(owner.Id, owner.Journal.Reader);
@@ -32,7 +35,7 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
         try
         {
             await foreach (var recorded in events.ConfigureAwait(false))
-                Fold(pending, manifest.HasAllTimers ? recorded : throw NotAdopted(owner.Id), handled);
+                Fold(pending, recorded, handled);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Corrupted && !isMarked && manifest.Timers is null && pending.Count == 0)
         {
@@ -41,7 +44,7 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
 
         var next = manifest.Timers is { } before && before.Next > history.Next ? before.Next : history.Next;
         if (pending.Count == 0)
-            return new CarriedTimers(null, next) { IsPartial = !manifest.HasAllTimers };
+            return new CarriedTimers(null, next);
         var carried = history.ReadAsync(history.Next, cancellationToken).Where(recorded =>
             TimerSetBy(recorded, Read(recorded)) is { } timer && pending.GetValueOrDefault(timer) == recorded.Version.Value);
         var summary = new TimerLedgerSummary(plan.Start, next, pending.Count);
@@ -55,17 +58,6 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
         var request = new ReadRequest(owner.OwnStream, null);
         owner.Post(request);
         return await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>The own stream also has erasures of personal data. What an earlier release truncated of it counts as timers unless the
-    /// program has personal data; what this release truncated was checked here before.</summary>
-    private async ValueTask<bool> HasRunTimersAsync(PartitionOwner owner, StreamView own, CancellationToken cancellationToken)
-    {
-        if (sendsTimers)
-            return true;
-        var events = owner.Reads.Streams.BackwardsAsync(owner.OwnStream.Value, own, own.Version, cancellationToken);
-        return await TimerMark.IsInAsync(events, cancellationToken).ConfigureAwait(false)
-            ?? (owner.Journal.Manifest.Timers is null && !models.Now.Codec.Transforms);
     }
 
     /// <summary>The offset before which no failed timer is needed any more.</summary>
@@ -121,9 +113,6 @@ internal sealed class TimerCarrier(CurrentModel models, Opening<StoredBook> stor
         }
     }
 
-    private static DaybookException NotAdopted(PartitionId partition) =>
-        Refused(partition, "an earlier release truncated it, so only the read models have its older timers");
-
-    private static DaybookException Refused(PartitionId partition, string why) => new(ErrorCode.InvalidArgument,
+    public static DaybookException Refused(PartitionId partition, string why) => new(ErrorCode.InvalidArgument,
         $"Partition {partition} was not truncated: {why}. Truncate it from a program that calls AddTimers().");
 }

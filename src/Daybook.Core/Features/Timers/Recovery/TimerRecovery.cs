@@ -2,17 +2,15 @@ using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Projections;
-using Daybook.Reactions;
-using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
 
 /// <summary>Gets the readers of timer events past the cut of a truncated journal, where any other projection would park.</summary>
-/// <param name="book">Records that timers are lost.</param>
 /// <param name="models">Reads and writes the events.</param>
 /// <param name="sink">The open sink.</param>
-/// <param name="logger">Where to log.</param>
-internal sealed class TimerRecovery(IReactingBook book, CurrentModel models, Func<IProjectionSink> sink, ILogger logger)
+/// <param name="upgrade">Imports the timers that the journal lacks, if any.</param>
+internal sealed class TimerRecovery(
+    CurrentModel models, Func<IProjectionSink> sink, Func<TimerTableStart, CancellationToken, ValueTask> upgrade)
 {
     public void Attach(PartitionOwner owner) => owner.Feed.Recover = (writer, checkpoint, token) =>
         owner.Journal.Manifest.Start.Value == 0 ? new(checkpoint)
@@ -38,9 +36,7 @@ internal sealed class TimerRecovery(IReactingBook book, CurrentModel models, Fun
         PartitionOwner owner, IProjectionWriter writer, JournalOffset checkpoint, CancellationToken cancellationToken)
     {
         var queue = new TimerQueue(sink().ReadModel(new TimerTable()), owner.Id);
-        if (!owner.Journal.Manifest.HasAllTimers)
-            await new TimerAdoption(owner, queue, book, models.Now.Codec, logger).RunAsync(checkpoint, cancellationToken)
-                .ConfigureAwait(false);
+        await upgrade(new TimerTableStart(owner, queue, checkpoint), cancellationToken).ConfigureAwait(false);
         var next = owner.Journal.Manifest.Timers!.Next;
         if (checkpoint >= next)
             return checkpoint;
@@ -56,3 +52,6 @@ internal sealed class TimerRecovery(IReactingBook book, CurrentModel models, Fun
         return next;
     }
 }
+
+/// <summary>A partition's timer table as its new owner has found it. It does not change until its runner starts.</summary>
+internal sealed record TimerTableStart(PartitionOwner Owner, TimerQueue Queue, JournalOffset Checkpoint);

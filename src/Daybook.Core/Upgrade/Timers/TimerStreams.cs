@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json;
+using Daybook.Core.Features;
 using Daybook.Core.Partition;
 
-namespace Daybook.Core.Features;
+namespace Daybook.Core.Upgrade;
 
 /// <summary>
 /// Finds the aggregate of an adopted timer, which re-partitioning needs. The timer's row does not name it, but the id of its command is a

@@ -1,11 +1,12 @@
 using System.Globalization;
+using Daybook.Core.Features;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Reactions;
 using Microsoft.Extensions.Logging;
 
-namespace Daybook.Core.Features;
+namespace Daybook.Core.Upgrade;
 
 /// <summary>Moves the timers whose events an earlier release truncated from the sink into the book, or reports that they are lost. It runs
 /// before the table's runner starts, so the table does not change meanwhile.</summary>

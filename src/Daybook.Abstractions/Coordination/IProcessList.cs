@@ -1,0 +1,30 @@
+using System.Globalization;
+
+namespace Daybook.Coordination;
+
+/// <summary>A coordinator that can tell which processes use it. An upgrade is finalized only when none of them is too old.</summary>
+internal interface IProcessList
+{
+    /// <summary>The processes that hold or wait for a lease. One that has crashed is listed until its leases expire.</summary>
+    ValueTask<IReadOnlyList<RunningProcess>> ListProcessesAsync(CancellationToken cancellationToken);
+}
+
+/// <summary>A process as it registers itself with its leases.</summary>
+/// <param name="Name">Its name in messages and health checks.</param>
+/// <param name="NewestLevel">The highest level that it supports.</param>
+internal sealed record RunningProcess(string Name, Version NewestLevel)
+{
+    private const string LevelPrefix = ", up to level ";
+
+    public static RunningProcess Here { get; } = new(
+        string.Create(CultureInfo.InvariantCulture, $"process {Environment.ProcessId} on {Environment.MachineName}"), BookLevels.Newest);
+
+    /// <summary>What is stored with a lease. Releases before 0.3.0 store only the name, and show this text as one.</summary>
+    public string Label => $"{Name}{LevelPrefix}{NewestLevel}";
+
+    public static RunningProcess Parse(string label) =>
+        label.LastIndexOf(LevelPrefix, StringComparison.Ordinal) is >= 0 and var at
+        && Version.TryParse(label.AsSpan(at + LevelPrefix.Length), out var level)
+            ? new(label[..at], level)
+            : new(label, BookLevels.V02);
+}

@@ -1,0 +1,40 @@
+using Daybook.Cli.Books;
+using Daybook.Cli.Upgrades;
+using Daybook.Core.Log;
+using Daybook.Core.Operations;
+
+namespace Daybook.Cli.Diagnosis;
+
+/// <summary>Mentions a book that is below the newest level, and reports older processes that can no longer run on it.</summary>
+internal static class LevelDoctor
+{
+    private const string Check = "level";
+
+    /// <summary>Call it once the book's stores are known to open.</summary>
+    public static async Task RunAsync(Checkup checkup, BookAddress.Stored address, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var status = await ReadAsync(address, cancellationToken).ConfigureAwait(false);
+            if (status is { IsFinalized: false })
+                checkup.Add(new CheckReport(Check, true, UpgradeCommands.Describe(status)));
+            else if (status is { OlderProcesses: [_, ..] older })
+                checkup.Add(new CheckReport(Check, false,
+                    $"The book is at level {status.Level}, but an older release is running: {string.Join(", ", older)}. Stop it."));
+        }
+        catch (DaybookException e)
+        {
+            checkup.Add(new CheckReport(Check, false, e.Message));
+        }
+    }
+
+    /// <returns>Null if there is no book yet.</returns>
+    private static async Task<UpgradeStatus?> ReadAsync(BookAddress.Stored address, CancellationToken cancellationToken)
+    {
+        var book = await AttachedBook.OpenAsync(address, cancellationToken).ConfigureAwait(false);
+        await using var operations = BookOperations.Of(book.Stored, null, book.ExpectReadableAsync);
+        return await StoredBook.ReadPartitionsAsync(book.Coordinator, cancellationToken).ConfigureAwait(false) is null
+            ? null
+            : await operations.QueryAsync<UpgradeStatus>(cancellationToken).ConfigureAwait(false);
+    }
+}

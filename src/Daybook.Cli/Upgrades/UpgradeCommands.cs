@@ -1,0 +1,77 @@
+using System.CommandLine;
+using System.Text.Json;
+using Daybook.Cli.Views;
+
+namespace Daybook.Cli.Upgrades;
+
+/// <summary><c>daybook upgrade</c>: shows and raises the level of a book.</summary>
+internal static class UpgradeCommands
+{
+    private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
+
+    /// <param name="variable">Looks up an environment variable.</param>
+    public static Command Create(Func<string, string?> variable) =>
+        new("upgrade", "Show and finalize an upgrade of Daybook.") { Status(variable), Finalize(variable) };
+
+    /// <summary>The level and what to do about it.</summary>
+    public static string Describe(UpgradeStatus status) => status switch
+    {
+        { IsFinalized: true } => $"The book is at level {status.Level}, the newest.",
+        { IsFinalizing: true } =>
+            $"The book is being raised from level {status.Level} to {status.NewestLevel}, and older releases cannot start. If that was " +
+            "interrupted, run 'daybook upgrade finalize' again.",
+        _ => $"The book is at level {status.Level}, so you can still roll Daybook back. Run 'daybook upgrade finalize' to raise it to " +
+            $"{status.NewestLevel}.",
+    };
+
+    private static Command Status(Func<string, string?> variable)
+    {
+        var (place, json) = (new ViewedPlace(variable), new Option<bool>("--json") { Description = "Print JSON." });
+        var command = new Command("status", "Show the book's level, running processes of older releases, and unfinished upgrade steps.")
+        {
+            json,
+        };
+        place.AddTo(command);
+        command.SetAction(async (words, token) =>
+        {
+            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
+            var status = await book.QueryAsync<UpgradeStatus>(token).ConfigureAwait(false);
+            foreach (var line in words.GetValue(json) ? [JsonSerializer.Serialize(status, s_json)] : LinesOf(status))
+                await words.InvocationConfiguration.Output.WriteLineAsync(line).ConfigureAwait(false);
+        });
+        return command;
+    }
+
+    private static Command Finalize(Func<string, string?> variable)
+    {
+        var place = new ViewedPlace(variable, isWritable: true);
+        var command = new Command("finalize",
+            "Raise the book to the newest level. This cannot be undone: older releases can no longer open it. Fails while one is running.");
+        place.AddTo(command);
+        command.SetAction(async (words, token) =>
+        {
+            await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
+            var before = await book.QueryAsync<UpgradeStatus>(token).ConfigureAwait(false);
+            if (!before.IsFinalized)
+                await book.FinalizeUpgradeAsync(token).ConfigureAwait(false);
+            await words.InvocationConfiguration.Output.WriteLineAsync(before.IsFinalized
+                ? $"The book is already at level {before.Level}. Nothing was changed."
+                : $"The book is now at level {before.NewestLevel}. Older releases can no longer open it.").ConfigureAwait(false);
+        });
+        return command;
+    }
+
+    private static IEnumerable<string> LinesOf(UpgradeStatus status) =>
+    [
+        Describe(status),
+        .. status.OlderProcesses switch
+        {
+            null => ["Older processes: unknown, because the coordinator cannot list them"],
+            [] => ["Older processes: none"],
+            var older => older.Select(name => $"  {name}").Prepend("Older processes:"),
+        },
+        .. status.PendingSteps is [] ? ["Unfinished steps: none"]
+            : status.PendingSteps.Select(step => $"  {step.Name}: {step.Done} of {step.Total} partitions done")
+                .Prepend("Unfinished steps, which the application runs:"),
+    ];
+}

@@ -1,0 +1,23 @@
+namespace Daybook.Core.Common;
+
+/// <summary>What a reader must understand to read a journal entry. The values are stored; see docs/journal-format.md.</summary>
+[Flags]
+internal enum EntryFeatures : ushort
+{
+    None = 0,
+
+    /// <summary>Expired events are left out.</summary>
+    Sparse = 1,
+
+    /// <summary>Headers of the application, or attributes of events.</summary>
+    Headers = 2,
+
+    /// <summary>The result of a command.</summary>
+    Results = 4,
+
+    /// <summary>Encrypted values outside events. An older reader would take the ciphertext for the value.</summary>
+    SealedValues = 8,
+
+    /// <summary>Several prepared transactions on one stream, or one end for several transactions.</summary>
+    Batches = 16,
+}

@@ -1,0 +1,51 @@
+using Daybook.Coordination;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// Raises a book to the newest level. It first marks the record, which keeps older processes from starting, and then looks for running
+/// ones. So an older process is either refused or found. Each write is a compare-and-set, and anybody may resume an interrupted raise.
+/// </summary>
+/// <param name="book">The book.</param>
+/// <param name="scheduler">Runs the pause.</param>
+/// <param name="time">Measures it.</param>
+internal sealed class LevelRaise(StoredBook book, Scheduler scheduler, TimeProvider time)
+{
+    /// <summary>A starting process reads the level before it asks for a lease, and is not listed until then. One that takes longer than
+    /// this is stopped when it gets a lease, by the level or by the format of the manifests.</summary>
+    public static readonly TimeSpan StartingTime = TimeSpan.FromSeconds(2);
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an older process is running, or no release since 0.2.0
+    /// has opened the book.</exception>
+    public async ValueTask RunAsync(CancellationToken cancellationToken)
+    {
+        await BookIdentity.ExpectHereAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
+        await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false);
+        while (true)
+        {
+            var record = await book.Coordinator.ReadAsync(BookKeys.Naming, cancellationToken).ConfigureAwait(false) ?? throw NeverOpened();
+            var (naming, stored) = NamingRecord.Parse(record.Value.Span);
+            if (stored.Level >= BookLevels.Newest)
+                return;
+            var isMarked = stored.Raising is not null;
+            if (isMarked && !book.Ledgers.ListsLocally)
+                await scheduler.DelayAsync(StartingTime, time, cancellationToken).ConfigureAwait(false);
+            var older = await book.FindOlderProcessesAsync(BookLevels.Newest, cancellationToken).ConfigureAwait(false) ?? [];
+            var next = older.Count > 0 ? new StoredLevel(stored.Level)
+                : isMarked ? new StoredLevel(BookLevels.Newest) : stored with { Raising = BookLevels.Newest };
+            var isStored = next == stored
+                || await NamingRecord.TryWriteAsync(book.Coordinator, naming, next, record.Version, cancellationToken)
+                    .ConfigureAwait(false);
+            if (isStored && older.Count > 0)
+                throw OlderAreRunning(older, stored.Level);
+        }
+    }
+
+    private static DaybookException OlderAreRunning(IReadOnlyList<string> older, Version level) => new(ErrorCode.InvalidArgument,
+        $"The upgrade was not finalized, because an older release of Daybook is running: {string.Join(", ", older)}. The book stays at " +
+        $"level {level}. Stop or upgrade those processes, and try again. A process that has crashed counts until its leases expire.");
+
+    private static DaybookException NeverOpened() => new(ErrorCode.InvalidArgument,
+        "The upgrade was not finalized, because only releases before 0.2.0 have opened this book. Start the upgraded application first.");
+}

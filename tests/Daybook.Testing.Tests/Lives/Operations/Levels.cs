@@ -1,0 +1,50 @@
+using Daybook.Coordination;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>Begins a life at the previous level, finalizes its upgrade, and checks that nothing newer is written before that.</summary>
+internal sealed class Levels(Life life)
+{
+    private Deployment Deployment => life.Deployment;
+
+    /// <summary>Call it before the first process starts.</summary>
+    public async Task PrepareAsync()
+    {
+        if (!life.Expected.IsFinalized)
+            await Deployment.Site.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
+    }
+
+    /// <summary>The process may crash while its partitions raise their journals.</summary>
+    public async Task<bool> FinalizeAsync(Random random)
+    {
+        if (life.Expected.IsFinalized)
+            return false;
+        await life.DuringWorkAsync(random, async () =>
+        {
+            await Deployment.Book.Admin.FinalizeUpgradeAsync();
+            await Deployment.PauseAsync(TimeSpan.FromMicroseconds(random.Next(1, 50)));
+            if (random.Next(2) == 0)
+                return;
+            await Deployment.CrashAsync();
+            await Deployment.StartAsync(life.Expected.Release);
+        });
+        return life.Expected.IsFinalized = true;
+    }
+
+    public async Task CompareAsync(Inspection inspection)
+    {
+        var expected = life.Expected.IsFinalized ? BookLevels.Newest : BookLevels.V02;
+        inspection.Expect("level", "of the book", expected, (await StoredLevel.ReadAsync(Deployment.Site.Records, default)).Level);
+        foreach (var status in inspection.Book.Partitions)
+        {
+            var journal = inspection.Book.OwnerOf(status.Partition).Journal;
+            inspection.Expect("level", $"of partition {status.Partition}", expected, journal.Manifest.WritesAt);
+            if (life.Expected.IsFinalized || status.Head is not { } head || head <= journal.Manifest.Start)
+                continue;
+            await foreach (var entry in journal.ReadAsync(head.Plus(-1), head, default))
+                inspection.Expect("level", $"of the last entry of {status.Partition}", false, entry.Data.Span[1] == EntryFormat.Last);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+using Daybook.Memory;
+
+namespace Daybook.Tiering.Tests.Repartitioning;
+
+/// <summary>A copy of a book has the level of its source, so copying neither closes the way back nor opens it.</summary>
+public sealed class KeptLevelTests
+{
+    [Theory, InlineData("restore"), InlineData("repartition"), InlineData("promote")]
+    public async Task Copy_has_the_level_of_its_source(string operation)
+    {
+        foreach (var isFinalized in (bool[])[false, true])
+        {
+            var (records, target, under) = (new MemoryCoordinator(), Stores(new()), new MemoryUnderStore());
+            await records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
+            await using (var book = await Stores(records)().OpenAsync())
+            {
+                EventData[] events = [new("noted", default)];
+                await book.Streams.AppendAsync(new StreamId("note/1"), ExpectedVersion.Any, events, new CommandId(Guid.NewGuid()));
+                if (isFinalized)
+                    await book.Admin.FinalizeUpgradeAsync();
+                await book.BackUpAsync(under);
+                if (operation == "restore")
+                    await target().RestoreAsync(under);
+                else if (operation == "repartition")
+                    await book.RepartitionAsync(target(), 2);
+                else
+                    await book.PromoteAsync(target());
+            }
+
+            await using var copy = await target().Configure(o => o.Partitions = operation == "repartition" ? 2 : 1).OpenAsync();
+            Assert.Equal(isFinalized, (await copy.Admin.GetUpgradeStatusAsync()).IsFinalized);
+            Assert.Equal(1, await copy.Streams.ReadAllAsync().CountAsync());
+        }
+    }
+
+    private static Func<DaybookBuilder> Stores(MemoryCoordinator records)
+    {
+        var ledgers = new MemoryLedgerStore();
+        return () => new DaybookBuilder().UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(records)).Configure(o => o.Partitions = 1);
+    }
+}
