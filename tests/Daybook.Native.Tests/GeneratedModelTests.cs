@@ -94,6 +94,21 @@ public sealed class GeneratedModelTests
         s_generated.Commands.Count(), new DaybookBuilder().AddModel<ShopModel>().AddModel<ShopModel>().AddHandlersFrom<ShopModel>()
             .AddTimers().BuildModel().Commands.Count());
 
+    [Fact]
+    public async Task Second_creation_event_is_rejected_by_a_generated_model()
+    {
+        await using var book = await new DaybookBuilder().UseMemory().AddModel<ShopModel>().AddTimers().OpenAsync();
+        await book.SendAsync(new NameItem(s_pen, "pen", Size.Large), new CommandId(Guid.NewGuid()));
+        var item = await book.ReadAsync<Item>(s_pen);
+        EventData[] again = [s_generated.Codec.Encode(new ItemNamed("pencil", Size.Small))];
+
+        var error = await Assert.ThrowsAsync<DaybookException>(
+            async () => await book.Streams.AppendAsync(item.Stream, ExpectedVersion.Any, again, new CommandId(Guid.NewGuid())));
+
+        Assert.Contains("has no Apply method for", error.Message, StringComparison.Ordinal);
+        Assert.Equal(item, await book.ReadAsync<Item>(s_pen));
+    }
+
     private static ExaminedTypes Examined()
     {
         var builder = ModelFactory.NewBuilder();

@@ -33,6 +33,20 @@ public sealed class PluginTests
     }
 
     [Fact]
+    public async Task Second_creation_event_of_a_plugin_fails_its_command()
+    {
+        using var folder = new PluginFolder();
+        folder.Write("stock", "1.0", Stock.First.Replace("Item Apply(", "Item Plus(", StringComparison.Ordinal));
+        await using var book = await new DaybookBuilder().UseMemory().AddPlugins(folder.Root).OpenAsync();
+        await book.AddAsync("nail", 2);
+
+        var error = await Assert.ThrowsAsync<DaybookException>(() => book.AddAsync("nail", 3).AsTask());
+
+        Assert.Equal(ErrorCode.HandlerFailed, error.Code);
+        Assert.Equal("""stock.added {"count":2}""", await book.LastOfAsync("nail"));
+    }
+
+    [Fact]
     public async Task Version_that_has_retired_an_event_ignores_it()
     {
         const string Registers = "book.AddHandlersFrom<Entry>()";

@@ -8,9 +8,8 @@ public sealed class EventTypeAttribute(string name) : Attribute
     /// <summary>The stored name.</summary>
     public string Name { get; } = name;
 
-    /// <summary>
-    /// False for events that are only recorded: no state needs a method for them. Default true: a book refuses to open when no state takes
-    /// the event, and a command that emits it to a state without a method for it fails.
+    /// <summary>False for events that are only recorded. Default true: a book logs a warning if no state takes the event, and a command
+    /// fails if it emits it for an existing aggregate that has only a <c>Create</c> for it, or a new one with only an <c>Apply</c>.
     /// </summary>
     public bool ChangesState { get; init; } = true;
 }

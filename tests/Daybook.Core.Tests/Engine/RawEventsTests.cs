@@ -10,6 +10,7 @@ public sealed class RawEventsTests
     [InlineData("test.changed", """{"by":"much"}""")]
     [InlineData("test.changed", "no JSON")]
     [InlineData("nosuch", "{}")]
+    [InlineData("test.opened", """{"limit":5}""")]
     [InlineData("test.changed", """{"by":2147483647}""")]
     public async Task Bytes_that_the_aggregate_cannot_fold_are_refused_and_it_stays_usable(string type, string json)
     {
@@ -19,7 +20,7 @@ public sealed class RawEventsTests
         var appended = await Assert.ThrowsAsync<DaybookException>(async () => await AppendAsync(book, s_wallet, type, json));
         var emitted = await Assert.ThrowsAsync<DaybookException>(async () => await book.Send(new EmitRaw("a", type, json)));
         Assert.Equal((ErrorCode.InvalidArgument, ErrorCode.HandlerFailed), (appended.Code, emitted.Code));
-        var named = type == "nosuch" ? type : nameof(Changed);
+        var named = type == "test.opened" ? nameof(Opened) : type == "nosuch" ? type : nameof(Changed);
         Assert.All([appended, emitted], e => Assert.Contains(named, e.Message, StringComparison.Ordinal));
         Assert.IsType<Outcome.Accepted>(await book.Send(new Change("a", 1)));
         Assert.Equal(2, await book.AmountOf("a"));

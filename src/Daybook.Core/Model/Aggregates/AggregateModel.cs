@@ -75,7 +75,13 @@ internal sealed class AggregateModel
         StateType == other.StateType && Codec.ReadsLike(other.Codec, type => Parameters.Any(parameter => parameter.IsAssignableFrom(type)));
 
     /// <summary>Whether the state has a method for an event type.</summary>
-    public bool Knows(Type eventType) => _creates.ParameterFor(eventType) is not null || _applies.ParameterFor(eventType) is not null;
+    public bool Knows(Type eventType) => Creates(eventType) || Applies(eventType);
+
+    /// <summary>Whether the state has a <c>Create</c> method for an event type.</summary>
+    public bool Creates(Type eventType) => _creates.ParameterFor(eventType) is not null;
+
+    /// <summary>Whether the state has an <c>Apply</c> method for an event type.</summary>
+    public bool Applies(Type eventType) => _applies.ParameterFor(eventType) is not null;
 
     /// <summary>Whether events of a type go to a method with that parameter.</summary>
     public bool Calls(Type parameter, Type eventType) =>

@@ -42,8 +42,8 @@ internal sealed class DecisionPlan
     /// <param name="targets">The aggregates that are locked.</param>
     /// <param name="named">How many of them the command names; they come first.</param>
     /// <param name="states">Their states.</param>
-    /// <exception cref="DaybookException">An event is of an unknown type or needs a state that does not exist; its key names none of the
-    /// aggregates; it cannot be stored; or the fold fails.</exception>
+    /// <exception cref="DaybookException">An event is of an unknown type, needs a state that does not exist, or creates one that does; its
+    /// key names none of the aggregates; it cannot be stored; or the fold fails.</exception>
     public Verdict Make(Decision decision, object? result, ReadOnlySpan<Target> targets, int named, ReadOnlySpan<StreamState> states)
     {
         Clear();

@@ -13,15 +13,19 @@ internal sealed class EventFolder(bool checks)
     public StreamWrite Write(Target target, StreamState before, ArraySegment<object> events)
     {
         var (state, version) = before;
-        var isKnown = version == 0 || state is not null;
+        var (isKnown, isCreated) = (version == 0 || state is not null, false);
         List<(int Index, object Command)>? timers = null;
         for (var i = 0; i < events.Count; i++)
         {
             var emitted = Taken(target.Model.Codec, events[i]);
-            Fold(target, ref state, isKnown, (events[i] as TaggedEvent)?.Event ?? events[i], emitted.Read, emitted.ChangesState);
+            var given = (events[i] as TaggedEvent)?.Event ?? events[i];
+            var isFolded = Fold(target, ref state, isKnown, given, emitted.Read, emitted.ChangesState);
             if (events[i] is ScheduledCommand timer && target.Model.Codec.Transforms)
                 (timers ??= []).Add((i, timer.Command));
             events[i] = target.Model.Codec.Seal(emitted.Written, target.Stream);
+            isCreated |= state is not null;
+            if (!isFolded) // after sealing, whose rejection of a value takes precedence
+                CheckCreation(target, emitted, ref isCreated);
         }
         if (timers is not null)
             target.Model.Codec.Transform.SealCommands(events, timers, target.Stream);
@@ -29,7 +33,8 @@ internal sealed class EventFolder(bool checks)
     }
 
     /// <summary>Folds an event into a state if that is known.</summary>
-    private void Fold(Target target, ref object? state, bool isKnown, object emitted, object read, bool changesState)
+    /// <returns>Whether a method of the state was called.</returns>
+    private bool Fold(Target target, ref object? state, bool isKnown, object emitted, object read, bool changesState)
     {
         try
         {
@@ -37,12 +42,13 @@ internal sealed class EventFolder(bool checks)
                 FoldCheck.Run(target.Model, state, emitted);
             var isFirst = state is null;
             if (isKnown ? target.Model.TryFold(ref state, read) : target.Model.Knows(read.GetType()))
-                return;
+                return isKnown;
             if (changesState && isFirst && isKnown && target.Model.Knows(read.GetType()))
-                throw Untaken(target, read.GetType());
+                throw NotCreated(target, read.GetType());
             if (isFirst && emitted is ScheduledCommand or CancelledCommand)
                 throw new DaybookException(ErrorCode.HandlerFailed,
                     $"A timer belongs to an aggregate, and '{target.Stream}' does not exist yet. Emit the event that creates it first.");
+            return false;
         }
         catch (Exception e) when (e is not DaybookException)
         {
@@ -51,8 +57,25 @@ internal sealed class EventFolder(bool checks)
         }
     }
 
+    /// <summary>Rejects a second creation event, even in a stream whose state is not known because its first events created none.</summary>
+    private static void CheckCreation(Target target, EmittedEvent emitted, ref bool isCreated)
+    {
+        var type = emitted.Read.GetType();
+        if (!target.Model.Creates(type))
+            return;
+        if (isCreated && emitted.ChangesState && !target.Model.Applies(type))
+            throw CreatedAgain(target, type);
+        isCreated = true;
+    }
+
+    /// <summary>The state has only a Create method for the event, so readers would get an event that the state ignores.</summary>
+    private static DaybookException CreatedAgain(Target target, Type type) => new(ErrorCode.HandlerFailed,
+        $"'{target.Model.StateType}' has no Apply method for '{type}', which was emitted for stream '{target.Stream}'. " +
+        "Add the method, or mark the event type with [EventType(\"…\", ChangesState = false)]. If the event must occur only once, " +
+        "reject the command when the aggregate exists.");
+
     /// <summary>The state has an Apply method for the event, so recording it before the state exists would lose its effect.</summary>
-    private static DaybookException Untaken(Target target, Type type) => new(ErrorCode.HandlerFailed,
+    private static DaybookException NotCreated(Target target, Type type) => new(ErrorCode.HandlerFailed,
         $"'{target.Model.StateType}' has no Create method for '{type}', which would be the first event of " +
         $"stream '{target.Stream}'. Add the method, or mark the event type with [EventType(\"…\", ChangesState = false)].");
 
