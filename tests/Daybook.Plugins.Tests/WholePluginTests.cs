@@ -23,6 +23,18 @@ public sealed class WholePluginTests
     }
 
     [Fact]
+    public async Task Plugin_uses_the_reserved_keys_that_the_program_allows()
+    {
+        using var folder = new PluginFolder();
+        folder.Write("shop", "1.0", Shop("one"));
+        await using var book = await new DaybookBuilder().UseMemory().AllowReservedKeys("@tenant:old/").AddPlugins(folder.Root).OpenAsync();
+
+        await BuyAsync(book, "@tenant:old/tea");
+
+        await EventuallyAsync(book, "thanks/@tenant:old/tea", "bought 1 @tenant:old/tea at 7 by shop one");
+    }
+
+    [Fact]
     public async Task Next_version_goes_on_where_the_projections_and_reactions_of_the_last_one_ended()
     {
         using var folder = new PluginFolder();
@@ -142,7 +154,7 @@ public sealed class WholePluginTests
             public async ValueTask ReactAsync(ReactionContext context, CancellationToken token)
             {
                 var recorded = context.Recorded;
-                var (item, count) = (recorded.Stream.Value.Split('/')[1], (await sold.GetAsync(recorded.Stream.Value, token))?.Count);
+                var (item, count) = (recorded.Stream.Value.Split('/', 2)[1], (await sold.GetAsync(recorded.Stream.Value, token))?.Count);
                 if (count != recorded.Version.Value)
                     throw new TimeoutException("The read model is not there yet.");
                 var text = $"bought {count} {item} at {((Bought)context.Event).Price} by shop {recorded.Metadata.Headers!["shop"]}";

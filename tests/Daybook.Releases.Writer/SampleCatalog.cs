@@ -28,6 +28,9 @@ internal static class SampleCatalog
         ["in-doubt"] = (folder, _) => new InDoubtSample(folder),
         ["keys"] = (folder, _) => new KeysSample(folder),
         ["truncated"] = (folder, _) => new TruncatedSample(folder),
+#if !NO_RESERVED_KEYS
+        ["reserved-keys"] = (folder, _) => new Reserved.ReservedKeysSample(folder),
+#endif
 #if !PREVIEW
         ["features"] = (folder, _) => new FeaturesSample(folder),
         ["features-postgres"] = (folder, postgres) => new FeaturesSample(folder) { Postgres = postgres },

@@ -21,4 +21,8 @@ public sealed record ProjectionBatch(
 /// <summary>An event on its way into a read model.</summary>
 /// <param name="Body">The deserialized, upcast event.</param>
 /// <param name="Recorded">The event as stored, with stream, version, position and metadata.</param>
-public readonly record struct ProjectedEvent(object Body, RecordedEvent Recorded);
+public readonly record struct ProjectedEvent(object Body, RecordedEvent Recorded)
+{
+    /// <summary>Keys with these prefixes look like a tenant's, but are ordinary keys in this book; null for none.</summary>
+    internal IReadOnlyList<string>? AllowedPrefixes { get; init; }
+}

@@ -210,6 +210,8 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
 
     ISupervisedSink? IBookHost.Builds => ReadModels.Builds;
 
+    ReservedKeys IBookHost.Reserved => _client.Models.First.Codec.Reserved;
+
     ValueTask<BookClient> IBookHost.ConnectedAsync(CancellationToken cancellationToken) => new(_client);
 
     LocalDeadLetters IReactingBook.DeadLetters => LocalLetters;

@@ -8,8 +8,8 @@ public static class TenantExtensions
     /// <summary>Returns the book as one tenant sees it. This is cheap, and a tenant needs no setup.</summary>
     /// <param name="book">The opened or injected book.</param>
     /// <param name="tenant">1 to 64 ASCII letters, digits, <c>-</c>, <c>_</c> or <c>.</c>; case-sensitive.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is invalid, or the book is already limited to
-    /// another tenant.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is invalid, <see cref="AllowReservedKeys"/> has
+    /// taken its prefix, or the book is already limited to another tenant.</exception>
     public static TenantBook ForTenant(this IDaybook book, string tenant)
     {
         ArgumentNullException.ThrowIfNull(book);
@@ -18,7 +18,23 @@ public static class TenantExtensions
             return own.Tenant == tenant ? own : throw TenantBook.OfOtherTenant();
         var host = IBookHost.Of(book) ?? throw new DaybookException(ErrorCode.InvalidArgument,
             $"'{book.GetType().Name}' cannot separate tenants. Call {nameof(ForTenant)} on the book that Daybook opened or injected.");
-        return new TenantBook(book, host, TenantScope.Named(tenant));
+        return new TenantBook(book, host, host.Reserved.Checked(TenantScope.Named(tenant)));
+    }
+
+    /// <summary>
+    /// Lets ordinary keys, tags, unique values, data subjects and document keys start with a prefix that is otherwise reserved for tenants.
+    /// Use it for data that 0.1.0 stored under such keys. A tenant whose stored keys could have the prefix can then not be used; other
+    /// tenants stay separate. Nothing is stored, so call it in every process of the book, once for each prefix.
+    /// </summary>
+    /// <param name="builder">The book.</param>
+    /// <param name="prefix">Starts with <c>@tenant:</c>, and is case-sensitive. <c>@tenant:acme/</c> rules out the tenant <c>acme</c>, and
+    /// <c>@tenant:</c> all tenants. Do not cover a tenant that has data: ordinary keys would reach it.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the prefix is not a reserved one.</exception>
+    public static DaybookBuilder AllowReservedKeys(this DaybookBuilder builder, string prefix)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(prefix);
+        return builder.Register(model => model.Reserved = model.Reserved.Allowing(prefix));
     }
 
     /// <summary>Returns the id under which a tenant's command is recorded, as in <see cref="EventMetadata.CommandId"/>.</summary>

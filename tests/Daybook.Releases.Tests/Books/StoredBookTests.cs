@@ -22,8 +22,8 @@ public sealed class StoredBookTests
         Assert.Contains("0.2.0", Fixture.Releases);
         foreach (var release in Fixture.Releases.OrderBy(name => Version.Parse(name.Split('-')[0])).ThenByDescending(name => name.Length))
         {
-            Assert.All(expected, name => Assert.True(File.Exists(Fixture.ArchiveOf(release, name)), $"{release} lacks '{name}'."));
-            expected = [.. SampleCatalog.Names.Append("bank").Where(name => File.Exists(Fixture.ArchiveOf(release, name)))];
+            Assert.All(expected, name => Assert.True(IsRecorded(release, name), $"{release} lacks '{name}'."));
+            expected = [.. SampleCatalog.Names.Append("bank").Where(name => IsRecorded(release, name))];
         }
         Assert.Empty(SampleCatalog.Names.Except(expected));
     }
@@ -51,4 +51,8 @@ public sealed class StoredBookTests
         using var fixture = new Fixture(release, name);
         await SampleAssert.ReadModelContinuesAsync((AccountsSample)fixture.Sample);
     }
+
+    /// <summary>0.2.0 cannot write one sample, because it rejects its keys.</summary>
+    private static bool IsRecorded(string release, string name) =>
+        File.Exists(Fixture.ArchiveOf(release, name)) || (release, name) is ("0.2.0", "reserved-keys");
 }

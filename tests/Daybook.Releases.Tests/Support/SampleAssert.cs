@@ -81,7 +81,7 @@ internal static class SampleAssert
 
     private static async Task<int> ExpiriesAsync(Book book, string seat) => (await book.ReadAsync<Seat>(seat)).State!.Expiries;
 
-    private sealed class LaterTime(TimeSpan by) : TimeProvider
+    public sealed class LaterTime(TimeSpan by) : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + by;
     }

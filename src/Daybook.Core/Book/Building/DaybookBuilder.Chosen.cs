@@ -52,6 +52,9 @@ public sealed partial class DaybookBuilder
     /// <summary>Whether somebody chose where read models are kept.</summary>
     internal bool HasProjectionSink => _sink is not null;
 
+    /// <summary>Which keys belong to tenants.</summary>
+    internal ReservedKeys Reserved => _model.Reserved;
+
     /// <summary>The options as they are now.</summary>
     internal DaybookOptions Options { get; } = new();
 

@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook;
@@ -15,6 +16,8 @@ internal abstract class BookHost : IDaybook, IBookHost
     public abstract IPartitionNetwork? Network { get; }
 
     public abstract ReadModels ReadModels { get; }
+
+    public abstract ReservedKeys Reserved { get; }
 
     public virtual ISupervisedSink? Builds => ReadModels.Builds;
 

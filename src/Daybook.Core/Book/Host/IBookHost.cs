@@ -1,3 +1,4 @@
+using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook;
@@ -23,6 +24,9 @@ internal interface IBookHost
 
     /// <inheritdoc cref="ReadModels.Builds"/>
     ISupervisedSink? Builds { get; }
+
+    /// <summary>Which keys belong to tenants. It is known before the host runs.</summary>
+    ReservedKeys Reserved { get; }
 
     /// <summary>The host of an opened or injected book; null for an application's own <see cref="IDaybook"/>.</summary>
     static IBookHost? Of(IDaybook book) => book as IBookHost;

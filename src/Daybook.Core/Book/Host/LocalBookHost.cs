@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Daybook.Core.Model;
 using Microsoft.Extensions.Logging;
 
 namespace Daybook;
@@ -23,6 +24,8 @@ internal sealed partial class LocalBookHost(
 
     public override Book Local => Volatile.Read(ref _book)
         ?? throw new DaybookException(ErrorCode.Closed, "The book is not open: the host has not started yet, or is stopping.");
+
+    public override ReservedKeys Reserved => builder.Reserved;
 
     public override IPartitionNetwork? Network => Volatile.Read(ref _book)?.Node.Network;
 

@@ -29,6 +29,8 @@ internal sealed class RemoteBookHost(
 
     public override ReadModels ReadModels => _readModels ?? throw BookClosing.Error("The host has not started yet.");
 
+    public override ReservedKeys Reserved => builder.Reserved;
+
     public override ISupervisedSink? Builds => _readModels?.Builds;
 
     public override Task StartAsync(CancellationToken cancellationToken)

@@ -6,6 +6,8 @@ namespace Daybook;
 /// <summary>Decodes events for the projections and reactions of one module, as the types that it knows. Others stay encoded.</summary>
 internal sealed class ModuleDecoder(EventCodec codec) : IEventDecoder
 {
+    IReadOnlyList<string>? IEventDecoder.AllowedPrefixes => codec.Reserved.AllowedPrefixes;
+
     public object Decode(RecordedEvent recorded) => codec.IsKnown(recorded.Type) ? codec.Read(recorded.Type, recorded.Data.Span) : recorded;
 
     public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) =>

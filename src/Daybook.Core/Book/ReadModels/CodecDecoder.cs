@@ -6,6 +6,8 @@ namespace Daybook;
 /// <summary>Reads event bodies for projections with the book's codec.</summary>
 internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedactingDecoder
 {
+    IReadOnlyList<string>? IEventDecoder.AllowedPrefixes => models.Now.Codec.Reserved.AllowedPrefixes;
+
     public object? Decode(RecordedEvent recorded)
     {
         var codec = models.Now.Codec;

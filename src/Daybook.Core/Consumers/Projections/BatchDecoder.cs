@@ -11,6 +11,7 @@ internal static class BatchDecoder
         Func<RecordedEvent, bool> skips, Func<RecordedEvent, bool> staysUndecoded)
     {
         var decoded = new DecodedBatch(batch.Next, head, new List<ProjectedEvent>(batch.Events.Count));
+        var allowedPrefixes = decoder.AllowedPrefixes;
         foreach (var recorded in batch.Events)
         {
             if (skips(recorded))
@@ -23,7 +24,7 @@ internal static class BatchDecoder
             try
             {
                 var body = decoder.Decode(recorded) ?? (staysUndecoded(recorded) ? recorded : throw Unknown(recorded));
-                decoded.Events.Add(new ProjectedEvent(body, recorded));
+                decoded.Events.Add(new ProjectedEvent(body, recorded) { AllowedPrefixes = allowedPrefixes });
             }
             catch (Exception error)
             {

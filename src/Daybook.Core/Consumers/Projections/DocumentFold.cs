@@ -86,8 +86,8 @@ public sealed partial class DocumentFold<TDocument>(
     internal bool Concerns(ProjectedEvent projected) => projection.KeysOf(TenantEvents.Open(projected).Local).Any();
 
     /// <summary>A key from outside a scope must not name a tenant's document. It is escaped, since an error would park everyone.</summary>
-    private static string? StoredKey(string? key, TenantScope scope) =>
-        string.IsNullOrEmpty(key) ? key : scope.IsNone && TenantScope.IsMarked(key) ? $"@{key}" : scope.Prefix + key;
+    private static string? StoredKey(string? key, TenantScope scope, ReservedKeys reserved) =>
+        string.IsNullOrEmpty(key) ? key : scope.IsNone && reserved.Contains(key) ? $"@{key}" : scope.Prefix + key;
 
     private void PlanEvent(ProjectedEvent projected, List<DocumentSlot<TDocument>> added)
     {
@@ -101,7 +101,7 @@ public sealed partial class DocumentFold<TDocument>(
             {
                 if (++count > MaxKeysPerEvent)
                     throw BadKey($"KeysOf returned more than {MaxKeysPerEvent} keys for one event");
-                var slot = SlotOf(StoredKey(key, scope), added);
+                var slot = SlotOf(StoredKey(key, scope, TenantEvents.ReservedOf(projected)), added);
                 if (slot.PlannedFor != _planned)
                     _touches.Add(slot);
                 slot.PlannedFor = _planned;

@@ -15,6 +15,9 @@ public interface IEventDecoder
     /// <summary>Whether projections and reactions skip an event, without reading it. Default: false.</summary>
     bool Ignores(RecordedEvent recorded) => false;
 
+    /// <inheritdoc cref="ProjectedEvent.AllowedPrefixes"/>
+    internal IReadOnlyList<string>? AllowedPrefixes => null;
+
     /// <summary>Whether an event has no registered type and belongs to no aggregate, such as a raw event of another program.</summary>
     internal bool IsForeign(RecordedEvent recorded) => false;
 }

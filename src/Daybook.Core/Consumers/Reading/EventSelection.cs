@@ -19,7 +19,7 @@ internal sealed class EventSelection
     public EventSelection(EventFilter? filter, int partitions, CurrentModel models)
     {
         if (filter?.Tenant is { } tenant)
-            _scope = TenantScope.Named(tenant);
+            _scope = models.Now.Codec.Reserved.Checked(TenantScope.Named(tenant));
         if (filter?.Category is { } category)
             _prefix = Prefix(category) + _scope.Prefix;
         if (filter?.Types is { } types)

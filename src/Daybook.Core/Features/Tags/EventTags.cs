@@ -28,7 +28,7 @@ internal sealed class EventTags(IReadOnlyDictionary<Type, TagReader[]> byType, E
         Collect(@event, owners, naming.Default);
         if (owners.Count == 0)
             return @event;
-        Target.MoveAll(owners, TenantScope.Of(named[0].Stream));
+        Target.MoveAll(owners, codec.Reserved.ScopeOf(named[0].Stream));
         if (naming.IsMixed)
             Respell(@event, named, naming, owners);
         if (emittedFor is { } own && Target.IndexOf(own.Stream, CollectionsMarshal.AsSpan(owners)) < 0)
@@ -66,7 +66,7 @@ internal sealed class EventTags(IReadOnlyDictionary<Type, TagReader[]> byType, E
     {
         var others = new List<Target>();
         Collect(@event, others, naming.Default == KeyNaming.Exact ? KeyNaming.Preview : KeyNaming.Exact);
-        Target.MoveAll(others, TenantScope.Of(named[0].Stream));
+        Target.MoveAll(others, codec.Reserved.ScopeOf(named[0].Stream));
         for (var i = 0; i < others.Count; i++)
         {
             if (others[i].Stream == tags[i].Stream || Target.IndexOf(tags[i].Stream, named) >= 0)

@@ -37,7 +37,7 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
     {
         CommandScheduled e => new TimerRow(
             TimerOf(projected.Recorded, e.Name), e.At, projected.Recorded.Version.Value,
-            key[0] == Queue ? CommandOf(e, projected.Recorded) : null),
+            key[0] == Queue ? CommandOf(e, projected.Recorded, TenantEvents.ReservedOf(projected)) : null),
         // it was replaced meanwhile
         TimersEnded e when key[0] != Queue && document is not null && e.Timers.BinarySearch(document.Ended) < 0 => document,
         _ when TimerRow.AdoptedBy(projected) is { } adopted => key[0] == Queue ? adopted : adopted with { Command = null },
@@ -60,10 +60,10 @@ internal sealed class TimerTable : IDocumentProjection<TimerRow>
     /// <summary>The id of the command that an event schedules.</summary>
     public static Guid CommandIdOf(RecordedEvent recorded) => IdempotencyId.Of(Name, recorded).ToCommandId().Value;
 
-    private static StoredCommand CommandOf(CommandScheduled scheduled, RecordedEvent recorded)
+    private static StoredCommand CommandOf(CommandScheduled scheduled, RecordedEvent recorded, ReservedKeys reserved)
     {
         var (id, from) = (CommandIdOf(recorded), recorded.Metadata);
-        var options = TenantScope.Of(recorded.Stream)
+        var options = reserved.ScopeOf(recorded)
             .Qualify(new CommandOptions { Tenant = from.Tenant, Headers = CommandChain.AfterTimer(from, scheduled.At) });
         return new StoredCommand(id, scheduled.Command, scheduled.Body, from.CommandId.ToString(), from.CorrelationId, options.Tenant,
             options.Headers);

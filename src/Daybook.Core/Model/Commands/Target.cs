@@ -35,7 +35,7 @@ internal readonly record struct Target(StreamId Stream, AggregateModel Model, bo
     /// <summary>The aggregate that its key names in a scope.</summary>
     /// <inheritdoc cref="MoveAll"/>
     public Target In(TenantScope scope) => scope.IsNone || !Model.Category.Contains('/', StringComparison.Ordinal)
-        ? this with { Stream = scope.Qualify(Stream), PrefixLength = (byte)scope.Prefix.Length }
+        ? this with { Stream = Model.Codec.Reserved.Qualify(scope, Stream), PrefixLength = (byte)scope.Prefix.Length }
         : throw new DaybookException(ErrorCode.InvalidArgument,
             $"A tenant cannot use '{Model.StateType}', because its category '{Model.Category}' contains '/'. Choose one without.");
 

@@ -40,6 +40,9 @@ internal sealed class BookModelBuilder
     /// host.</summary>
     public IServiceProvider? Services { get; set; }
 
+    /// <summary>Which keys belong to tenants.</summary>
+    public ReservedKeys Reserved { get; set; }
+
     /// <summary>What is known of the types that are stored.</summary>
     public ExaminedTypes Types { get; } = new();
 
@@ -236,7 +239,10 @@ internal sealed class BookModelBuilder
     private EventCodec CodecOf(StoredForms forms)
     {
         var types = _events.Select(e => new EventType(e.Key, e.Value, forms.IsIdentity(e.Value), ChangesState(e.Value)));
-        return new EventCodec(Serializer!, [.. types], _upcasts, _ignored) { Versions = EventVersions.Of(_upcastTypes) };
+        return new EventCodec(Serializer!, [.. types], _upcasts, _ignored)
+        {
+            Versions = EventVersions.Of(_upcastTypes), Reserved = Reserved,
+        };
     }
 
     /// <summary>The type that events of a type have after all upcasts.</summary>

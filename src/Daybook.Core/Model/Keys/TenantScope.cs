@@ -44,6 +44,7 @@ internal readonly record struct TenantScope
         options.Headers?.GetValueOrDefault(Header) is not { } tenant || tenant == options.Scope ? options : throw new DaybookException(
             ErrorCode.InvalidArgument, $"The header '{Header}' is reserved. Remove it, and call ForTenant to send a tenant's command.");
 
+    /// <summary>The scope that a name has the form of. <see cref="ReservedKeys.ScopeOf(StreamId)"/> decides whether it is in it.</summary>
     public static TenantScope Of(StreamId stream)
     {
         var key = KeyOf(stream.Value);
@@ -53,6 +54,9 @@ internal readonly record struct TenantScope
     }
 
     public static bool IsMarked(ReadOnlySpan<char> key) => key is ['@', ..] && key.StartsWith(Mark, StringComparison.Ordinal);
+
+    public static ReadOnlySpan<char> KeyOf(string stream) =>
+        stream.IndexOf('/', StringComparison.Ordinal) is var slash and >= 0 ? stream.AsSpan(slash + 1) : [];
 
     /// <summary>Whether a stream is the tenant's. Every stream is in the default scope.</summary>
     public bool Contains(StreamId stream) => _prefix is null || KeyOf(stream.Value).StartsWith(_prefix, StringComparison.Ordinal);
@@ -65,7 +69,8 @@ internal readonly record struct TenantScope
         var key = KeyOf(stream.Value);
         if (IsMarked(key))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                $"A key cannot start with '{Mark}'. To reach a tenant's data, call ForTenant and use the key without that prefix.");
+                $"A key cannot start with '{Mark}'. To reach a tenant's data, call ForTenant and use the key without that prefix. " +
+                ReservedKeys.Remedy);
         if (_prefix is null)
             return stream;
         if (stream.Value.Length + _prefix.Length is var length and > StreamId.MaxLength)
@@ -125,9 +130,6 @@ internal readonly record struct TenantScope
 
     private static Dictionary<string, string>? WithoutScope(IReadOnlyDictionary<string, string>? headers) =>
         headers?.Where(header => header.Key != Header).ToDictionary(StringComparer.Ordinal) is { Count: > 0 } others ? others : null;
-
-    private static ReadOnlySpan<char> KeyOf(string stream) =>
-        stream.IndexOf('/', StringComparison.Ordinal) is var slash and >= 0 ? stream.AsSpan(slash + 1) : [];
 
     private static bool IsName(ReadOnlySpan<char> text) =>
         text.Length is > 0 and <= MaxNameLength && !text.ContainsAnyExcept(s_nameCharacters);

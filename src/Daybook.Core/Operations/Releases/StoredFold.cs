@@ -87,8 +87,8 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
             var (readers, data) = (model.Aggregates.FirstOrDefault()?.Tags, new EventData(recorded.Type, recorded.Data));
             readers?.Collect(data, tags);
             readers?.Collect(data, previewTags, KeyNaming.Preview);
-            Target.MoveAll(tags, TenantScope.Of(recorded.Stream));
-            Target.MoveAll(previewTags, TenantScope.Of(recorded.Stream));
+            Target.MoveAll(tags, model.Codec.Reserved.ScopeOf(recorded.Stream));
+            Target.MoveAll(previewTags, model.Codec.Reserved.ScopeOf(recorded.Stream));
         }
         catch (DaybookException)
         {

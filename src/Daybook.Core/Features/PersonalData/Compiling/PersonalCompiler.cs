@@ -70,7 +70,7 @@ internal sealed class PersonalCompiler(EventCodec codec, SubjectKeyRing? keys)
             let subject = Array.FindIndex(subjects, subject => subject.Property.Name == personal.Mark?.Subject)
             select MemberOf(stored, personal.Property, personal.Mark?.Replacement, Math.Max(0, subject));
         var readers = subjects.Select(subject => ReaderOf(type, subject.Property, subject.Marks[0].Category));
-        return new PersonalType(type, name, [.. members], subjects.Length == 0 ? [null] : [.. readers]);
+        return new PersonalType(type, name, [.. members], subjects.Length == 0 ? [null] : [.. readers]) { Reserved = codec.Reserved };
     }
 
     /// <summary>The properties that are marked, or have a mark inside.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
 
@@ -9,6 +10,9 @@ namespace Daybook.Core.Features;
 /// <param name="Subjects">What reads the subjects of its events; null stands for the aggregate that the event belongs to.</param>
 internal sealed record PersonalType(Type Type, string Name, PersonalMember[] Members, Func<object, string?>?[] Subjects)
 {
+    /// <summary>Decides which scope its subjects are in.</summary>
+    public ReservedKeys Reserved { get; init; }
+
     /// <summary>The member at which a reader of JSON stands; null for one that is not personal.</summary>
     public PersonalMember? MemberAt(ref Utf8JsonReader reader)
     {

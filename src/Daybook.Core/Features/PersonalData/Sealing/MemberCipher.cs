@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text.Json;
-using Daybook.Core.Model;
 using Daybook.Subjects;
 
 namespace Daybook.Core.Features;
@@ -102,7 +101,7 @@ internal sealed class MemberCipher(SubjectKeyRing? keys)
         try
         {
             return type.Subjects[subject] is not { } read ? stream.Value
-                : read(@event) is { } name ? TenantScope.Of(stream).Qualify(new StreamId(name)).Value
+                : read(@event) is { } name ? type.Reserved.Qualify(type.Reserved.ScopeOf(stream), new StreamId(name)).Value
                 : throw new DaybookException(ErrorCode.InvalidArgument, "It is null.");
         }
         catch (DaybookException e)

@@ -65,7 +65,7 @@ internal sealed class ClaimBackfill(CheckedBook book)
             var (value, conflict) = await ValueAsync(aggregate, rule, stream, cancellationToken).ConfigureAwait(false);
             if (value is null)
                 return conflict;
-            var claim = await ClaimOfAsync(aggregate, rule, value, TenantScope.Of(stream), cancellationToken).ConfigureAwait(false);
+            var claim = await ClaimOfAsync(aggregate, rule, value, rule.ScopeOf(stream), cancellationToken).ConfigureAwait(false);
             var (version, state) = await book.Partitions.ReadStateAsync(claim, rule.Claims, null, cancellationToken).ConfigureAwait(false);
             var owner = ((UniqueValue?)state)?.Owner is { } name ? new StreamId(name) : (StreamId?)null;
             if (owner == stream)
@@ -114,7 +114,7 @@ internal sealed class ClaimBackfill(CheckedBook book)
             var (_, state) = await book.Partitions.ReadStateAsync(stream, aggregate, null, cancellationToken).ConfigureAwait(false);
             var value = rule.ValueOf(state, out var failure);
             var flaw = failure is not null ? $"The property {rule.Property} throws {failure.GetType()}."
-                : value is null ? null : rule.FlawOf(value, TenantScope.Of(stream));
+                : value is null ? null : rule.FlawOf(value, rule.ScopeOf(stream));
             return flaw is null ? (value, null)
                 : (null, new(UniqueConflictKind.Invalid, stream, rule.Property, $"'{stream}' has an invalid value. {flaw}"));
         }

@@ -26,7 +26,8 @@ internal sealed partial class UniqueCheck(CheckedBook book, ILogger logger) : IO
                let modules = aggregate.Parameters.Append(aggregate.StateType).Select(type => type.Module.ModuleVersionId).Distinct().Order()
                select $"{rule.Claims.Category} {aggregate.StateType} {aggregate.HoldsPersonalData} {string.Join(' ', modules)}",
         ];
-        var text = string.Join('\n', rules.Order(StringComparer.Ordinal));
+        var prefixes = model.Codec.Reserved.AllowedPrefixes ?? []; // they decide which scope a claim is in
+        var text = string.Join('\n', rules.Concat(prefixes).Order(StringComparer.Ordinal));
         return rules.Length == 0 ? null : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 16);
     }
 

@@ -32,7 +32,7 @@ internal sealed class UniqueClaims(DecisionDraft draft)
     /// <summary>An invalid value that is stored already has no claim, and may stay or be replaced.</summary>
     private void AddChanges(UniqueProperties unique, AggregateModel model, string by, object? before, object? after)
     {
-        var scope = TenantScope.Of(new StreamId(by));
+        var scope = model.Codec.Reserved.ScopeOf(new StreamId(by));
         foreach (var rule in unique.Rules)
         {
             var (old, value) = (rule.ValueOf(before, out var failedBefore), rule.ValueOf(after, out var failure));
@@ -65,7 +65,7 @@ internal sealed class UniqueClaims(DecisionDraft draft)
         {
             Check(change, claim, state);
             // 0.1.0 named all claims by their value, and so does a release that does not mark the data as personal.
-            if (change.Model.HoldsPersonalData && change.Rule.ClearClaimOf(change.Value, TenantScope.Of(claim.Stream)) is var clear)
+            if (change.Model.HoldsPersonalData && change.Rule.ClearClaimOf(change.Value, change.Rule.ScopeOf(claim.Stream)) is var clear)
                 Check(change, clear, Consult(clear));
             events.Add(Taken(claim, change.By));
             state = new UniqueValue(change.By);

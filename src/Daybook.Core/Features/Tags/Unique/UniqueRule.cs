@@ -16,6 +16,9 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
 
     public AggregateModel Claims => claims;
 
+    /// <summary>The scope of an aggregate or a claim.</summary>
+    public TenantScope ScopeOf(StreamId stream) => claims.Codec.Reserved.ScopeOf(stream);
+
     /// <summary>The value of a state, valid or not; null for none.</summary>
     /// <param name="state">The state as the application sees it.</param>
     /// <param name="failure">What the property has thrown; null if it has returned.</param>
@@ -42,8 +45,8 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
     {
         if (value.Length == 0)
             return $"The {property} is empty. A [Unique] value needs at least one character; use null for no value.";
-        if (TenantScope.IsMarked(value))
-            return $"The {property} starts with '{TenantScope.Mark}', which a [Unique] value cannot.";
+        if (scope.IsNone ? claims.Codec.Reserved.Contains(value) : TenantScope.IsMarked(value))
+            return $"The {property} starts with '{TenantScope.Mark}', which a [Unique] value cannot. {ReservedKeys.Remedy}";
         if (StreamId.MaxLength - claims.Category.Length - 1 - scope.Prefix.Length is var most && value.Length > most)
             return $"The {property} has {value.Length} characters. This [Unique] value can have at most {most}.";
         for (var i = 0; i < value.Length; i++)
@@ -62,7 +65,7 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
 
     /// <summary>Whether a claim is named by a hash.</summary>
     public bool IsHashed(StreamId claim) =>
-        claim.Value[(claims.Category.Length + 1 + TenantScope.Of(claim).Prefix.Length)..] is ['#', .. { Length: 32 } hash]
+        claim.Value[(claims.Category.Length + 1 + ScopeOf(claim).Prefix.Length)..] is ['#', .. { Length: 32 } hash]
         && hash.All(char.IsAsciiHexDigitLower);
 
     /// <summary>The claim that is named by the value itself.</summary>
@@ -75,7 +78,7 @@ internal sealed class UniqueRule(string property, string reason, AggregateModel 
     /// </summary>
     public Target NextLinkOf(StreamId claim) => ClearClaimOf(
         (IsHashed(claim) ? "#" : "~") + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(claim.Value)), 0, 16),
-        TenantScope.Of(claim));
+        ScopeOf(claim));
 
     /// <summary>The rejection of a value that another aggregate has. It is recorded, so it does not quote personal data.</summary>
     public Rejection Refuse(AggregateModel aggregate, string value) => Decision.Reject(reason, aggregate.HoldsPersonalData

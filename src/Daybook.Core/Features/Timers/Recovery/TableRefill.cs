@@ -20,6 +20,9 @@ internal sealed class TableRefill(
     private List<ProjectedEvent> _events = [];
     private int _timers;
 
+    /// <summary>Decides which timers belong to tenants.</summary>
+    public ReservedKeys Reserved { get; init; }
+
     /// <summary>Removes timers that the table has from before: records that are gone may have cancelled them.</summary>
     public ValueTask RemoveAsync(IEnumerable<TimerRow> rows, CancellationToken cancellationToken)
     {
@@ -30,7 +33,8 @@ internal sealed class TableRefill(
 
     public async ValueTask AddAsync(object body, RecordedEvent recorded, CancellationToken cancellationToken)
     {
-        _events.Add(new ProjectedEvent(body, recorded with { Position = new Position(partition, checkpoint) }));
+        var placed = recorded with { Position = new Position(partition, checkpoint) };
+        _events.Add(new ProjectedEvent(body, placed) { AllowedPrefixes = Reserved.AllowedPrefixes });
         _timers += body is TimersEnded ended ? ended.Timers.Length : 1;
         if (_timers >= BatchTimers && checkpoint.Plus(1) < target)
             await WriteAsync(checkpoint.Plus(1), cancellationToken).ConfigureAwait(false);

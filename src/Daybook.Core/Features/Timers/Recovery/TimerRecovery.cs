@@ -41,7 +41,7 @@ internal sealed class TimerRecovery(
         if (checkpoint >= next)
             return checkpoint;
 
-        var refill = new TableRefill(writer, owner.Id, owner.Feed.Epoch, checkpoint, next);
+        var refill = new TableRefill(writer, owner.Id, owner.Feed.Epoch, checkpoint, next) { Reserved = models.Now.Codec.Reserved };
         await foreach (var stale in queue.PagesAsync(cancellationToken).ConfigureAwait(false))
             await refill.RemoveAsync(stale, cancellationToken).ConfigureAwait(false);
         await foreach (var recorded in new TimerHistory(owner.Id, owner.Journal.Reader).ReadAsync(next, cancellationToken)
