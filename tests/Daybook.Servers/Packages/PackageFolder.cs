@@ -31,8 +31,18 @@ public sealed class PackageFolder : IDisposable
     {
         var made = new PackageFolder();
         made.Configure();
-        await made.FillFeedAsync(projects);
+        if (projects is not [])
+            await made.FillFeedAsync(projects);
         return made;
+    }
+
+    /// <summary>Adds the packages of some projects, as a release had them.</summary>
+    public async Task AddAsync(Release release, params string[] projects)
+    {
+        ArgumentNullException.ThrowIfNull(release);
+        var feed = Directory.CreateDirectory(_folder["feed"]).FullName;
+        foreach (var package in await release.PackagesAsync(projects))
+            File.Copy(package, System.IO.Path.Combine(feed, System.IO.Path.GetFileName(package)));
     }
 
     /// <inheritdoc/>
@@ -56,13 +66,12 @@ public sealed class PackageFolder : IDisposable
     private async Task FillFeedAsync(string[] projects)
     {
         var configuration = typeof(PackageFolder).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
-        var version = typeof(Book).Assembly.GetName().Version!.ToString(3);
         var shared = Directory.CreateDirectory(Checkout.PathOf("artifacts", "test-packages", configuration)).FullName;
         using var alone = await FileLock.AcquireAsync($"{shared}.lock");
         (await Tool.RunAsync("dotnet", ["msbuild", Checkout.PathOf("tests", "Daybook.Servers", "Packages", "Packages.proj"),
             $"-p:Packed={string.Join("+", projects)}", $"-p:Feed={shared}", $"-p:Configuration={configuration}", .. OneNode])).Succeeded();
         var feed = Directory.CreateDirectory(_folder["feed"]).FullName;
-        foreach (var package in projects.Select(project => $"{project}.{version}.nupkg"))
+        foreach (var package in projects.Select(project => $"{project}.{Release.Today}.nupkg"))
             File.Copy(System.IO.Path.Combine(shared, package), System.IO.Path.Combine(feed, package));
     }
 }

@@ -1,11 +1,14 @@
+using System.Text.RegularExpressions;
 using Daybook.Servers.Processes;
 
 namespace Daybook.Servers.Packages;
 
-/// <summary>Solutions outside of the repository that <c>dotnet new</c> has made from the templates of this build,
-/// with its packages.</summary>
-public sealed class TemplateSolution : IDisposable
+/// <summary>Solutions outside of the repository that <c>dotnet new</c> has made from the templates of this build or of a
+/// release.</summary>
+public sealed partial class TemplateSolution : IDisposable
 {
+    private const string Templates = "Daybook.Templates";
+
     private readonly PackageFolder _folder;
 
     private TemplateSolution(PackageFolder folder) => _folder = folder;
@@ -20,10 +23,34 @@ public sealed class TemplateSolution : IDisposable
     /// <param name="name">The name of the solution.</param>
     public static async Task<TemplateSolution> NewAsync(string[] packages, string template, string name)
     {
-        var solution = new TemplateSolution(await PackageFolder.WithAsync([.. packages, "Daybook.Templates"]));
-        await DotnetAsync(["new", "install", Directory.GetFiles(solution["feed"], "Daybook.Templates.*.nupkg").Single(),
-            .. solution.Apart]);
-        await solution.AddAsync(template, name);
+        var solution = new TemplateSolution(await PackageFolder.WithAsync([.. packages, Templates]));
+        await solution.InstallAsync(template, name);
+        return solution;
+    }
+
+    /// <summary>Makes one from the template of a release, with the packages of that release.</summary>
+    /// <inheritdoc cref="NewAsync"/>
+    public static async Task<TemplateSolution> ReleasedAsync(Release release, string[] packages, string template, string name)
+    {
+        ArgumentNullException.ThrowIfNull(release);
+        await release.PackagesAsync([.. packages, Templates]); // fails before there is a folder to clean up
+        var solution = new TemplateSolution(await PackageFolder.WithAsync());
+        await solution._folder.AddAsync(release, [.. packages, Templates]);
+        await solution.InstallAsync(template, name);
+        return solution;
+    }
+
+    /// <summary>Makes one from the template of a release, and updates its package references to this build.</summary>
+    /// <inheritdoc cref="NewAsync"/>
+    public static async Task<TemplateSolution> UpgradedAsync(Release release, string[] packages, string template, string name)
+    {
+        ArgumentNullException.ThrowIfNull(release);
+        await release.PackagesAsync(Templates);
+        var solution = new TemplateSolution(await PackageFolder.WithAsync(packages));
+        await solution._folder.AddAsync(release, Templates);
+        await solution.InstallAsync(template, name);
+        foreach (var project in Directory.GetFiles(solution[name], "*.csproj", SearchOption.AllDirectories))
+            await File.WriteAllTextAsync(project, DaybookVersion().Replace(await File.ReadAllTextAsync(project), Release.Today));
         return solution;
     }
 
@@ -57,5 +84,14 @@ public sealed class TemplateSolution : IDisposable
 
     private string[] Apart => ["--debug:custom-hive", _folder["templates"]];
 
+    private async Task InstallAsync(string template, string name)
+    {
+        await DotnetAsync(["new", "install", Directory.GetFiles(_folder["feed"], $"{Templates}.*.nupkg").Single(), .. Apart]);
+        await AddAsync(template, name);
+    }
+
     private static async Task<string> DotnetAsync(string[] args) => (await Tool.RunAsync("dotnet", args)).Succeeded();
+
+    [GeneratedRegex("""(?<=Include="Daybook[\w.]*" Version=")[^"]+""")]
+    private static partial Regex DaybookVersion();
 }
