@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.InteropServices;
 using Microsoft.CodeAnalysis;
@@ -11,11 +12,12 @@ internal sealed class Generators : IAnalyzerAssemblyLoader
     private static readonly string s_configuration = typeof(
         Generators).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
 
+    internal static IReadOnlyList<ISourceGenerator> OfJson { get; } = [.. In(JsonAssembly())];
+
     internal static IReadOnlyList<ISourceGenerator> All { get; } =
     [
-        .. new[] { Path.Combine(Repository.Root, $"src/Daybook.Analyzers/bin/{s_configuration}/netstandard2.0/Daybook.Analyzers.dll"),
-            OfJson() }
-            .SelectMany(path => new AnalyzerFileReference(path, new Generators()).GetGenerators(LanguageNames.CSharp)),
+        .. In(Path.Combine(Repository.Root, $"src/Daybook.Analyzers/bin/{s_configuration}/netstandard2.0/Daybook.Analyzers.dll")),
+        .. OfJson,
     ];
 
     /// <summary>What an application with silos has in addition.</summary>
@@ -24,7 +26,7 @@ internal sealed class Generators : IAnalyzerAssemblyLoader
         var packages = typeof(Generators).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(a => a.Key == "PackageRoot");
         var path = Directory.GetFiles(Path.Combine(packages.Value!, "microsoft.orleans.codegenerator"), "Orleans.CodeGenerator.dll",
             SearchOption.AllDirectories).Order().Last();
-        return new AnalyzerFileReference(path, new Generators()).GetGenerators(LanguageNames.CSharp);
+        return In(path);
     }
 
     public void AddDependencyLocation(string fullPath)
@@ -33,7 +35,10 @@ internal sealed class Generators : IAnalyzerAssemblyLoader
 
     public Assembly LoadFromPath(string fullPath) => Assembly.LoadFrom(fullPath);
 
-    private static string OfJson() => Directory.GetFiles(
+    private static ImmutableArray<ISourceGenerator> In(string path) =>
+        new AnalyzerFileReference(path, new Generators()).GetGenerators(LanguageNames.CSharp);
+
+    private static string JsonAssembly() => Directory.GetFiles(
         Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(),
             "../../../packs/Microsoft.NETCore.App.Ref"), "System.Text.Json.SourceGeneration.dll", SearchOption.AllDirectories).Order()
             .Last();

@@ -15,13 +15,19 @@ internal static partial class PageCode
         """;
 
     private static readonly CSharpParseOptions Options = CSharpParseOptions.Default.WithLanguageVersion(LanguageVersion.Preview);
-    private static readonly MetadataReference[] References = [.. Platform().Select(path => MetadataReference.CreateFromFile(path))];
+
+    /// <summary>All assemblies of these tests.</summary>
+    internal static IReadOnlyList<MetadataReference> References { get; } =
+        [.. Platform().Select(path => MetadataReference.CreateFromFile(path))];
 
     internal static IEnumerable<string> Pages => Repository.Files("docs", ".md").Concat(Repository.Files("src", ".md"))
         .Prepend("README.md").Where(page => Blocks(page).Any());
 
-    internal static IEnumerable<string> Blocks(string page) =>
-        Block().Matches(Repository.Read(page)).Select(block => block.Groups["code"].Value);
+    internal static IEnumerable<string> Blocks(string page) => BlocksIn(Repository.Read(page));
+
+    internal static IEnumerable<string> BlocksIn(string text) => Block().Matches(text).Select(block => block.Groups["code"].Value);
+
+    internal static SyntaxTree Parse(string code) => CSharpSyntaxTree.ParseText(code, Options);
 
     /// <summary>Directives first, then statements, then types, each in the order of the page.</summary>
     internal static CompilationUnitSyntax Program(IEnumerable<string> blocks)
@@ -32,13 +38,14 @@ internal static partial class PageCode
         return SyntaxFactory.CompilationUnit().AddUsings([.. usings]).AddMembers([.. members[true], .. members[false]]);
     }
 
-    internal static Compilation Compile(string code, IEnumerable<ISourceGenerator> generators)
+    internal static Compilation Compile(
+        string code, IEnumerable<ISourceGenerator> generators, IEnumerable<MetadataReference>? references = null)
     {
         var program = CSharpSyntaxTree.ParseText(code, Options);
         var kind = program.GetCompilationUnitRoot().Members.Any(member => member is GlobalStatementSyntax)
             ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary;
         var compilation = CSharpCompilation.Create(
-            "Snippets", [CSharpSyntaxTree.ParseText(ImplicitUsings, Options), program], References,
+            "Snippets", [CSharpSyntaxTree.ParseText(ImplicitUsings, Options), program], references ?? References,
             new CSharpCompilationOptions(kind, nullableContextOptions: NullableContextOptions.Enable));
         CSharpGeneratorDriver.Create(generators, parseOptions: Options).RunGeneratorsAndUpdateCompilation(compilation, out var complete,
             out _);

@@ -59,6 +59,9 @@ public static class ExampleEnding
 
     public static async Task RunAsync()
     {
+        // The runtime would silently take a later version than the one that the program was compiled for.
+        var compiledFor = typeof(ExampleEnding).Assembly.GetReferencedAssemblies().Single(name => name.Name == "Daybook.Core");
+        Assert.Equal(compiledFor.Version, typeof(DaybookBuilder).Assembly.GetName().Version);
         foreach (var step in s_steps)
             await step();
         foreach (var silo in s_silos)

@@ -3,53 +3,64 @@ using Daybook.Servers.Processes;
 
 namespace Daybook.Repository.Tests.Examples;
 
-/// <summary>Compiles blocks, and runs them in a child process with new servers of the kinds that they use.</summary>
-internal static class ExampleProcess
+/// <summary>Compiles a program, and runs it in a child process with new servers of the kinds that it uses.</summary>
+/// <param name="manual">The folder with the pages that the program comes from.</param>
+/// <param name="assemblies">The version of Daybook that it runs on.</param>
+internal sealed class ExampleProcess(string manual, ExampleAssemblies assemblies)
 {
     private static readonly string s_tests = Path.ChangeExtension(typeof(ExampleProcess).Assembly.Location, null);
 
-    internal static async Task<IEnumerable<string>> FailuresAsync(IEnumerable<string> blocks, TimeSpan limit)
+    /// <summary>These classes are compiled with each program, so that they use its version of Daybook.</summary>
+    private static readonly string[] s_support = [nameof(ExampleEnding), nameof(ExampleResults)];
+
+    internal static async Task<IEnumerable<string>> FailuresAsync(IEnumerable<string> blocks, TimeSpan limit) =>
+        (await new ExampleProcess(Repository.Root, ExampleAssemblies.Today).RunAsync(ExampleProgram.Of(blocks), limit)).Failures;
+
+    internal async Task<Run> RunAsync(ExampleProgram program, TimeSpan limit)
     {
-        var program = ExampleProgram.Of(blocks);
         if (program.Addresses.Any())
-            return program.Addresses.Select(address => $"Not started, since it could connect to a foreign server: {address}");
+            return new([.. program.Addresses.Select(address => $"Not started, since it could connect to a foreign server: {address}")], []);
 
         using var folder = new TemporaryFolder();
         await using var servers = new ExampleServers();
         await servers.StartAsync(program, folder);
         if (program.Has("plugins/stock/"))
-            ExamplePlugin.Publish(folder);
+            ExamplePlugin.Publish(folder, manual, assemblies);
 
         using var binaries = new TemporaryFolder();
         var errors = Build($"{program.Code}\n{servers.LocalClass()}", program.Has("Orleans"), binaries);
-        return errors.Count > 0 ? errors : await RunAsync(binaries["Snippets.dll"], servers, folder, limit);
+        return errors.Count > 0 ? new(errors, []) : await RunAsync(binaries["Snippets.dll"], servers, folder, limit);
     }
 
-    /// <summary>Puts the program beside links to the assemblies of these tests.</summary>
-    private static List<string> Build(string code, bool hasSilos, TemporaryFolder binaries)
+    private List<string> Build(string code, bool hasSilos, TemporaryFolder binaries)
     {
-        foreach (var entry in Directory.EnumerateFileSystemEntries(AppContext.BaseDirectory))
-            File.CreateSymbolicLink(binaries[Path.GetFileName(entry)], entry);
+        assemblies.LinkInto(binaries);
+        File.Copy($"{s_tests}.deps.json", binaries["Snippets.deps.json"]); // the runtime looks for assemblies next to this file
         using var file = File.Create(binaries["Snippets.dll"]);
-        var compilation = PageCode.Compile(code, hasSilos ? Generators.All.Concat(Generators.OfOrleans()) : Generators.All);
-        return [.. PageCode.Errors(compilation.Emit(file).Diagnostics)];
+        var support = s_support.Select(name =>
+            PageCode.Parse($"using Orleans.Hosting; using Xunit; {Repository.Read($"tests/Daybook.Repository.Tests/Examples/{name}.cs")}"));
+        return [.. PageCode.Errors(assemblies.Compile(code, hasSilos).AddSyntaxTrees(support).Emit(file).Diagnostics)];
     }
 
-    private static async Task<IEnumerable<string>> RunAsync(string program, ExampleServers servers, TemporaryFolder folder, TimeSpan limit)
+    private static async Task<Run> RunAsync(string program, ExampleServers servers, TemporaryFolder folder, TimeSpan limit)
     {
         await using var process = ServerProcess.Start("env",
         [
             .. ExampleBuckets.WithoutCloudSettings, .. servers.Variables,
-            "dotnet", "exec", "--runtimeconfig", $"{s_tests}.runtimeconfig.json", "--depsfile", $"{s_tests}.deps.json", program,
+            "dotnet", "exec", "--runtimeconfig", $"{s_tests}.runtimeconfig.json", program,
         ], folder.Path);
         try
         {
             var code = await process.WaitForExitAsync().WaitAsync(limit);
-            return code == 0 ? [] : [$"It ended with {code}:\n{process.OutputTail}"];
+            var results = File.Exists(folder[ExampleResults.FileName]) ? await File.ReadAllLinesAsync(folder[ExampleResults.FileName]) : [];
+            return new(code == 0 ? [] : [$"It ended with {code}:\n{process.OutputTail}"], results);
         }
         catch (TimeoutException)
         {
-            return [$"It did not end:\n{process.OutputTail}"];
+            return new([$"It did not end:\n{process.OutputTail}"], []);
         }
     }
+
+    /// <summary>Why a program did not run to its end, and the lines that it gave to <see cref="ExampleResults"/>.</summary>
+    internal sealed record Run(IReadOnlyList<string> Failures, IReadOnlyList<string> Results);
 }
