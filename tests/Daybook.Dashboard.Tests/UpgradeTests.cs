@@ -38,6 +38,30 @@ public sealed class UpgradeTests(SharedBrowser shared) : IClassFixture<SharedBro
         Task<string> RunAsync(int code, params string[] words) => ToolAsync(code, [.. words, "--book", _folder.Path]);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Repair_keeps_the_level_when_the_records_are_lost_or_older_than_the_finalization(bool areLost)
+    {
+        await using (var shop = await StartAtOldLevelAsync())
+        {
+            File.Copy(_folder["coordination/records"], _folder["older"]);
+            await shop.Book.Admin.FinalizeUpgradeAsync();
+        }
+        await using (var shop = await RunningShop.StartAsync(configure: book => book.UseEmbedded(_folder.Path)))
+        {
+            await Wait.UntilAsync(async () => (await shop.Book.Admin.GetUpgradeStatusAsync()).PendingSteps is [], "all are raised");
+            for (var i = 0; i < 10; i++)
+                await shop.SendAsync(new Order("ink", 1));
+        }
+        if (areLost)
+            Directory.Delete(_folder["coordination"], recursive: true);
+        else
+            File.Copy(_folder["older"], _folder["coordination/records"], overwrite: true);
+
+        await ToolAsync(0, "repair", "--apply", "--book", _folder.Path);
+
+        Assert.Equal("0.3.0", await LevelAsync(_folder.Path));
+    }
+
     [Fact]
     public async Task Tool_finalizes_a_running_folder_through_its_node_if_the_user_may_act()
     {

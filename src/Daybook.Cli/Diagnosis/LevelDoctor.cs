@@ -17,7 +17,7 @@ internal static class LevelDoctor
         {
             var status = await ReadAsync(address, cancellationToken).ConfigureAwait(false);
             if (status is { IsFinalized: false })
-                checkup.Add(new CheckReport(Check, true, UpgradeCommands.Describe(status)));
+                checkup.Add(new CheckReport(Check, !status.IsFinalizing, UpgradeCommands.Describe(status)));
             else if (status is { OlderProcesses: [_, ..] older })
                 checkup.Add(new CheckReport(Check, false,
                     $"The book is at level {status.Level}, but an older release is running: {string.Join(", ", older)}. Stop it."));

@@ -91,9 +91,8 @@ internal sealed partial class PartitionKeeper(
         using var late = new CancellationTokenSource(s_pause, time);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stopping);
         await book.KnownAsync(ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await older.EvictAsync().ConfigureAwait(false);
         var silos = book.Active();
-        if (!silos.Contains(book.Self))
+        if (!await older.SettleAsync().ConfigureAwait(false) || !silos.Contains(book.Self))
             return;
         await rehearsal.RunAsync(silos).ConfigureAwait(false);
         if (await partitions.Node.RefreshMovedAsync(stopping).ConfigureAwait(false) is { } damage && _damage.Observe(out _))

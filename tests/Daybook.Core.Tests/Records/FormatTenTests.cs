@@ -53,6 +53,10 @@ public sealed class FormatTenTests
     }
 
     [Fact]
+    public void Recovery_point_or_copy_of_an_entry_with_a_feature_without_a_number_states_format_10() =>
+        Assert.Equal(new EntryFormat(10, Future), EntryFormat.Least(Future));
+
+    [Fact]
     public void Each_number_is_the_least_for_the_features_that_it_implies() =>
         Assert.All(Enumerable.Range(2, 8), number => Assert.Equal(number, EntryFormat.Least(EntryFormat.Of((byte)number).Features).Number));
 

@@ -35,6 +35,22 @@ public sealed class KeptLevelTests
         }
     }
 
+    [Fact]
+    public async Task Backup_during_a_finalization_restores_at_the_old_level_and_does_not_finalize_itself()
+    {
+        var (records, restored, under) = (new MemoryCoordinator(), new MemoryCoordinator(), new MemoryUnderStore());
+        await using (var book = await Stores(records)().OpenAsync()) // at the newest level, so that it does not complete the finalization
+        {
+            var marked = NamingRecord.ToBytes(BookNaming.Exact, new(new Version("0.2.0"), Raising: new Version("0.3.0")));
+            await records.UpdateAsync(BookKeys.Naming, marked, (await records.ReadAsync(BookKeys.Naming))!.Version);
+            await book.BackUpAsync(under);
+        }
+
+        await Stores(restored)().RestoreAsync(under);
+
+        Assert.Equal(StoredLevel.Oldest, await StoredLevel.ReadAsync(restored, default));
+    }
+
     private static Func<DaybookBuilder> Stores(MemoryCoordinator records)
     {
         var ledgers = new MemoryLedgerStore();

@@ -29,9 +29,6 @@ internal sealed class BookNode(
 
     public required Opening<StoredBook> Storage { private get; init; }
 
-    /// <summary>Whether the book's store is open, which means that this process was admitted to it.</summary>
-    public bool IsOpen => Storage.Value is not null;
-
     /// <summary>Whether this process has a valid lease of a book with one owner.</summary>
     public bool OwnsBook => Ownership is ElectedOwnership { IsValid: true };
 

@@ -51,6 +51,7 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         }
         await WriteAsync(BookKeys.Partitions, new PartitionsRecord(book.Partitions).ToBytes(), cancellationToken).ConfigureAwait(false);
         await WriteAsync(BookKeys.Id, Encoding.ASCII.GetBytes(book.Book.ToString("D")), cancellationToken).ConfigureAwait(false);
+        await LevelRepair.RecordAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
         report("The manifests were written.");
         return lost.Count == 0 && await IsWholeAsync(cancellationToken).ConfigureAwait(false);
     }
@@ -111,7 +112,8 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         var commands = await CommandsAsync(own, start, cancellationToken).ConfigureAwait(false);
         return new JournalManifest
         {
-            Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = timers, Commands = commands, Level = now?.Level,
+            Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = timers, Commands = commands,
+            Level = now?.Level ?? await LevelRepair.FindAsync(ledgers, chain, cancellationToken).ConfigureAwait(false),
         };
     }
 

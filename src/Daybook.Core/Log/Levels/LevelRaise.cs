@@ -16,8 +16,8 @@ internal sealed class LevelRaise(StoredBook book, Scheduler scheduler, TimeProvi
     /// this is stopped when it gets a lease, by the level or by the format of the manifests.</summary>
     public static readonly TimeSpan StartingTime = TimeSpan.FromSeconds(2);
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an older process is running, or no release since 0.2.0
-    /// has opened the book.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an older process is running, or the book
+    /// has no record of its level.</exception>
     public async ValueTask RunAsync(CancellationToken cancellationToken)
     {
         await BookIdentity.ExpectHereAsync(book.Coordinator, cancellationToken).ConfigureAwait(false);
@@ -47,5 +47,5 @@ internal sealed class LevelRaise(StoredBook book, Scheduler scheduler, TimeProvi
         $"level {level}. Stop or upgrade those processes, and try again. A process that has crashed counts until its leases expire.");
 
     private static DaybookException NeverOpened() => new(ErrorCode.InvalidArgument,
-        "The upgrade was not finalized, because only releases before 0.2.0 have opened this book. Start the upgraded application first.");
+        "The upgrade was not finalized, because the book has not recorded a level yet. Start the upgraded application first.");
 }

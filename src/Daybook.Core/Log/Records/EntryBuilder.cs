@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Common;
 
 namespace Daybook.Core.Log;
@@ -65,12 +64,14 @@ internal sealed class EntryBuilder : IDisposable
     /// <summary>The size the record begun last has by now.</summary>
     public int RecordBytes => Encoder.Length - _recordStart;
 
-    /// <summary>Writes the frame in a format that every level allows.</summary>
-    public void Seal(Epoch epoch) => Seal(epoch, BookLevels.V02);
+    /// <summary>Writes the frame of an entry that is derived from a journal, and so needs no higher level than that has.</summary>
+    public void Seal(Epoch epoch) => Seal(epoch, EntryFormat.Least(Encoder.Features));
 
     /// <summary>Writes the frame in the format of a level.</summary>
-    public void Seal(Epoch epoch, Version level) =>
-        new EntryFrame(epoch, First, Count).Seal(Encoder.Slice(0, Encoder.Length), EntryFormat.For(Encoder.Features, level));
+    public void Seal(Epoch epoch, Version level) => Seal(epoch, EntryFormat.For(Encoder.Features, level));
 
     public void Dispose() => Encoder.Dispose();
+
+    private void Seal(Epoch epoch, EntryFormat format) =>
+        new EntryFrame(epoch, First, Count).Seal(Encoder.Slice(0, Encoder.Length), format);
 }

@@ -33,7 +33,7 @@ internal readonly record struct EntryFormat(byte Number, EntryFeatures Features)
     public static EntryFormat Of(ReadOnlySpan<byte> entry) =>
         entry[1] == Last ? new(Last, (EntryFeatures)BinaryPrimitives.ReadUInt16LittleEndian(entry[2..])) : Of(entry[1]);
 
-    /// <summary>A format below 10.</summary>
+    /// <summary>The features that a number alone may stand for.</summary>
     public static EntryFormat Of(byte number) => new(number, number switch
     {
         3 => EntryFeatures.Headers,
@@ -43,19 +43,26 @@ internal readonly record struct EntryFormat(byte Number, EntryFeatures Features)
         7 => Format6 | EntryFeatures.Sparse,
         8 => Format8,
         9 => Format8 | EntryFeatures.Sparse,
+        Last => Known & ~EntryFeatures.Sparse,
         _ => EntryFeatures.None,
     });
 
     /// <summary>The format to write in a journal of a level.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a feature needs a higher level.</exception>
-    public static EntryFormat For(EntryFeatures features, Version level) => level >= BookLevels.V03 ? new(Last, features) : Least(features);
+    public static EntryFormat For(EntryFeatures features, Version level)
+    {
+        if (level >= BookLevels.V03)
+            return new(Last, features);
+        if ((features & ~Numbered) is not EntryFeatures.None and var unnumbered)
+            BookLevels.Require(level, BookLevels.V03, $"The journal feature '{unnumbered}'");
+        return Least(features);
+    }
 
     /// <summary>The lowest number from 2 on that has all the features.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a feature has no number.</exception>
     public static EntryFormat Least(EntryFeatures features)
     {
-        if ((features & ~Numbered) is not EntryFeatures.None and var unnumbered)
-            BookLevels.Require(BookLevels.V02, BookLevels.V03, $"The journal feature '{unnumbered}'");
+        if ((features & ~Numbered) != 0)
+            return new(Last, features);
         var whole = (features & EntryFeatures.Batches) != 0 ? 8
             : (features & EntryFeatures.SealedValues) != 0 ? 6
             : (features & (EntryFeatures.Results | EntryFeatures.Sparse)) != 0 ? 4

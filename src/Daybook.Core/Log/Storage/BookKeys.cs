@@ -85,9 +85,10 @@ internal static class BookKeys
         s_copied.Any(row => (row.CarriedBy & kind) != 0 && (row.IsPrefix ? CoordinationKey.IsChild(row.Key, key) : row.Key == key));
 
     /// <summary>Reads the records that a kind of copy carries.</summary>
-    public static ValueTask<List<CoordinationRecord>> ReadCarriedAsync(
+    public static async ValueTask<List<CoordinationRecord>> ReadCarriedAsync(
         ICoordinator coordinator, CopyKind kind, CancellationToken cancellationToken) =>
-        ReadAsync(coordinator, carriedBy => (carriedBy & kind) != 0, cancellationToken);
+        (await ReadAsync(coordinator, carriedBy => (carriedBy & kind) != 0, cancellationToken).ConfigureAwait(false))
+            .ConvertAll(NamingRecord.ForCopy);
 
     /// <summary>Reads all records that a promotion or re-partitioning can have written to its target, except the id.</summary>
     public static ValueTask<List<CoordinationRecord>> ReadCopiedAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>

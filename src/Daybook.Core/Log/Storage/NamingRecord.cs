@@ -63,6 +63,13 @@ internal sealed record NamingRecord(
         }
     }
 
+    /// <summary>A record as a copy of the book gets it. A finalization in progress may still be undone, so the copy has none.</summary>
+    /// <exception cref="DaybookException">It is this record, and damaged or of a later level.</exception>
+    public static CoordinationRecord ForCopy(CoordinationRecord record) =>
+        record.Key == BookKeys.Naming && Parse(record.Value.Span) is (var naming, { Raising: not null } stored)
+            ? record with { Value = ToBytes(naming, new StoredLevel(stored.Level)) }
+            : record;
+
     public static byte[] ToBytes(BookNaming naming, StoredLevel level) => JsonSerializer.SerializeToUtf8Bytes(
         level == StoredLevel.Oldest
             ? new(1, naming.Chosen, naming.IsMixed)

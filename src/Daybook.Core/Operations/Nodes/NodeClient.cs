@@ -84,6 +84,9 @@ internal sealed class NodeClient : IDisposable
             HttpStatusCode.Forbidden => $"{Host} does not allow this for the token's user.",
             HttpStatusCode.NotFound when request.Method == HttpMethod.Post =>
                 $"{Host} does not allow changes to its book. Set ActionPolicy where its application calls MapDaybookDashboard.",
+            HttpStatusCode.NotFound when request.RequestUri?.OriginalString.EndsWith(UpgradeQuery.Status.Route, StringComparison.Ordinal)
+                == true => $"{Host} runs a release of Daybook before 0.3.0, or has no dashboard at {_http.BaseAddress}. Ask an upgraded " +
+                    "node, or pass the book's store as --book.",
             _ => $"There is no dashboard at {_http.BaseAddress}. Call MapDaybookDashboard in the application. If it uses a different " +
                 "path, include that path in the address.",
         });
