@@ -4,7 +4,10 @@ using System.Net.Sockets;
 namespace Daybook.Hosting.Tests.Templates;
 
 /// <summary>Replicas on one database behind a load balancer, which sends requests to the ready ones in turn.</summary>
-internal sealed class Deployment(PublishedImage image, string connectionString) : IAsyncDisposable
+/// <param name="image">What a replica runs, unless it is given another image.</param>
+/// <param name="connectionString">The database.</param>
+/// <param name="settings">Environment variables of every replica, as <c>NAME=value</c>.</param>
+internal sealed class Deployment(PublishedImage image, string connectionString, params string[] settings) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<Pod, int> _inFlight = [];
@@ -18,16 +21,26 @@ internal sealed class Deployment(PublishedImage image, string connectionString) 
     public string Output => string.Concat(Locked(() => _inFlight.Keys.ToArray())
         .Select(pod => $"\n\nThe replica at {pod.Client.Http.BaseAddress} wrote:\n{pod.Process.OutputTail}"));
 
-    public async Task AddAsync()
+    public Task<Pod> AddAsync(PublishedImage? other = null, params string[] more) => AdmitAsync(Start(other, more));
+
+    /// <summary>Starts a replica that gets no requests yet.</summary>
+    public Pod Start(PublishedImage? other = null, params string[] more)
     {
-        var pod = new Pod(image, connectionString);
+        var pod = new Pod(other ?? image, connectionString, [.. settings, .. more]);
         lock (_lock)
             _inFlight[pod] = 0;
+        return pod;
+    }
+
+    /// <summary>Waits for the probes of a replica, and adds it to the load balancer.</summary>
+    public async Task<Pod> AdmitAsync(Pod pod)
+    {
         await pod.PassesAsync("startup", image.StartupLimit);
         await pod.PassesAsync("readiness");
         await pod.PassesAsync("liveness");
         lock (_lock)
             _ready.Add(pod);
+        return pod;
     }
 
     /// <summary>Takes a replica out of the load balancer, waits for its requests as the preStop hook does, and sends SIGTERM.</summary>
@@ -67,6 +80,20 @@ internal sealed class Deployment(PublishedImage image, string connectionString) 
             {
                 Locked(() => _inFlight[pod]--);
             }
+        }
+    }
+
+    /// <summary>Reads something, without retries.</summary>
+    public async Task<Answer> GetAsync(string path)
+    {
+        var pod = Locked(Next);
+        try
+        {
+            return await pod.Client.GetAsync(path);
+        }
+        finally
+        {
+            Locked(() => _inFlight[pod]--);
         }
     }
 

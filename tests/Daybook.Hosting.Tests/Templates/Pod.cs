@@ -9,13 +9,15 @@ internal sealed class Pod : IAsyncDisposable
     private readonly PublishedImage _image;
     private volatile bool _isKilled;
 
-    public Pod(PublishedImage image, string connectionString)
+    public Pod(PublishedImage image, string connectionString, params string[] settings)
     {
         var address = new Uri($"http://127.0.0.1:{_ports.Take()}");
         (_image, Client) = (image, new ApiClient(address));
         Process = image.Run(
+        [
             $"ASPNETCORE_URLS={address}", $"{image.ConnectionVariable}={connectionString}", $"{image.AddressVariable}=127.0.0.1",
-            $"{image.PortVariable}={_ports.Take()}", "Logging__LogLevel__Default=Warning");
+            $"{image.PortVariable}={_ports.Take()}", "Logging__LogLevel__Default=Warning", .. settings,
+        ]);
     }
 
     public ApiClient Client { get; }

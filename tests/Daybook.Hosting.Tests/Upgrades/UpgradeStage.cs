@@ -1,0 +1,112 @@
+using System.Text.RegularExpressions;
+using Daybook.Hosting.Tests.Templates;
+using Daybook.Servers.Packages;
+using Daybook.Servers.Postgres;
+using Xunit.Abstractions;
+
+namespace Daybook.Hosting.Tests.Upgrades;
+
+/// <summary>A place for a new book, with a deployment of the two builds, its load and the tool.</summary>
+internal sealed class UpgradeStage : IAsyncDisposable
+{
+    private readonly ITestOutputHelper _output;
+    private readonly Func<ValueTask> _removeStore;
+
+    private UpgradeStage((PublishedImage Old, PublishedImage New) images, ITestOutputHelper output, string book, string connectionString,
+        string setting, Func<ValueTask> removeStore)
+    {
+        (Old, New, _output, _removeStore) = (images.Old, images.New, output, removeStore);
+        Deployment = new Deployment(images.New, connectionString, setting);
+        (Load, Tool) = (new UpgradeLoad(Deployment), new UpgradeTool(book));
+    }
+
+    public PublishedImage Old { get; }
+
+    public PublishedImage New { get; }
+
+    public Deployment Deployment { get; }
+
+    public UpgradeLoad Load { get; }
+
+    public UpgradeTool Tool { get; }
+
+    /// <summary>The mode is <c>replicas</c>, <c>spread</c> or <c>standbys</c> for a book in PostgreSQL, or <c>folder</c>.</summary>
+    public static async Task<UpgradeStage> NewAsync(TwoBuilds builds, string mode, ITestOutputHelper output)
+    {
+        var images = await builds.ImagesAsync();
+        if (mode == "folder")
+        {
+            var folder = new TemporaryFolder();
+            return new(images, output, folder["book"], "", $"Daybook__Folder={folder["book"]}", () => RemoveAsync(folder));
+        }
+        var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
+        return new(images, output, $"postgres://postgres@127.0.0.1:{server.Port}/postgres", server.ConnectionString, $"Mode={mode}",
+            server.DisposeAsync);
+    }
+
+    /// <summary>Waits until a process owns the whole book, and checks its release.</summary>
+    public async Task OwnsAsync(Pod pod, PublishedImage image)
+    {
+        await Wait.UntilAsync(async () => (await pod.Client.GetAsync("/process")).Text("owns") == "True", "the process owned the book");
+        Assert.Equal(image == Old ? TwoBuilds.Previous.Name : Release.Today, (await pod.Client.GetAsync("/process")).Text("release"));
+    }
+
+    /// <summary>
+    /// Starts a process that must report an error and never be ready. It need not exit: a host that has waited 2 s for its book starts
+    /// without it, and then only logs the error.
+    /// </summary>
+    /// <param name="image">What it runs.</param>
+    /// <param name="error">A regular expression for a line of its output.</param>
+    public async Task IsRefusedAsync(PublishedImage image, string error)
+    {
+        var pod = Deployment.Start(image);
+        var reported = ReportsAsync(pod, error);
+        await Wait.UntilAsync(async () =>
+        {
+            var isOver = reported.IsCompleted;
+            Assert.False(await Health.IsGoodAsync(pod.Client.Http.BaseAddress!), "The process became ready.");
+            return isOver;
+        }, "the process had reported an error", image.StartupLimit);
+        Assert.True(await reported, $"The process ended without a line that matches '{error}'.");
+        pod.Process.Terminate();
+        await pod.Process.WaitForExitAsync().WaitAsync(Wait.Limit);
+    }
+
+    /// <summary>Starts a replica that cannot know that it must not join. A running one must declare it dead, and it must exit.</summary>
+    public async Task IsEvictedAsync(PublishedImage image, Pod by)
+    {
+        var pod = Deployment.Start(image);
+        Assert.True(await ReportsAsync(by, "(?i)was declared dead.*stop all").WaitAsync(image.StartupLimit), "The running replica ended.");
+        await pod.Process.WaitForExitAsync().WaitAsync(3 * Wait.Limit);
+        await by.PassesAsync("readiness");
+    }
+
+    /// <summary>The message names whichever of the newer records the process reads first.</summary>
+    public Task OldReleaseIsRefusedAsync() => IsRefusedAsync(Old,
+        $@"(\({ErrorCode.NewerFormat}\)|cannot take ownership of the book): " +
+        @"The coordination record '(book/naming|journals/\d+)' has format");
+
+    public async ValueTask DisposeAsync()
+    {
+        Load.Dispose();
+        _output.WriteLine(Deployment.Output);
+        await Deployment.DisposeAsync();
+        await _removeStore();
+    }
+
+    private static async Task<bool> ReportsAsync(Pod pod, string error)
+    {
+        while (await pod.Process.NextLineAsync() is { } line)
+        {
+            if (Regex.IsMatch(line, error))
+                return true;
+        }
+        return false;
+    }
+
+    private static ValueTask RemoveAsync(TemporaryFolder folder)
+    {
+        folder.Dispose();
+        return ValueTask.CompletedTask;
+    }
+}
