@@ -1,5 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Memory;
 
 namespace Daybook.Core.Tests.Journals;
@@ -61,7 +62,8 @@ public sealed class BookKeysTests
     {
         var coordinator = new MemoryCoordinator();
         foreach (var key in s_all)
-            await coordinator.CreateAsync(key, "{}"u8.ToArray());
+            await coordinator.CreateAsync(
+                key, key == BookKeys.Naming ? NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest) : "{}"u8.ToArray());
         return coordinator;
     }
 }

@@ -51,7 +51,9 @@ internal sealed class MemoryCluster(Action<DaybookBuilder>? configure = null) : 
     }));
 
     /// <summary>Starts a silo that references the package, but has no book.</summary>
-    public Task<IHost> AddPlainAsync() => AddSiloAsync(static _ => { });
+    /// <param name="services">Adds to its services.</param>
+    public Task<IHost> AddPlainAsync(Action<IServiceCollection>? services = null) =>
+        AddSiloAsync(builder => services?.Invoke(builder.Services));
 
     private async Task<IHost> AddSiloAsync(Action<IHostApplicationBuilder> add)
     {
