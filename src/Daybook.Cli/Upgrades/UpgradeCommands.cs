@@ -20,6 +20,8 @@ internal static class UpgradeCommands
         { IsFinalizing: true } =>
             $"The book is being raised from level {status.Level} to {status.NewestLevel}, and older releases cannot start. If that was " +
             "interrupted, run 'daybook upgrade finalize' again.",
+        { OlderProcesses: [_, ..] } =>
+            $"The book is at level {status.Level}. Stop or upgrade the older processes before you run 'daybook upgrade finalize'.",
         _ => $"The book is at level {status.Level}, so you can still roll Daybook back. Run 'daybook upgrade finalize' to raise it to " +
             $"{status.NewestLevel}.",
     };
