@@ -109,7 +109,7 @@ public sealed class ExpiryTests : IAsyncLifetime
             var record = (await _book.Coordinator.ReadAsync(key))!;
             var manifest = JournalManifest.Parse(key, record.Value.Span);
             Assert.NotNull(manifest.RecoveryPoint);
-            Assert.Equal((2, default), (manifest.Format, manifest.Start));
+            Assert.Equal((7, default), (manifest.Format, manifest.Start));
             await _book.Coordinator.UpdateAsync(key,
                 (manifest with { RecoveryPoint = null, Truncated = [manifest.RecoveryPoint.Ledger] }).ToBytes(), record.Version);
         }
