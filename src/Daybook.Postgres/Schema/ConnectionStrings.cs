@@ -7,6 +7,11 @@ internal static class ConnectionStrings
 {
     internal const string MaxAutoPrepare = "Max Auto Prepare";
 
+    private const int KeepaliveSeconds = 30;
+    private const int KeepaliveRetrySeconds = 5;
+
+    private static readonly string[] s_keepaliveKeys = ["Keepalive", "TCP Keepalive", "TCP Keepalive Time", "TCP Keepalive Interval"];
+
     /// <param name="text">The connection string.</param>
     /// <param name="options">The name of the options class, for messages.</param>
     internal static NpgsqlConnectionStringBuilder Parse(string text, string options)
@@ -15,12 +20,23 @@ internal static class ConnectionStrings
         {
             var settings = new NpgsqlConnectionStringBuilder(text);
             settings.ApplicationName ??= "daybook";
-            return settings;
+            return WithKeepalives(settings);
         }
         catch (Exception error) when (error is ArgumentException or FormatException)
         {
             throw Invalid(text, options, error);
         }
+    }
+
+    /// <summary>Turns TCP keepalives on, unless the application has chosen its own. Gateways forget idle connections and then drop their
+    /// packets, so the next statement would wait for its whole timeout. A Unix socket has no such option.</summary>
+    internal static NpgsqlConnectionStringBuilder WithKeepalives(NpgsqlConnectionStringBuilder settings)
+    {
+        var hosts = settings.Host?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+        if (!s_keepaliveKeys.Any(settings.ShouldSerialize) && !hosts.Any(host => Path.IsPathRooted(host) || host.StartsWith('@')))
+            (settings.TcpKeepAlive, settings.TcpKeepAliveTime, settings.TcpKeepAliveInterval) =
+                (true, KeepaliveSeconds, KeepaliveRetrySeconds);
+        return settings;
     }
 
     internal static void Check(NpgsqlConnectionStringBuilder settings, string options, int minPoolSize)

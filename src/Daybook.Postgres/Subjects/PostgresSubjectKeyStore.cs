@@ -40,6 +40,8 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
     /// <summary>For the tool. A missing table is not created, and reads as empty.</summary>
     internal bool IsReadOnly { get; init; }
 
+    private string Settings => field ??= ConnectionStrings.WithKeepalives(new(connectionString)).ConnectionString;
+
     private string Table => $"{_schema}.subject_keys";
 
     private string Select => $"select subject, key, forgotten_at from {Table}";
@@ -163,7 +165,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         try
         {
             var opening = _source?.OpenPrimaryAsync(cancellationToken)
-                ?? Connections.OpenAsync(new NpgsqlConnection(connectionString), cancellationToken);
+                ?? Connections.OpenAsync(new NpgsqlConnection(Settings), cancellationToken);
             await using var connection = await opening.ConfigureAwait(false);
             if (!_exists && !IsReadOnly)
                 await CreateAsync(connection, cancellationToken).ConfigureAwait(false);
