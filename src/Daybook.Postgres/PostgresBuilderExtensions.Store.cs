@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Daybook.Postgres.Coordination;
 using Daybook.Postgres.Ledgers;
 using Daybook.Postgres.Store;
@@ -51,6 +52,7 @@ public static partial class PostgresBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
+        options = options with { Stopped = new ConditionLog(options.Time) };
         return builder
             .UseLedgers(async token => await PostgresLedgerStore.OpenAsync(OfBook(), token).ConfigureAwait(false))
             .UseCoordinator(async token => await PostgresCoordinator.OpenAsync(OfBook(), token).ConfigureAwait(false))

@@ -41,6 +41,10 @@ internal static class Connections
             await connection.DisposeAsync().ConfigureAwait(false);
             if (error is NpgsqlException { Message: NoSuitableHost })
                 throw new NpgsqlException("None of the hosts is a running primary.", new SocketException((int)SocketError.HostUnreachable));
+            // Npgsql asks each host for its role, which a standby cannot answer if transactions are serializable by default.
+            if (error is PostgresException { SqlState: PostgresErrorCodes.FeatureNotSupported } refused)
+                throw new NpgsqlException(
+                    $"No primary has answered: {refused.MessageText}", new SocketException((int)SocketError.HostUnreachable));
             throw;
         }
     }

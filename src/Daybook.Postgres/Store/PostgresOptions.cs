@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Daybook.Diagnostics;
 using Daybook.Postgres.Schema;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -59,6 +60,9 @@ public sealed record PostgresOptions
 
     /// <summary>For accepting a loss, which writes to a book that is stopped.</summary>
     internal bool SkipsServerChecks { get; init; }
+
+    /// <summary>Tracks a stop across a book's attempts to open its store, so that a lasting one is logged; null outside a book.</summary>
+    internal ConditionLog? Stopped { get; init; }
 
     internal SchemaName StoreSchema => new($"{Schema}_store");
 

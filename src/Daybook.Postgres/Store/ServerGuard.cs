@@ -10,7 +10,7 @@ namespace Daybook.Postgres.Store;
 internal sealed class ServerGuard(StoreServer server)
 {
     private readonly AsyncLock _verifying = new(server.Options.Scheduler);
-    private readonly ConditionLog _stopped = new(server.Options.Time);
+    private readonly ConditionLog _stopped = server.Options.Stopped ?? new(server.Options.Time);
     private VerifiedServer? _current;
     private VerifiedServer? _last;
 

@@ -9,9 +9,11 @@ internal static class StoreErrors
     /// <summary>Raised by the function <c>guard</c>.</summary>
     internal const string ServerChanged = "DB020";
 
-    /// <summary>The server rejected the statement and kept the connection, so the transaction was certainly rolled back.</summary>
+    /// <summary>The server rejected the statement and kept the connection, so the transaction was certainly rolled back. Some poolers
+    /// report a lost connection to the server as an internal error, perhaps after the commit.</summary>
     internal static bool IsRollback(Exception error) =>
-        error is PostgresException { InvariantSeverity: "ERROR" } failed && !failed.SqlState.StartsWith("08", StringComparison.Ordinal);
+        error is PostgresException { InvariantSeverity: "ERROR", SqlState: not PostgresErrorCodes.InternalError } failed
+        && !failed.SqlState.StartsWith("08", StringComparison.Ordinal);
 
     internal static bool IsServerChanged(DaybookException error) => error.InnerException is PostgresException { SqlState: ServerChanged };
 

@@ -16,6 +16,22 @@ public sealed class ConnectionTests(SharedPostgres postgres)
 {
     private const string Others = "from pg_stat_activity where datname = current_database() and application_name = 'daybook'";
 
+    /// <summary>An internal error stands for a pooler's lost connection, so the write may have been committed.</summary>
+    [SkippableTheory(typeof(MissingToolException)), InlineData("XX000", true), InlineData("25P03", false), InlineData("25P04", false)]
+    public async Task Timeout_of_the_server_and_error_of_a_pooler_are_transient(string sqlState, bool isInDoubt)
+    {
+        var database = await postgres.DatabaseAsync();
+        await using var parts = new OpenedParts();
+        var coordinator = await parts.CoordinatorAsync(database);
+        await Sql.QueryAsync(database,
+            $"create function fail() returns trigger language plpgsql as $$ begin raise exception using errcode = '{sqlState}'; end $$");
+        await Sql.QueryAsync(database, "create trigger fail before insert on daybook_store.records execute function fail()");
+
+        var error = await FailsAsync(ErrorCode.Unavailable, sqlState, () => coordinator.CreateAsync("a", new byte[] { 1 }).AsTask());
+
+        Assert.Equal(isInDoubt, error is InDoubtException);
+    }
+
     [SkippableFact(typeof(MissingToolException))]
     public async Task Writes_outlive_the_rollback_of_an_ambient_transaction()
     {

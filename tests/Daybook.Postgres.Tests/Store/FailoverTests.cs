@@ -2,6 +2,7 @@ using Daybook.Postgres.Store;
 using Daybook.Postgres.Subjects;
 using Daybook.Servers;
 using Daybook.Servers.Debian;
+using Daybook.Servers.Network;
 using Daybook.Servers.Postgres;
 using Daybook.Subjects;
 using Xunit.Abstractions;
@@ -156,6 +157,46 @@ public sealed class FailoverTests(ITestOutputHelper output)
 
     private static Task<Book> OpenAsync(PostgresOptions options, LogLines? log = null) =>
         new DaybookBuilder().UsePostgres(options).WithTalks().OpenAsync(logging: log).AsTask().WaitAsync(Wait.Limit);
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Dropped_connection_is_transient_although_the_standby_refuses_serializable_transactions()
+    {
+        await using var parts = new OpenedParts();
+        var (primary, standby, _) = await StartAsync(parts, synchronous: false);
+        await primary.QueryAsync("create role shop login superuser; alter role shop set default_transaction_isolation = 'serializable'");
+        await standby.CatchUpAsync(primary);
+        var network = parts.Own(FaultProxy.Start(primary.Port));
+        var coordinator = await parts.CoordinatorAsync(
+            $"Host={network.Address},127.0.0.1:{standby.Port};Username=shop;Database=postgres");
+        await coordinator.CreateAsync("a", new byte[] { 1 });
+
+        network.CutAll();
+
+        Assert.NotNull(await coordinator.ReadAsync("a"));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Process_that_starts_after_a_failover_logs_that_the_book_is_stopped()
+    {
+        await using var parts = new OpenedParts();
+        var (primary, standby, options) = await StartAsync(parts, synchronous: true);
+        await (await parts.CoordinatorAsync(options)).CreateAsync("a", new byte[] { 1 });
+        await standby.CatchUpAsync(primary);
+        await primary.KillAsync();
+        await standby.PromoteAsync();
+        var (log, time) = (new LogLines(), new SkippingTime());
+
+        parts.Own(new DaybookBuilder().UsePostgres(options with { Time = time, Timeout = TimeSpan.FromHours(1) }).Start(logging: log));
+
+        await Wait.UntilAsync(
+            () =>
+            {
+                time.Skip(TimeSpan.FromSeconds(1));
+                return log.Lines.Any(line => line.StartsWith("Critical: The book is stopped", StringComparison.Ordinal)
+                    && line.Contains("daybook failover no-loss", StringComparison.Ordinal));
+            },
+            "the stop is logged");
+    }
 
     private static async Task<(PostgresServer Primary, PostgresServer Standby, PostgresOptions Options)> StartAsync(
         OpenedParts parts, bool synchronous, int version = 15)
