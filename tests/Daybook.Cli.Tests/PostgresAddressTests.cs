@@ -25,6 +25,18 @@ public sealed class PostgresAddressTests
         Assert.Equal((schema, schema ?? "daybook"), (address.Schema, address.Options.Schema));
     }
 
+    [Theory]
+    [InlineData("postgres://db?requires_fsync=false&synchronous_failover=true&migrates_schema=false&lease_time=2&store_timeout=0.5")]
+    [InlineData("Host=db;Requires Fsync=False;SynchronousFailover=true;migrates_schema=false;LeaseTime=2;Store Timeout=0.5")]
+    public void Address_sets_the_options_of_the_store(string text)
+    {
+        var options = Assert.IsType<BookAddress.InPostgres>(AddressSchemes.Parse(text)).Database.Options;
+
+        Assert.Equal((false, true, false), (options.RequiresFsync, options.SynchronousFailover, options.MigratesSchema));
+        Assert.Equal((2, 0.5), (options.LeaseTime.TotalSeconds, options.Timeout.TotalSeconds));
+        Assert.Equal(KeysOf("Host=db"), KeysOf(options.ConnectionString!));
+    }
+
     [Fact]
     public void Folder_with_an_equals_sign_stays_a_folder()
     {
@@ -39,6 +51,9 @@ public sealed class PostgresAddressTests
     [InlineData("status --book postgres://ada:secret@/shop", "names no host")]
     [InlineData("status --book postgres://ada:secret@db/shop?sslmode", "has no value")]
     [InlineData("status --book postgres://ada:secret@db:99999999999/shop", "invalid value")]
+    [InlineData("status --book postgres://ada:secret@db/shop?requires_fsync=off", "invalid value")]
+    [InlineData("status --book postgres://ada:secret@db/shop?lease_time=NaN", "invalid value")]
+    [InlineData("status --book postgres://ada:secret@db/shop?lease_time=0", "LeaseTime must be between")]
     [InlineData("status --book Host=db;Password=se;cret=1", "unknown key")]
     [InlineData("status --book postgre://ada:secret@db/shop", "'postgre://ada:***@db/shop' is not a valid book")]
     [InlineData("status --book data postgres://ada:secret@db/shop", "postgres://ada:***@db/shop")]

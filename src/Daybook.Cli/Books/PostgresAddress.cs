@@ -9,7 +9,8 @@ namespace Daybook.Cli.Books;
 
 /// <summary>
 /// A database and a schema in it, written as a URL like those of psql, or as an Npgsql connection string. Both may have the extra key
-/// <c>schema</c>. No error repeats any part of the text: a password that lacks its escaping can end up in any other part.
+/// <c>schema</c>, and the <see cref="StoreKeys"/>. No error repeats any part of the text: a password that lacks its escaping can end up in
+/// any other part.
 /// </summary>
 internal sealed partial class PostgresAddress
 {
@@ -24,17 +25,16 @@ internal sealed partial class PostgresAddress
         ["sslcert"] = "SSL Certificate",
     };
 
-    private PostgresAddress(string connectionString, string? schema) => (ConnectionString, Schema) = (connectionString, schema);
+    private PostgresAddress(PostgresOptions options, string? schema) =>
+        (Options, Schema) = (schema is null ? options : options with { Schema = schema }, schema);
 
-    public string ConnectionString { get; }
+    public string ConnectionString => Options.ConnectionString!;
 
     /// <summary>Null if the address names none.</summary>
     public string? Schema { get; }
 
     /// <summary>The options of a book there.</summary>
-    public PostgresOptions Options => Schema is null
-        ? new() { ConnectionString = ConnectionString }
-        : new() { ConnectionString = ConnectionString, Schema = Schema };
+    public PostgresOptions Options { get; }
 
     /// <summary>The keys of personal data, on the primary if there are several hosts.</summary>
     /// <param name="isReadOnly">Whether they are only read, so that nothing is created.</param>
@@ -53,10 +53,11 @@ internal sealed partial class PostgresAddress
             var keys = Scheme().IsMatch(text) ? KeysOfUrl(text) : new DbConnectionStringBuilder { ConnectionString = text };
             var schema = keys.TryGetValue(SchemaKey, out var named) ? (string)named : null;
             keys.Remove(SchemaKey);
+            var options = StoreKeys.TakeFrom(keys);
             var connection = new NpgsqlConnectionStringBuilder(keys.ConnectionString);
             return string.IsNullOrEmpty(connection.Host)
                 ? throw Invalid("it names no host")
-                : new PostgresAddress(connection.ConnectionString, schema);
+                : new PostgresAddress(options with { ConnectionString = connection.ConnectionString }, schema);
         }
         catch (Exception e) when (e is ArgumentException or FormatException or OverflowException or KeyNotFoundException)
         {

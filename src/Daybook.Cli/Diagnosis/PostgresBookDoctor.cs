@@ -23,7 +23,7 @@ internal static class PostgresBookDoctor
         var isSound = await checkup.RunAsync("server", async () =>
         {
             facts = await ExamineAsync(options, cancellationToken).ConfigureAwait(false);
-            return $"PostgreSQL {facts.Version / 10_000}, a primary with fsync on; " + (facts.IsSynchronous
+            return $"PostgreSQL {facts.Version / 10_000}, a primary with fsync {(facts.Fsyncs ? "on" : "off")}; " + (facts.IsSynchronous
                 ? "commits wait for a standby"
                 : "synchronous_standby_names is empty, so promoting a standby can lose commands");
         }).ConfigureAwait(false);
@@ -55,7 +55,7 @@ internal static class PostgresBookDoctor
         {
             { Version: < OldestVersion } => throw StoreErrors.OldServer(server, facts.Version),
             { IsReadOnly: true } => throw StoreErrors.ReadOnly(server),
-            { Fsyncs: false } => throw StoreErrors.NoFsync(server),
+            { Fsyncs: false } when options.RequiresFsync => throw StoreErrors.NoFsync(server),
             _ => facts,
         };
     }

@@ -50,8 +50,9 @@ internal static class StoreErrors
     internal static DaybookException ReadOnly(StoreServer server) => new(ErrorCode.Unavailable, $"The {server} {ReadOnlyCause}.");
 
     internal static DaybookException NoFsync(StoreServer server) => new(ErrorCode.StoreFailed,
-        $"The {server} runs with fsync=off, so a power failure can lose or corrupt acknowledged commands. Turn fsync on, or set " +
-        $"{nameof(PostgresOptions)}.{nameof(PostgresOptions.RequiresFsync)} to false for a disposable test server.");
+        $"The {server} runs with fsync=off, so a power failure can lose or corrupt acknowledged commands. Turn fsync on. For a " +
+        $"disposable test server, or one whose storage makes commits durable without fsync, set {nameof(PostgresOptions)}." +
+        $"{nameof(PostgresOptions.RequiresFsync)} to false; in an address for the tool, that is 'requires_fsync=false'.");
 
     internal static DaybookException MissingRights(StoreServer server, string tables) => new(ErrorCode.StoreFailed,
         $"The user has no permission to write the tables {tables} in the {server}. {Rights(server)}.");

@@ -116,6 +116,7 @@ public sealed class ToolOnPostgresTests(PostgresTest.SharedPostgres shared) : Po
         await using var server = await PostgresServer.StartAsync();
         var address = new Place(server, "daybook").Address;
         Assert.Contains("fsync=off", await ToolAsync(1, "doctor", "--book", address), StringComparison.Ordinal);
+        await ToolAsync(0, "doctor", "--book", $"{server.ConnectionString};Requires Fsync=false");
 
         await server.KillAsync();
 
