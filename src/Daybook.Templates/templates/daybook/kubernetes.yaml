@@ -81,9 +81,17 @@ spec:
             requests:
               cpu: 500m
               memory: 512Mi
+            # Every stream stays in memory, so raise both as the book grows.
+            limits:
+              memory: 1Gi
+          # Passes the "restricted" Pod Security level.
           securityContext:
             runAsNonRoot: true
             allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+            seccompProfile:
+              type: RuntimeDefault
 ---
 apiVersion: v1
 kind: Service
