@@ -80,7 +80,8 @@ internal static class StoreErrors
     private static string ReadOnlyCause => "is read-only: it is a replica, or default_transaction_read_only is on. Connect to the primary";
 
     private static ErrorCode CodeOf(Exception error) =>
-        error is PostgresException { SqlState: ServerChanged } || ProjectionFailures.Of(error) == FailureKind.Retry
+        error is PostgresException { SqlState: ServerChanged or PostgresErrorCodes.InternalError }
+        || ProjectionFailures.Of(error) == FailureKind.Retry
             ? ErrorCode.Unavailable
             : ErrorCode.StoreFailed;
 
