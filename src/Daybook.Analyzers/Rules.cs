@@ -57,6 +57,10 @@ internal static class Rules
         "DAYBOOK012", "A model must be a partial JsonSerializerContext",
         "'{0}' is marked with [BookModel]; make it a non-nested partial class that derives from JsonSerializerContext");
 
+    public static readonly DiagnosticDescriptor Undeclared = Warning(
+        "DAYBOOK013", "Behaviors must declare whether they authorize",
+        "Mark '{0}' with [Authorizes] if it decides who may send a command, and otherwise with [Authorizes(false)]");
+
     private static DiagnosticDescriptor Error(string id, string title, string message) =>
         new(id, title, message, "Daybook", DiagnosticSeverity.Error, isEnabledByDefault: true, helpLinkUri: Page(id));
 

@@ -8,6 +8,7 @@ namespace Daybook.MediatR;
 /// The outermost pipeline behavior of an <see cref="IIdentifiedCommand"/>. If the application's behaviors fail for the retry of an
 /// accepted command, it calls the handler with only those that authorize, and the book answers from its record (decision 56).
 /// </summary>
+[Authorizes(false)]
 internal abstract class RetryBehavior<TCommand, TResponse>(IServiceProvider services) : IPipelineBehavior<TCommand, TResponse>
     where TCommand : IRequest<TResponse>
 {
@@ -29,12 +30,18 @@ internal abstract class RetryBehavior<TCommand, TResponse>(IServiceProvider serv
             return await NextAsync(next, cancellationToken).ConfigureAwait(false);
         var book = services.GetRequiredService<CommandSender>().Book;
         var gateway = (await CommandGateway.OfAsync(host, cancellationToken).ConfigureAwait(false)).For(book);
-        return await gateway.RunPipelineAsync(request, id, () => NextAsync(next, cancellationToken), ReasonOf,
+        return await gateway.RunPipelineAsync(request, id, () => NextAsync(next, cancellationToken), BehaviorTypes(), ReasonOf,
             () => HandleAuthorizedAsync(request, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The reason of a rejection; null for any other response.</summary>
     protected abstract string? ReasonOf(TResponse response);
+
+    private IEnumerable<Type> BehaviorTypes()
+    {
+        foreach (var behavior in services.GetServices<IPipelineBehavior<TCommand, TResponse>>())
+            yield return behavior.GetType();
+    }
 
     private static Task<TResponse> NextAsync(RequestHandlerDelegate<TResponse> next, CancellationToken cancellationToken) =>
         (Task<TResponse>)s_next.Invoke(

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Daybook.Analyzers.Behaviors;
 using Daybook.Analyzers.Locks;
 using Daybook.Analyzers.Models;
 using Daybook.Analyzers.Names;
@@ -36,7 +37,7 @@ internal sealed class Code
         """;
 
     private static readonly DiagnosticAnalyzer[] s_analyzers = [new PurityAnalyzer(), new EventNameAnalyzer(), new StateAnalyzer(),
-        new EventLockAnalyzer(), new ModelAnalyzer()];
+        new EventLockAnalyzer(), new ModelAnalyzer(), new BehaviorAnalyzer()];
     private static readonly CodeFixProvider[] s_fixes = [new CommandContextFix(), new EventNameFix(), new EventLockFix(), new ModelFix()];
 
     private static readonly MetadataReference[] s_references =

@@ -19,7 +19,8 @@ public interface ICommandBehavior
     /// <returns>The outcome for the sender. An <see cref="Outcome.Rejected"/> without a call of <paramref name="next"/> is not recorded, so
     /// a retry under the same id may have another outcome. An exception goes to the sender as it is. If the command is recorded already,
     /// its outcome replaces both, unless they deny access, such as the reason <c>forbidden</c> or an
-    /// <see cref="UnauthorizedAccessException"/>. A behavior with <c>Auth</c> in its class name is never overruled.</returns>
+    /// <see cref="UnauthorizedAccessException"/>. A behavior that <see cref="AuthorizesAttribute">authorizes</see> is never overruled.
+    /// </returns>
     ValueTask<Outcome> HandleAsync(
         object command, CommandId id, CommandOptions options, NextBehavior next, CancellationToken cancellationToken);
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>Notes the commands that are sent to a book, each id once.</summary>
+[Authorizes(false)]
 internal sealed class SentCommands : ICommandBehavior
 {
     private readonly List<(CommandId Id, string Text)> _sent = [];

@@ -1,6 +1,7 @@
 namespace Daybook.Testing.Scenarios;
 
 /// <summary>The outermost behavior of a scenario. It tracks each command, since behaviors and preparations may wait for anything.</summary>
+[Authorizes(false)]
 internal sealed class TrackedCommands(ScenarioScheduler scheduler) : ICommandBehavior
 {
     public async ValueTask<Outcome> HandleAsync(

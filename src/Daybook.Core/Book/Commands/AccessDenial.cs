@@ -1,32 +1,42 @@
 using System.Security;
+using Daybook.Core.Model;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook;
 
-/// <summary>Recognizes failures of authorization. They are the only ones that a recorded outcome does not overrule (decision 56).</summary>
-internal static class AccessDenial
+/// <summary>
+/// Recognizes failures of authorization. They are the only ones that a recorded outcome does not overrule (decision 56). The failure of a
+/// behavior is an exception, or the reason of its rejection.
+/// </summary>
+internal static partial class AccessDenial
 {
-    private static readonly string[] s_denials =
-        ["forbidden", "unauthorized", "notauthorized", "unauthenticated", "notsignedin", "accessdenied", "permission"];
+    /// <summary>Whether an exception from other code than a behavior denies access. Applications define their own types for that.</summary>
+    public static bool Is(Exception failure) => IsExplicit(failure) || AuthorizationWords.Deny(failure.GetType().Name);
 
-    /// <summary>Behaviors are where applications authorize, so a hint is enough there.</summary>
-    private static readonly string[] s_hints =
-    [
-        "auth", "forbid", "access", "denied", "permi", "notallowed", "privilege", "role", "admin", "security", "credential", "signedin",
-        "loggedin", "login", "anonymous", "revoked", "owner", "notyour", "nouser", "wronguser", "otheruser", "unknownuser",
-    ];
+    /// <summary>Whether the failure of a behavior denies access.</summary>
+    public static bool Is(object? failure, BehaviorRole behavior) => behavior.Authorizes || IsAmong(failure, [behavior]);
 
-    /// <summary>Whether an exception denies access. Applications define their own types for that, so the name of the type counts.</summary>
-    public static bool Is(Exception failure) =>
-        failure is SecurityException or UnauthorizedAccessException or IAccessError { DeniesAccess: true }
-        || Has(failure.GetType().Name, s_denials);
+    /// <summary>Whether the failure of one of several behaviors denies access, whichever it was.</summary>
+    public static bool IsAmong(object? failure, BehaviorRole[] behaviors) =>
+        IsExplicit(failure) || (Array.Exists(behaviors, each => each.Declared is null) && AuthorizationWords.Suggest(NameOf(failure)));
 
-    /// <summary>Whether the name of a behavior, of its exception or of its reason for a rejection suggests authorization.</summary>
-    public static bool IsSuggestedBy(string? name) => Has(name, s_hints);
-
-    /// <summary>Case and punctuation are ignored.</summary>
-    private static bool Has(string? name, string[] words)
+    /// <summary>Reports an overruled failure that releases up to 0.2.0 take for a denial.</summary>
+    public static void WarnIfFormer(object? failure, BehaviorRole[] behaviors, ILogger logger)
     {
-        var letters = string.Concat((name ?? "").Where(char.IsLetter));
-        return Array.Exists(words, word => letters.Contains(word, StringComparison.OrdinalIgnoreCase));
+        var name = NameOf(failure);
+        foreach (var behavior in behaviors)
+        {
+            if (behavior.AuthorizedFormerly || (behavior.Declared is null && AuthorizationWords.SuggestedFormerly(name)))
+                LogFormerDenial(logger, name, behavior.Type.Name);
+        }
     }
+
+    private static bool IsExplicit(object? failure) =>
+        failure is "forbidden" or SecurityException or UnauthorizedAccessException or IAccessError { DeniesAccess: true };
+
+    private static string? NameOf(object? failure) => failure is Exception ? failure.GetType().Name : failure as string;
+
+    [LoggerMessage(2113, LogLevel.Warning, "A retry got its recorded outcome instead of the failure '{Failure}', which version 0.2.0 " +
+        "takes for a denial of access. Mark the behavior {Behavior} with [Authorizes] or [Authorizes(false)]")]
+    private static partial void LogFormerDenial(ILogger logger, string? failure, string behavior);
 }

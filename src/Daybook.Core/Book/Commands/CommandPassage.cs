@@ -59,15 +59,13 @@ internal sealed partial class CommandPassage(
         }
         catch (Exception e)
         {
-            var isAllowed = RecordedOutcomes.MayOverruleBehavior(e, cancellationToken);
-            if (await OverruleAsync(step, options, e, isAllowed).ConfigureAwait(false) is { } recorded)
+            if (await OverruleAsync(step, options, e).ConfigureAwait(false) is { } recorded)
                 return Logged(recorded, e);
             throw;
         }
         if (outcome is not (Outcome.Rejected or Outcome.Conflict) || (_reached > step && !_wasAccepted))
             return outcome;
-        var isDenied = outcome is Outcome.Rejected rejected && AccessDenial.IsSuggestedBy(rejected.Reason);
-        return await OverruleAsync(step, options, outcome, !isDenied).ConfigureAwait(false) ?? outcome;
+        return await OverruleAsync(step, options, outcome).ConfigureAwait(false) ?? outcome;
     }
 
     /// <summary>A behavior that replaces the headers or the tenant must not move the command into another scope.</summary>
@@ -75,9 +73,18 @@ internal sealed partial class CommandPassage(
         TenantScope.Of(options).Qualify(changed ?? CommandOptions.None);
 
     /// <summary>What replaces the failure of a behavior; null when the failure stands.</summary>
-    private async ValueTask<Outcome?> OverruleAsync(int step, CommandOptions options, object failure, bool isAllowed)
+    private async ValueTask<Outcome?> OverruleAsync(int step, CommandOptions options, object failure)
     {
-        isAllowed &= !AccessDenial.IsSuggestedBy(model.Behaviors[step].Type.Name);
+        var (behavior, cause) = (new BehaviorRole(model.Behaviors[step].Type), (failure as Outcome.Rejected)?.Reason ?? failure);
+        var isAllowed = !RecordedOutcomes.IsCancellation(failure, cancellationToken) && !AccessDenial.Is(cause, behavior);
+        var replacement = await ReplacementAsync(step, options, failure, isAllowed).ConfigureAwait(false);
+        if (replacement is not (null or Outcome.InDoubt) && !ReferenceEquals(replacement, failure))
+            AccessDenial.WarnIfFormer(cause, [behavior], pipeline.Models.Objects.Logger);
+        return replacement;
+    }
+
+    private async ValueTask<Outcome?> ReplacementAsync(int step, CommandOptions options, object failure, bool isAllowed)
+    {
         if (_reached > step)
         {
             var accepted = isAllowed && _wasAccepted ? await OfSameSenderAsync(_final!).ConfigureAwait(false) : null;

@@ -13,11 +13,11 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
 {
     /// <summary>Whether a recorded outcome takes precedence over an exception.</summary>
     public static bool MayOverrule(Exception failure, CancellationToken cancellationToken) =>
-        !(failure is OperationCanceledException && cancellationToken.IsCancellationRequested) && !AccessDenial.Is(failure);
+        !IsCancellation(failure, cancellationToken) && !AccessDenial.Is(failure);
 
-    /// <summary>The same for the exception of a behavior, where a hint of authorization in its name is enough to let it stand.</summary>
-    public static bool MayOverruleBehavior(Exception failure, CancellationToken cancellationToken) =>
-        MayOverrule(failure, cancellationToken) && !AccessDenial.IsSuggestedBy(failure.GetType().Name);
+    /// <summary>Whether a failure only says that the sender has stopped waiting.</summary>
+    public static bool IsCancellation(object failure, CancellationToken cancellationToken) =>
+        failure is OperationCanceledException && cancellationToken.IsCancellationRequested;
 
     /// <summary>The name of a command without its namespace and the types around it, as fingerprints have it.</summary>
     public static string ShortName(string name) => name[(name.AsSpan().LastIndexOfAny('.', '+') + 1)..];
@@ -44,7 +44,7 @@ internal sealed class RecordedOutcomes(CurrentModel models, IPartitionClient par
     /// out: otherwise one of them would hide every such mistake.</summary>
     public async ValueTask<Outcome?> OfNameAsync(string name, CommandId id, CommandOptions options, CancellationToken cancellationToken)
     {
-        if (Array.Exists(models.Now.Behaviors, behavior => AccessDenial.IsSuggestedBy(behavior.Type.Name)))
+        if (Array.Exists(models.Now.Behaviors, behavior => new BehaviorRole(behavior.Type).Authorizes))
             return null;
         var (map, command) = (partitions.Map, ShortName(name));
         CommandId[] ids = FormerIds.Of(id) is { } former ? [id, former] : [id];

@@ -52,8 +52,8 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     public static bool MayOverrule(Exception failure, CancellationToken cancellationToken) =>
         RecordedOutcomes.MayOverrule(failure, cancellationToken);
 
-    /// <summary>Whether the name of a behavior suggests that it authorizes. Such a behavior must run even for a retry.</summary>
-    public static bool Authorizes(Type behavior) => AccessDenial.IsSuggestedBy(behavior.Name);
+    /// <summary>Whether a behavior authorizes, and so must run even for a retry.</summary>
+    public static bool Authorizes(Type behavior) => new BehaviorRole(behavior).Authorizes;
 
     /// <summary>Sends a command by name. It is read again if the catalog changes before the command is decided.</summary>
     /// <param name="name">The name, by which a recorded outcome is found if the handler has been removed.</param>
@@ -93,11 +93,13 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     /// <param name="command">The command.</param>
     /// <param name="id">Its id.</param>
     /// <param name="pipeline">Sends it through all behaviors.</param>
+    /// <param name="behaviors">Their classes. It is enumerated only after a failure.</param>
     /// <param name="rejectionOf">The reason in a response that is a rejection; null for other responses.</param>
     /// <param name="resend">Sends it through only the behaviors that <see cref="Authorizes"/> recognizes.</param>
     /// <param name="cancellationToken">The sender's token.</param>
     public async Task<TResponse> RunPipelineAsync<TCommand, TResponse>(TCommand command, CommandId id, Func<Task<TResponse>> pipeline,
-        Func<TResponse, string?> rejectionOf, Func<Task<TResponse>> resend, CancellationToken cancellationToken)
+        IEnumerable<Type> behaviors, Func<TResponse, string?> rejectionOf, Func<Task<TResponse>> resend,
+        CancellationToken cancellationToken)
         where TCommand : notnull
     {
         // Looked up first: afterwards, a first attempt whose behavior failed late would look like a retry.
@@ -106,14 +108,25 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
         try
         {
             var response = await pipeline().ConfigureAwait(false);
-            if (!wasAccepted || rejectionOf(response) is not { } reason || AccessDenial.IsSuggestedBy(reason))
+            if (!wasAccepted || rejectionOf(response) is not { } reason || !MayOverruleAmong(reason, behaviors))
                 return response;
         }
-        catch (Exception e) when (wasAccepted && RecordedOutcomes.MayOverruleBehavior(e, cancellationToken))
+        catch (Exception e) when (wasAccepted && !RecordedOutcomes.IsCancellation(e, cancellationToken))
         {
+            if (!MayOverruleAmong(e, behaviors))
+                throw;
             CommandPassage.LogOverruled(client.Models.Objects.Logger, e, typeof(TCommand).Name, id);
         }
         return await resend().ConfigureAwait(false);
+    }
+
+    private bool MayOverruleAmong(object failure, IEnumerable<Type> behaviors)
+    {
+        BehaviorRole[] roles = [.. behaviors.Select(type => new BehaviorRole(type))];
+        if (AccessDenial.IsAmong(failure, roles))
+            return false;
+        AccessDenial.WarnIfFormer(failure, roles, client.Models.Objects.Logger);
+        return true;
     }
 
     /// <summary>Null if the command has no handler.</summary>

@@ -100,6 +100,9 @@ internal sealed class BookModelBuilder
         if (_behaviors.Exists(other => other.Type == behavior))
             throw new DaybookException(ErrorCode.InvalidArgument, $"The behaviour '{behavior}' was added twice.");
         _behaviors.Add(new InjectedClass(behavior, Services, isScoped));
+        if (new BehaviorRole(behavior).AuthorizedFormerly)
+            Warnings.Add($"Version 0.2.0 takes the behavior '{behavior}' for authorization because of its name, but this version does " +
+                "not. Mark it with [Authorizes] if a retry must not get past its failures, and otherwise with [Authorizes(false)].");
     }
 
     /// <summary>Adds a class that prepares commands.</summary>

@@ -1,0 +1,129 @@
+using Daybook.Core.Model;
+using Daybook.Core.Tests.Engine;
+using Daybook.Servers;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Daybook.Core.Tests.Commands;
+
+/// <summary>Which failures of a behavior reach the sender of a retry.</summary>
+public sealed class AuthorizingBehaviorTests : IDisposable
+{
+    private readonly LogLines _log = new();
+
+    public void Dispose() => _log.Dispose();
+
+    [Theory]
+    [InlineData("JWTAuthFilter")]
+    [InlineData("OAuth2Behavior`1")]
+    [InlineData("RequireLogIn")]
+    [InlineData("Authorizer")]
+    [InlineData("AdministratorsOnly")]
+    [InlineData("OwnershipCheck")]
+    [InlineData("NOT_SIGNED_IN")]
+    [InlineData("accessdenied")]
+    [InlineData("missing permissions")]
+    public void Whole_words_suggest_authorization(string name) =>
+        Assert.Equal((true, false), (AuthorizationWords.Suggest(name), AuthorizationWords.SuggestedFormerly(name)));
+
+    [Theory]
+    [InlineData("CatalogInventoryCheck")]
+    [InlineData("AuthorQuota")]
+    [InlineData("PerMinuteLimit")]
+    [InlineData("accessory-sold-out")]
+    [InlineData("BadmintonCourtException")]
+    public void Parts_of_words_do_not(string name) =>
+        Assert.Equal((false, true), (AuthorizationWords.Suggest(name), AuthorizationWords.SuggestedFormerly(name)));
+
+    [Fact]
+    public async Task Declaration_overrides_every_name()
+    {
+        Assert.IsType<Outcome.Rejected>(await RetryAsync<Gate>("sold-out"));
+        Assert.IsType<Outcome.Rejected>(await RetryAsync<SideGate>("sold-out"));
+        await Assert.ThrowsAsync<TimeoutException>(() => RetryAsync<Gate>(new TimeoutException()));
+        Assert.IsType<Outcome.Accepted>(await RetryAsync<LoginQuota>("not-allowed"));
+        Assert.IsType<Outcome.Accepted>(await RetryAsync<LoginQuota>(new PermissionQuotaException()));
+        Assert.DoesNotContain(_log.Lines, AsksForDeclaration);
+    }
+
+    [Fact]
+    public async Task Explicit_denial_stands_whatever_is_declared()
+    {
+        Assert.IsType<Outcome.Rejected>(await RetryAsync<LoginQuota>("forbidden"));
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => RetryAsync<LoginQuota>(new UnauthorizedAccessException()));
+    }
+
+    [Fact]
+    public async Task Class_that_an_earlier_release_takes_for_authorization_is_reported_at_startup_and_when_overruled()
+    {
+        Assert.IsType<Outcome.Accepted>(await RetryAsync<PetroleumQuota>("sold-out"));
+        Assert.Equal(2, _log.Lines.Count(line => AsksForDeclaration(line) && line.Contains(nameof(PetroleumQuota), StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task Reason_that_an_earlier_release_takes_for_a_denial_is_reported()
+    {
+        Assert.IsType<Outcome.Accepted>(await RetryAsync<Limit>("sold-out"));
+        Assert.IsType<Outcome.Rejected>(await RetryAsync<Limit>("no-role"));
+        Assert.DoesNotContain(_log.Lines, AsksForDeclaration);
+        Assert.IsType<Outcome.Accepted>(await RetryAsync<Limit>("norole"));
+        Assert.Contains("'norole'", Assert.Single(_log.Lines, AsksForDeclaration), StringComparison.Ordinal);
+    }
+
+    private static bool AsksForDeclaration(string line) => line.Contains("[Authorizes]", StringComparison.Ordinal);
+
+    private async Task<Outcome> RetryAsync<TBehavior>(object failure)
+        where TBehavior : Limit
+    {
+        var (script, id) = (new Script(), Books.NewId());
+        await using var services = new ServiceCollection().AddSingleton(script).BuildServiceProvider();
+        await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers)).AddBehavior<TBehavior>()
+            .OpenAsync(services, logging: _log);
+        Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Reserve("a"), id));
+        script.Failure = failure;
+        return await book.SendAsync(new Reserve("a"), id);
+    }
+
+    private sealed class Script
+    {
+        public object? Failure { get; set; }
+    }
+
+    private class Limit(Script script) : ICommandBehavior
+    {
+        public ValueTask<Outcome> HandleAsync(
+            object command, CommandId id, CommandOptions options, NextBehavior next, CancellationToken cancellationToken) =>
+            script.Failure switch
+            {
+                Exception error => throw error,
+                string reason => new(new Outcome.Rejected(id, reason, null)),
+                _ => next(options),
+            };
+    }
+
+    [Authorizes]
+    private class Gate(Script script) : Limit(script);
+
+    private sealed class SideGate(Script script) : Gate(script);
+
+    [Authorizes(false)]
+    private sealed class LoginQuota(Script script) : Limit(script);
+
+    private sealed class PetroleumQuota(Script script) : Limit(script);
+
+    private sealed class PermissionQuotaException : Exception;
+
+    private sealed record Reserve(string Seat);
+
+    [EventType("tests.seat-reserved.v1")]
+    private sealed record Reserved;
+
+    private sealed record Seat
+    {
+        public static Seat Create(Reserved e) => new();
+    }
+
+    private static class Handlers
+    {
+        public static Decision Handle(Reserve c, Seat? seat) => Decision.Emit(new Reserved());
+    }
+}
