@@ -2,6 +2,7 @@ using Daybook.Orleans.Journals;
 using Daybook.Orleans.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Orleans.EventSourcing;
 using Orleans.Providers;
 using Orleans.Runtime.Hosting;
@@ -43,7 +44,8 @@ public static class GrainStorageExtensions
             var serializer = services.GetKeyedService<IGrainStorageSerializer>(key) is { } own
                 ? new CheckedSerializer(own, book.Options)
                 : services.GetRequiredService<CheckedSerializer>();
-            return new StateStorage(key, book, serializer, services.GetRequiredService<IActivatorProvider>());
+            var refusals = new StorageRefusals(book, services.GetRequiredService<ILogger<StorageRefusals>>());
+            return new StateStorage(key, book, serializer, services.GetRequiredService<IActivatorProvider>(), refusals);
         });
         return silo;
     }

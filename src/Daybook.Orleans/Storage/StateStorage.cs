@@ -6,7 +6,8 @@ namespace Daybook.Orleans.Storage;
 
 /// <summary>Keeps each persistent state in a stream. A write is an event with the whole state, and the ETag is the stream's
 /// version.</summary>
-internal sealed class StateStorage(string provider, GrainBook book, CheckedSerializer serializer, IActivatorProvider activators)
+internal sealed class StateStorage(
+    string provider, GrainBook book, CheckedSerializer serializer, IActivatorProvider activators, StorageRefusals refusals)
     : IGrainStorage
 {
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
@@ -18,21 +19,11 @@ internal sealed class StateStorage(string provider, GrainBook book, CheckedSeria
     public Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState) =>
         ClearStateAsync(stateName, grainId, grainState, CancellationToken.None);
 
-    public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
-    {
-        var stored = await ReadAsync(GrainStreams.StateOf(grainId, stateName, provider), cancellationToken);
-        var data = stored.State?.Data;
-        var state = data is null ? default : Deserialize<T>(stored.Stream, data);
-        (grainState.State, grainState.ETag, grainState.RecordExists) = (state ?? New<T>(), ETagOf(stored.Version), data is not null);
-    }
+    public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken) =>
+        refusals.Watch(LoadAsync(stateName, grainId, grainState, cancellationToken), grainId, grainState);
 
-    public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
-    {
-        // Before the first await, as another call of the grain may change the state afterwards.
-        var written = new GrainStateWritten(stateName, serializer.Write(grainState.State).Data);
-        grainState.ETag = await AppendAsync(grainId, stateName, grainState.ETag, written, cancellationToken);
-        grainState.RecordExists = true;
-    }
+    public Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken) =>
+        refusals.Watch(StoreAsync(stateName, grainId, grainState, cancellationToken), grainId, grainState);
 
     public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
     {
@@ -40,6 +31,22 @@ internal sealed class StateStorage(string provider, GrainBook book, CheckedSeria
             ? await ETagOfMissingAsync(GrainStreams.StateOf(grainId, stateName, provider), cancellationToken)
             : await AppendAsync(grainId, stateName, grainState.ETag, new GrainStateCleared(stateName), cancellationToken);
         (grainState.State, grainState.RecordExists) = (New<T>(), false);
+    }
+
+    private async Task LoadAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
+    {
+        var stored = await ReadAsync(GrainStreams.StateOf(grainId, stateName, provider), cancellationToken);
+        var data = stored.State?.Data;
+        var state = data is null ? default : Deserialize<T>(stored.Stream, data);
+        (grainState.State, grainState.ETag, grainState.RecordExists) = (state ?? New<T>(), ETagOf(stored.Version), data is not null);
+    }
+
+    private async Task StoreAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState, CancellationToken cancellationToken)
+    {
+        // Before the first await, as another call of the grain may change the state afterwards.
+        var written = new GrainStateWritten(stateName, serializer.Write(grainState.State).Data);
+        grainState.ETag = await AppendAsync(grainId, stateName, grainState.ETag, written, cancellationToken);
+        grainState.RecordExists = true;
     }
 
     /// <summary>The ETag of a state that was never written, or was cleared.</summary>
