@@ -35,6 +35,7 @@ public static class DaybookEndpoints
             $"call builder.{nameof(DaybookHostingExtensions.AddDaybook)}(…) before the application is built.");
         options.Check(catalog.Commands.Concat(catalog.Aggregates.Select(aggregate => aggregate.StateType)).ToHashSet());
         OpenGatewayWarning.Register(endpoints.ServiceProvider, prefix, options);
+        SchemaNames.KeepDistinct(endpoints.ServiceProvider);
 
         var json = new GatewayJson(endpoints.ServiceProvider, catalog);
         var group = endpoints.MapGroup(prefix).WithTags("Daybook").WithMetadata(options);

@@ -26,6 +26,30 @@ public sealed class OpenApiTests
                 .Order());
     }
 
+    [Fact]
+    public async Task Types_of_one_name_have_their_own_schemas()
+    {
+        await using var gateway = await Gateway.StartAsync(conventions: all => all.MapOpenApi("/openapi/{documentName}.json"),
+            replace: services => services.AddOpenApi().AddOpenApi("Second"), book: book => book.AddHandlers(typeof(Namesakes)));
+        foreach (var name in new[] { "v1", "second", "v1" })
+        {
+            var document = (await gateway.Client.GetAsync($"/daybook/openapi/{name}.json")).Body;
+            var posts = document.GetProperty("paths").EnumerateObject()
+                .Where(path => path.Name.EndsWith("Command", StringComparison.Ordinal)).Select(path => path.Value.GetProperty("post"));
+            Assert.Equal(["jar,label label", "jar,reason code"], posts.Select(post =>
+            {
+                var answer = Resolve(Schema(post.GetProperty("responses").GetProperty("200")));
+                var result = Resolve(answer.GetProperty("result").GetProperty("$ref").GetString());
+                return $"{Names(Resolve(Schema(post.GetProperty("requestBody"))))} {Names(result)}";
+            }).Order());
+
+            JsonElement Resolve(string? reference) =>
+                document.GetProperty("components").GetProperty("schemas").GetProperty(reference!.Split('/')[^1]).GetProperty("properties");
+        }
+
+        static string Names(JsonElement properties) => string.Join(',', properties.EnumerateObject().Select(member => member.Name));
+    }
+
     private static string? Schema(JsonElement described) =>
         described.GetProperty("content").GetProperty("application/json").GetProperty("schema").GetProperty("$ref").GetString();
 
@@ -42,5 +66,26 @@ public sealed class OpenApiTests
         await app.StartAsync();
         using var client = new ApiClient(new Uri(app.Urls.Single()));
         return (await client.GetAsync("/openapi/v1.json")).Body;
+    }
+
+    private static class Relabel
+    {
+        public sealed record Command(string Jar, string Label);
+
+        public sealed record Result(string Label);
+    }
+
+    private static class Discard
+    {
+        public sealed record Command(string Jar, int Reason);
+
+        public sealed record Result(int Code);
+    }
+
+    private static class Namesakes
+    {
+        public static Decision<Relabel.Result> Handle(Relabel.Command c, Jar jar) => Decision.Nothing.Return(new Relabel.Result(c.Label));
+
+        public static Decision<Discard.Result> Handle(Discard.Command c, Jar jar) => Decision.Nothing.Return(new Discard.Result(c.Reason));
     }
 }
