@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -9,6 +8,7 @@ namespace Daybook.AspNetCore;
 
 /// <summary>Finds the mistakes in a body that System.Text.Json accepts: missing properties, null in collections that must have none,
 /// undefined enum values, numbers that overflow to infinity, and values for properties that cannot be set.</summary>
+/// <remarks>It builds no <see cref="JsonDocument"/>, whose pooled arrays can keep 30 times the size of a body on each thread.</remarks>
 /// <param name="json">The options with which the body was read.</param>
 internal sealed class BodyValidator(JsonSerializerOptions json)
 {
@@ -29,79 +29,94 @@ internal sealed class BodyValidator(JsonSerializerOptions json)
             && json.ReferenceHandler != ReferenceHandler.Preserve; // its objects cannot be read one by one
         if (isWalked)
         {
-            using var document = JsonDocument.Parse(body.Span.StartsWith(Encoding.UTF8.Preamble) ? body[3..] : body,
+            var reader = new Utf8JsonReader(body.Span,
                 new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = json.MaxDepth });
-            Check(document.RootElement, type, null, "$");
+            reader.Read();
+            Check(ref reader, type, null, "$");
         }
         if ((!isWalked || _hasUnboundMember) && BookCatalog.FindLostMember(body.Span, value, json.GetTypeInfo(type)) is { } loss)
             throw JsonBody.Malformed(loss, null);
     }
 
-    private void Check(JsonElement value, Type type, NullabilityInfo? nullability, string path)
+    /// <summary>Checks the value at a reader, and moves the reader to its last token.</summary>
+    private void Check(ref Utf8JsonReader reader, Type type, NullabilityInfo? nullability, string path)
     {
-        if (!json.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out var contract))
-            return;
-        switch (contract.Kind, value.ValueKind)
+        json.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out var contract);
+        switch (contract, reader.TokenType)
         {
-            case (JsonTypeInfoKind.Object, JsonValueKind.Object):
-                CheckMembers(value, contract, path);
+            case ({ Kind: JsonTypeInfoKind.Object }, JsonTokenType.StartObject):
+                CheckMembers(ref reader, contract, path);
                 break;
-            case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array):
-                foreach (var (index, element) in value.EnumerateArray().Index())
-                    CheckElement(element, contract.ElementType!, nullability, $"{path}[{index}]");
+            case ({ Kind: JsonTypeInfoKind.Enumerable, ElementType: { } element }, JsonTokenType.StartArray):
+                for (var index = 0; reader.Read() && reader.TokenType != JsonTokenType.EndArray; index++)
+                    CheckElement(ref reader, element, nullability, $"{path}[{index}]");
                 break;
-            case (JsonTypeInfoKind.Dictionary, JsonValueKind.Object):
-                foreach (var entry in value.EnumerateObject())
+            case ({ Kind: JsonTypeInfoKind.Dictionary, KeyType: { } keys, ElementType: { } element }, JsonTokenType.StartObject):
+                while (NextMember(ref reader) is { } name)
                 {
-                    if (contract.KeyType!.IsEnum && Enum.TryParse(contract.KeyType, entry.Name, ignoreCase: true, out var key))
-                        CheckScalar(key, json.NumberHandling, $"{path}.{entry.Name}");
-                    CheckElement(entry.Value, contract.ElementType!, nullability, $"{path}.{entry.Name}");
+                    if (keys.IsEnum && Enum.TryParse(keys, name, ignoreCase: true, out var key))
+                        CheckScalar(key, json.NumberHandling, $"{path}.{name}");
+                    CheckElement(ref reader, element, nullability, $"{path}.{name}");
                 }
                 break;
         }
+        reader.Skip();
     }
 
-    private void CheckMembers(JsonElement value, JsonTypeInfo declared, string path)
+    private void CheckMembers(ref Utf8JsonReader reader, JsonTypeInfo declared, string path)
     {
-        object? owner = null;
-        var (missing, bound) = (new List<string>(), 0);
-        foreach (var (property, needsValue, nullability) in s_members.GetValue(DerivedOf(declared, value), MembersOf))
+        var owner = new Owner(reader, declared);
+        var absent = new List<Member>(s_members.GetValue(DerivedOf(declared, reader), MembersOf));
+        for (; NextMember(ref reader) is { } name; reader.Skip())
         {
-            var given = value.EnumerateObject().FirstOrDefault(member => member.Name.Equals(property.Name, Names)).Value;
-            if (given.ValueKind == JsonValueKind.Undefined)
-            {
-                if (needsValue && json.RespectRequiredConstructorParameters && BodyRules.IsUnset(property, Owner()))
-                    missing.Add(property.Name);
+            var index = absent.FindIndex(member => name.Equals(member.Property.Name, Names));
+            _hasUnboundMember |= index < 0;
+            if (index < 0)
                 continue;
-            }
-            bound++;
+            var (property, _, nullability) = absent[index];
+            absent.RemoveAt(index);
             if (IsScalar(property.PropertyType))
-                CheckScalar(property.Get?.Invoke(Owner()), property.NumberHandling ?? json.NumberHandling, $"{path}.{property.Name}");
+                CheckScalar(property.Get?.Invoke(owner.Read()), property.NumberHandling ?? json.NumberHandling, $"{path}.{property.Name}");
             else if (property.CustomConverter is null)
-                Check(given, property.PropertyType, nullability, $"{path}.{property.Name}");
+                Check(ref reader, property.PropertyType, nullability, $"{path}.{property.Name}");
         }
-        _hasUnboundMember |= bound < value.GetPropertyCount();
+        var missing = new List<string>();
+        foreach (var (property, needsValue, _) in absent)
+        {
+            if (needsValue && json.RespectRequiredConstructorParameters && BodyRules.IsUnset(property, owner.Read()))
+                missing.Add(property.Name);
+        }
         if (missing.Count > 0)
             throw JsonBody.Malformed(JsonProblem.Of(path, $"The body is missing '{string.Join("', '", missing)}'"), $"{path}.{missing[0]}");
-
-        object Owner() => owner ??= value.Deserialize(declared)!;
     }
 
-    private void CheckElement(JsonElement element, Type type, NullabilityInfo? collection, string path)
+    private void CheckElement(ref Utf8JsonReader reader, Type type, NullabilityInfo? collection, string path)
     {
         var nullability = collection?.ElementType ?? collection?.GenericTypeArguments.LastOrDefault(argument => argument.Type == type);
-        if (element.ValueKind != JsonValueKind.Null && IsScalar(type))
-            CheckScalar(ScalarOf(element, type), json.NumberHandling, path);
-        else if (element.ValueKind != JsonValueKind.Null)
-            Check(element, type, nullability, path);
+        if (reader.TokenType != JsonTokenType.Null && IsScalar(type))
+            CheckScalar(ScalarOf(reader, type), json.NumberHandling, path);
+        else if (reader.TokenType != JsonTokenType.Null)
+            Check(ref reader, type, nullability, path);
         else if (json.RespectNullableAnnotations && !type.IsValueType && nullability?.ReadState == NullabilityState.NotNull)
             throw Wrong(path, "it must not be null");
+        reader.Skip();
     }
 
     /// <summary>Null where only the number handling of the collection's property makes it readable.</summary>
-    private object? ScalarOf(JsonElement element, Type type) =>
-        element.ValueKind == JsonValueKind.String && !json.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString)
-            && !(Nullable.GetUnderlyingType(type) ?? type).IsEnum ? null : element.Deserialize(type, json);
+    private object? ScalarOf(Utf8JsonReader element, Type type) =>
+        element.TokenType == JsonTokenType.String && !json.NumberHandling.HasFlag(JsonNumberHandling.AllowReadingFromString)
+            && !(Nullable.GetUnderlyingType(type) ?? type).IsEnum ? null : JsonSerializer.Deserialize(ref element, type, json);
+
+    /// <summary>Moves to the value of an object's next member.</summary>
+    /// <returns>Its name; null at the end of the object.</returns>
+    private static string? NextMember(ref Utf8JsonReader reader)
+    {
+        if (!reader.Read() || reader.TokenType == JsonTokenType.EndObject)
+            return null;
+        var name = reader.GetString();
+        reader.Read();
+        return name;
+    }
 
     private static void CheckScalar(object? value, JsonNumberHandling numbers, string path)
     {
@@ -117,11 +132,16 @@ internal sealed class BodyValidator(JsonSerializerOptions json)
     private static bool IsScalar(Type declared) =>
         (Nullable.GetUnderlyingType(declared) ?? declared) is var type && (type.IsEnum || type == typeof(double) || type == typeof(float));
 
-    private JsonTypeInfo DerivedOf(JsonTypeInfo contract, JsonElement value) =>
-        contract.PolymorphismOptions is { } options && value.TryGetProperty(options.TypeDiscriminatorPropertyName, out var name)
-        && options.DerivedTypes.FirstOrDefault(derived => $"{derived.TypeDiscriminator}" == name.ToString()).DerivedType is { } type
-            ? json.GetTypeInfo(type)
-            : contract;
+    private JsonTypeInfo DerivedOf(JsonTypeInfo contract, Utf8JsonReader value)
+    {
+        for (; contract.PolymorphismOptions is { } options && NextMember(ref value) is { } name; value.Skip())
+        {
+            if (name == options.TypeDiscriminatorPropertyName && JsonElement.ParseValue(ref value).ToString() is var given
+                && options.DerivedTypes.FirstOrDefault(derived => $"{derived.TypeDiscriminator}" == given).DerivedType is { } type)
+                return json.GetTypeInfo(type);
+        }
+        return contract;
+    }
 
     private static Member[] MembersOf(JsonTypeInfo contract)
     {
@@ -142,4 +162,13 @@ internal sealed class BodyValidator(JsonSerializerOptions json)
     private static HttpProblemException Wrong(string path, string problem) => JsonBody.Malformed(JsonProblem.Of(path, problem), path);
 
     private sealed record Member(JsonPropertyInfo Property, bool NeedsValue, NullabilityInfo? Nullability);
+
+    /// <summary>An object in the body, which is deserialized only if a check needs its values.</summary>
+    private ref struct Owner(Utf8JsonReader start, JsonTypeInfo contract)
+    {
+        private Utf8JsonReader _start = start;
+        private object? _value;
+
+        public object Read() => _value ??= JsonSerializer.Deserialize(ref _start, contract)!;
+    }
 }

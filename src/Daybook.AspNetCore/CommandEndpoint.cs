@@ -27,7 +27,9 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
 
     public RouteHandlerBuilder Map(RouteGroupBuilder group, string pattern)
     {
-        DescribedBodies.Add(GatewayJson.OfApplication(((IEndpointRouteBuilder)group).ServiceProvider), typeof(TBody), json.Strict);
+        var services = ((IEndpointRouteBuilder)group).ServiceProvider;
+        DescribedBodies.Add(GatewayJson.OfApplication(services), typeof(TBody), json.Strict);
+        SchemaNames.KeepDistinct(services);
         return group.MapPost(pattern, SendAsync)
             .WithMetadata(Descriptions.OfCommand<TBody>())
             .ProducesOutcome(typeof(TCommand), Created is null ? StatusCodes.Status200OK : StatusCodes.Status201Created)
@@ -41,7 +43,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
         var options = CommandHeaders.OptionsOf(context.Request) with { Tenant = tenant };
         var retries = new CommandRetries(context, key, options);
         var request = new HttpCommandContext(context, tenant);
-        using var body = HasBody ? await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false) : new MemoryStream();
+        using var body = HasBody ? await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false) : new BufferedBody();
         (TCommand Command, CommandId Id) sent;
         try
         {
@@ -64,8 +66,15 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
         }
         if (!ServedBook.IsConnected(context))
             key.Announce(); // the book behind the application's own IDaybook looks up the former id
-        var outcome = await book.SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false);
-        return ResultOf(outcome, outcome is Outcome.Accepted ? Created?.Invoke(context.Request, sent.Command) : null, isWithheld: false);
+        try
+        {
+            var outcome = await book.SendAsync(sent.Command, sent.Id, options, cancellationToken).ConfigureAwait(false);
+            return ResultOf(outcome, outcome is Outcome.Accepted ? Created?.Invoke(context.Request, sent.Command) : null, false);
+        }
+        catch (DaybookException e) when (JsonBody.TooDeep(body, e) is { } problem)
+        {
+            throw problem;
+        }
     }
 
     private OutcomeResult ResultOf(Outcome outcome, string? created, bool isWithheld) => new(outcome, created)
@@ -77,7 +86,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
         IsWithheld = isWithheld,
     };
 
-    private IEnumerable<Func<CommandId, TCommand>> LenientReadings(MemoryStream body, HttpCommandContext request) =>
+    private IEnumerable<Func<CommandId, TCommand>> LenientReadings(BufferedBody body, HttpCommandContext request) =>
         json.Lenient.Select(lenient =>
             (Func<CommandId, TCommand>)(id => commandOf((TBody)JsonBody.Deserialize(body, typeof(TBody), lenient), id, request)));
 }

@@ -63,10 +63,11 @@ internal sealed class EventEndpoint(EventFilter? filter)
             }
         }
 
-        private async IAsyncEnumerable<SseItem<StreamedEvent>> EventsAsync(HttpContext context,
+        private async IAsyncEnumerable<SseItem<string>> EventsAsync(HttpContext context,
             [EnumeratorCancellation] CancellationToken cancellationToken)
         {
             await context.Response.Body.FlushAsync(cancellationToken).ConfigureAwait(false); // the client learns now that it is connected
+            var json = GatewayJson.ForResponses(context.RequestServices);
             using var reading = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             var events = streams.SubscribeAsync(from, filter, reading.Token).GetAsyncEnumerator(reading.Token);
             await using var disposing = events.ConfigureAwait(false);
@@ -75,7 +76,7 @@ internal sealed class EventEndpoint(EventFilter? filter)
                 var recorded = events.Current.Recorded;
                 var sent = new StreamedEvent(
                     recorded.Stream.Value, recorded.Version.Value, recorded.Metadata.Time, GatewayJson.OfStored(recorded.Data));
-                yield return new SseItem<StreamedEvent>(sent, recorded.Type) { EventId = events.Current.Checkpoint.ToString() };
+                yield return new(JsonSerializer.Serialize(sent, json), recorded.Type) { EventId = events.Current.Checkpoint.ToString() };
             }
         }
 

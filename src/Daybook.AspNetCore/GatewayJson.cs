@@ -12,6 +12,9 @@ namespace Daybook.AspNetCore;
 /// The cached contracts of a model's types end with this object, so that a plugin can leave memory.</summary>
 internal sealed class GatewayJson
 {
+    /// <summary>A response wraps states, results and events, which may themselves be as deep as JSON's usual limit of 64.</summary>
+    private const int ResponseDepth = 128;
+
     /// <summary>Reads the member names that releases up to 0.1.0 expected; null if the application has the same.</summary>
     private readonly JsonSerializerOptions? _formerNames;
 
@@ -31,7 +34,7 @@ internal sealed class GatewayJson
             AllowDuplicateProperties = false,
             AllowOutOfOrderMetadataProperties = true,
         };
-        Responses = new JsonSerializerOptions(application) { TypeInfoResolver = resolver.WithAddedModifier(WriteRequiredMembers) };
+        Responses = new(ForResponses(services)) { TypeInfoResolver = resolver.WithAddedModifier(WriteRequiredMembers) };
         Lenient = [Responses, .. book is null ? [] : new[] { book }];
         if (catalog is not null && (Strict.PropertyNamingPolicy != JsonNamingPolicy.CamelCase || !Strict.PropertyNameCaseInsensitive))
             _formerNames = new(Strict) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase, PropertyNameCaseInsensitive = true };
@@ -48,7 +51,7 @@ internal sealed class GatewayJson
 
     /// <summary>Reads a body. Clients of earlier releases name its members in camel case, whatever the application has chosen.</summary>
     /// <exception cref="HttpProblemException">400: it is not valid; the message uses the application's names.</exception>
-    public object Parse(MemoryStream body, Type type)
+    public object Parse(BufferedBody body, Type type)
     {
         try
         {
@@ -71,6 +74,10 @@ internal sealed class GatewayJson
     /// <summary>What <c>ConfigureHttpJsonOptions</c> has set.</summary>
     public static JsonSerializerOptions OfApplication(IServiceProvider services) =>
         (services.GetService<IOptions<JsonOptions>>()?.Value ?? new JsonOptions()).SerializerOptions;
+
+    /// <summary>The same, with room for what a response wraps.</summary>
+    public static JsonSerializerOptions ForResponses(IServiceProvider services) =>
+        new(OfApplication(services)) { MaxDepth = Math.Max(OfApplication(services).MaxDepth, ResponseDepth) };
 
     /// <summary>Stored bytes as JSON; as text in base 64 if they are not JSON.</summary>
     public static JsonElement OfStored(ReadOnlyMemory<byte> data) =>

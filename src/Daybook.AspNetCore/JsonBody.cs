@@ -9,6 +9,12 @@ public static class JsonBody
 {
     private const string MalformedTitle = "Malformed body";
 
+    /// <summary>If a body of at most this depth cannot be stored, the fault is the application's.</summary>
+    private const int UsualDepth = 32;
+
+    /// <summary>How System.Text.Json reports too many levels when it writes, and when it reads.</summary>
+    private static readonly string[] s_depthPhrases = ["maximum allowed depth", "maximum configured depth"];
+
     /// <summary>The body as a value.</summary>
     /// <param name="request">The request.</param>
     /// <param name="json">How it is read. The stricter, the more mistakes of a sender are found. With
@@ -16,6 +22,7 @@ public static class JsonBody
     /// With <c>RespectNullableAnnotations</c>, the elements of collections are checked too.</param>
     /// <exception cref="HttpProblemException">400: the body is not JSON, or no such value; the message names the field. 413: it is larger
     /// than the server allows. 415: it is not sent as <c>application/json</c> in UTF-8, without a content encoding.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Overloaded"/>: too many large bodies are in memory.</exception>
     public static async ValueTask<T> ReadAsync<T>(HttpRequest request, JsonSerializerOptions json)
         where T : notnull
     {
@@ -26,47 +33,63 @@ public static class JsonBody
 
     /// <summary>A body as a value; it can be read several times.</summary>
     /// <exception cref="HttpProblemException">400: it is not JSON, or no such value; the message names the field.</exception>
-    internal static object Parse(MemoryStream body, Type type, JsonSerializerOptions json)
+    internal static object Parse(BufferedBody body, Type type, JsonSerializerOptions json)
     {
         try
         {
             var value = Deserialize(body, type, json);
-            new BodyValidator(json).Validate(body.GetBuffer().AsMemory(0, (int)body.Length), type, value);
+            new BodyValidator(json).Validate(body.Bytes, type, value);
             return value;
         }
         catch (JsonException e)
         {
             throw Malformed(JsonProblem.Of(e), JsonProblem.FieldOf(e));
         }
-        catch (Exception e) when (e is not (HttpProblemException or OutOfMemoryException)) // constructors of values run here too
+        catch (OutOfMemoryException)
+        {
+            throw BodyBudget.Exhausted();
+        }
+        catch (Exception e) when (e is not HttpProblemException) // constructors of values run here too
         {
             throw new HttpProblemException(StatusCodes.Status400BadRequest, MalformedTitle, $"The body is not valid: {e.Message}");
         }
     }
 
     /// <summary>The same with no check but those of the options, and with the exceptions of System.Text.Json.</summary>
-    internal static object Deserialize(MemoryStream body, Type type, JsonSerializerOptions json)
-    {
-        body.Position = 0;
-        return JsonSerializer.Deserialize(body, type, json) ?? throw Malformed("The body is null.", "$");
-    }
+    internal static object Deserialize(BufferedBody body, Type type, JsonSerializerOptions json) =>
+        JsonSerializer.Deserialize(body.Bytes.Span, type, json) ?? throw Malformed("The body is null.", "$");
 
     /// <summary>The body in memory.</summary>
     /// <exception cref="HttpProblemException">413: it is larger than the server allows. 415: it is not sent as JSON in UTF-8.</exception>
-    internal static async Task<MemoryStream> BufferedAsync(HttpRequest request)
+    internal static async ValueTask<BufferedBody> BufferedAsync(HttpRequest request)
     {
         RequirePlainJson(request);
-        var body = new MemoryStream();
         try
         {
-            await request.Body.CopyToAsync(body, request.HttpContext.RequestAborted).ConfigureAwait(false);
+            return await BufferedBody.ReadAsync(request.HttpContext).ConfigureAwait(false);
         }
         catch (BadHttpRequestException e) when (e.StatusCode == StatusCodes.Status413PayloadTooLarge)
         {
             var limit = request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize;
             throw new HttpProblemException(e.StatusCode, "Body too large", $"The body is larger than {limit} bytes.");
         }
-        return body;
+    }
+
+    /// <summary>The sender's mistake behind the failure of a command: its body is nested so deeply that the events or the state around it
+    /// exceed the limit of JSON. Null for other failures. An error from another process has only its text.</summary>
+    internal static HttpProblemException? TooDeep(BufferedBody body, DaybookException failure)
+    {
+        if (failure.Code != ErrorCode.HandlerFailed
+            || !Array.Exists(s_depthPhrases, phrase => failure.Message.Contains(phrase, StringComparison.Ordinal)))
+            return null;
+        var reader = new Utf8JsonReader(body.Bytes.Span,
+            new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = int.MaxValue });
+        while (!body.Bytes.IsEmpty && reader.Read())
+        {
+            if (reader.CurrentDepth > UsualDepth)
+                return Malformed("The body is nested too deeply to be stored. Nothing was written. Send it with fewer levels.", null);
+        }
+        return null;
     }
 
     private static void RequirePlainJson(HttpRequest request)

@@ -88,7 +88,8 @@ public sealed class OutcomeResult(Outcome outcome, string? created = null) : IRe
             response.Headers.Location = string.Concat(created.EnumerateRunes().Select(Escaped));
         var body = new AcceptedCommand(accepted.CommandId.Value, "accepted", accepted.Version.Value, accepted.Position.ToString(),
             IsWithheld ? null : accepted.Result is EventData stored ? GatewayJson.OfStored(stored.Data) : accepted.Result);
-        return TypedResults.Json(body, Json, statusCode: IsCreating ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+        return TypedResults.Json(body, Json ?? GatewayJson.ForResponses(response.HttpContext.RequestServices),
+            statusCode: IsCreating ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
     /// <summary>A server refuses to send other characters in a header, and the command has taken effect by then.</summary>

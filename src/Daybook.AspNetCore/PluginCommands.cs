@@ -44,6 +44,10 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
             outcome = await gateway!.SendAsync(name, catalog => In(catalog).Read(name, body), key.Announce(), given, cancellationToken)
                 .ConfigureAwait(false);
         }
+        catch (DaybookException e) when (JsonBody.TooDeep(body, e) is { } problem)
+        {
+            throw problem;
+        }
         catch (HttpProblemException e) when (e.Status == StatusCodes.Status400BadRequest)
         {
             var retries = new CommandRetries(context, key, given);
@@ -68,13 +72,13 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
     /// <summary>The commands of one catalog that are served, and how they are read.</summary>
     private sealed record Served(BookCatalog Catalog, GatewayJson Json)
     {
-        public (Type, object) Read(string name, MemoryStream body)
+        public (Type, object) Read(string name, BufferedBody body)
         {
             var type = Catalog.Command(name);
             return (type, Json.Parse(body, type));
         }
 
-        public IEnumerable<Func<CommandId, object>> LenientReadings(string name, MemoryStream body) =>
+        public IEnumerable<Func<CommandId, object>> LenientReadings(string name, BufferedBody body) =>
             Json.Lenient.Select(lenient => (Func<CommandId, object>)(_ => JsonBody.Deserialize(body, Catalog.Command(name), lenient)));
     }
 }

@@ -39,7 +39,35 @@ public sealed class RetryTests
         await host.StopAsync();
     }
 
+    [Fact]
+    public async Task Declarations_of_pipeline_behaviors_override_their_names_and_reasons()
+    {
+        var (builder, quota, gate) = (Host.CreateApplicationBuilder(), new LoginQuota(), new Gate());
+        builder.Logging.ClearProviders();
+        builder.Services.AddTransient<IMediator>(services => new Mediator(services))
+            .AddSingleton<IPipelineBehavior<Look, Decision>>(quota).AddSingleton<IPipelineBehavior<Look, Decision>>(gate)
+            .AddTransient<IRequestHandler<Open, Decision>, OpenHandler>().AddTransient<IRequestHandler<Look, Decision>, LookHandler>();
+        builder.AddDaybook(book => book.UseMemory().AddMediatR(builder.Services));
+        using var host = builder.Build();
+        await host.StartAsync();
+        var mediator = host.Services.GetRequiredService<IMediator>();
+        await mediator.Send(new Open("ann", 10));
+        await mediator.Send(new Look("ann", "1"));
+
+        quota.Failure = () => Decision.Reject("not-allowed");
+        Assert.Equal(1, (await mediator.Send(new Look("ann", "1"))).Count);
+        gate.Failure = () => Decision.Reject("no");
+        Assert.Equal("no", (await mediator.Send(new Look("ann", "1"))).Reason);
+        await host.StopAsync();
+    }
+
     private sealed class Authorization : Validation;
+
+    [Authorizes]
+    private sealed class Gate : Validation;
+
+    [Authorizes(false)]
+    private sealed class LoginQuota : Validation;
 
     private class Validation : IPipelineBehavior<Look, Decision>
     {

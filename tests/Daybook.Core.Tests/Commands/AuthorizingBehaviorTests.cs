@@ -56,7 +56,7 @@ public sealed class AuthorizingBehaviorTests : IDisposable
     public async Task Class_that_an_earlier_release_takes_for_authorization_is_reported_at_startup_and_when_overruled()
     {
         Assert.IsType<Outcome.Accepted>(await RetryAsync<PetroleumQuota>("sold-out"));
-        Assert.Equal(2, _log.Lines.Count(line => AsksForDeclaration(line) && line.Contains(nameof(PetroleumQuota), StringComparison.Ordinal)));
+        Assert.Equal(2, _log.Lines.Where(AsksForDeclaration).Count(line => line.Contains("PetroleumQuota", StringComparison.Ordinal)));
     }
 
     [Fact]
