@@ -33,6 +33,10 @@ public sealed record CommandOptions
     /// any other command.</summary>
     internal long CausedAt { get; init; }
 
+    /// <summary>For an import, the time that the events had in their source. They keep it, and the record also gets the time of
+    /// writing.</summary>
+    internal DateTimeOffset? OriginalTime { get; init; }
+
     /// <summary>The tenant whose scope has issued these options. An application cannot set it, unlike a header.</summary>
     internal string? Scope { get; init; }
 

@@ -9,8 +9,8 @@ public sealed record EventMetadata
     [JsonConverter(typeof(IdentifierConverter))]
     public required CommandId CommandId { get; init; }
 
-    /// <summary>When its owner decided it, by the owner's clock, in UTC with a resolution of 100 ns. For people;
-    /// order comes from positions.</summary>
+    /// <summary>When its owner decided it, by the owner's clock, in UTC with a resolution of 100 ns. An imported event keeps
+    /// its original time. Times are not ordered; order comes from positions.</summary>
     public required DateTimeOffset Time { get; init; }
 
     /// <summary>The message or command that caused this command; null when it has no known cause.</summary>

@@ -39,7 +39,7 @@ internal sealed record ExportedAppend(IReadOnlyList<ExportLine> Lines)
         var options = new CommandOptions
         {
             CausationId = Metadata.CausationId, CorrelationId = Metadata.CorrelationId, Tenant = Metadata.Tenant,
-            Headers = Metadata.Headers,
+            Headers = Metadata.Headers, OriginalTime = Metadata.Time,
         };
         if (Metadata.TraceParent is { } trace)
             options = options.With(TraceParentHeader, trace);

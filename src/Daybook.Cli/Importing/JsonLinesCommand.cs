@@ -26,12 +26,12 @@ internal static class JsonLinesCommand
         {
             var address = cluster.Find(words, words.GetRequiredValue(to));
             using var file = ExportFile.Open(words.GetRequiredValue(from));
-            var (contents, clock) = (ExportContents.Of(file, token), new ImportClock());
-            await using var book = await TargetBook.OpenAsync(address, words.GetValue(partitions) ?? contents.Partitions, clock)
+            var contents = ExportContents.Of(file, token);
+            await using var book = await TargetBook.OpenAsync(address, words.GetValue(partitions) ?? contents.Partitions)
                 .ConfigureAwait(false);
             contents.CheckPartitions(book.Book);
             var appended = await ProgressBar.RunAsync(words, "events", () => Task.FromResult(contents.Events),
-                meter => new JsonLinesImport(file, contents.Tags.WithCopies, book, clock).RunAsync(meter, token)).ConfigureAwait(false);
+                meter => new JsonLinesImport(file, contents.Tags.WithCopies, book).RunAsync(meter, token)).ConfigureAwait(false);
             await words.InvocationConfiguration.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
                 $"The file has {contents.Events:N0} events in {contents.Streams:N0} streams. Imported {appended:N0}; the book already " +
                 $"had {contents.Events - appended:N0}. It has {book.Book.Partitions.Count} partitions.")).ConfigureAwait(false);

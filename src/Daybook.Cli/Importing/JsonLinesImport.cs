@@ -3,14 +3,13 @@ using Daybook.Cli.Progress;
 namespace Daybook.Cli.Importing;
 
 /// <summary>
-/// Appends the events of an export that a book does not have yet. The book's streams are the only record of progress. The book takes the
-/// time of an event from its clock, so only appends with the same time are in flight together.
+/// Appends the events of an export that a book does not have yet. The book's streams are the only record of progress. Only appends with
+/// the same time are in flight together.
 /// </summary>
 /// <param name="file">The export; <see cref="ExportContents"/> has checked it.</param>
 /// <param name="withCopies">Its streams that hold copies of tagged events.</param>
-/// <param name="book">The book, opened with <paramref name="clock"/>.</param>
-/// <param name="clock">Is set to the time of each append.</param>
-internal sealed class JsonLinesImport(ExportFile file, IReadOnlySet<StreamId> withCopies, TargetBook book, ImportClock clock)
+/// <param name="book">The book.</param>
+internal sealed class JsonLinesImport(ExportFile file, IReadOnlySet<StreamId> withCopies, TargetBook book)
 {
     private const int MaxInFlight = 1000;
 
@@ -21,15 +20,15 @@ internal sealed class JsonLinesImport(ExportFile file, IReadOnlySet<StreamId> wi
     public async Task<long> RunAsync(Meter meter, CancellationToken cancellationToken)
     {
         var present = await CompareAsync(cancellationToken).ConfigureAwait(false);
-        var (appended, previous) = (0L, default(CommandId));
+        var (appended, previous, time) = (0L, default(CommandId), default(DateTimeOffset));
         foreach (var append in ExportedAppend.Group(file.Read(cancellationToken).Where(IsMissing)))
         {
             // An append that is retried under another id falls behind those in flight. The end of a timer must not overtake its start.
             var isAlone = append.Metadata.CommandId == previous || ExportContents.IsOwnStream(append.Stream);
-            if (isAlone || append.Metadata.Time != clock.GetUtcNow() || _inFlight.ContainsKey(append.Stream)
+            if (isAlone || append.Metadata.Time != time || _inFlight.ContainsKey(append.Stream)
                 || _inFlight.Count == MaxInFlight)
                 await FlushAsync().ConfigureAwait(false);
-            clock.Set(append.Metadata.Time);
+            time = append.Metadata.Time;
             _inFlight[append.Stream] = AppendAsync(append);
             if (isAlone)
                 await FlushAsync().ConfigureAwait(false);

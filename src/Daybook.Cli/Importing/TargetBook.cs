@@ -13,15 +13,14 @@ internal sealed class TargetBook : IAsyncDisposable
     /// <summary>Opens the book, or creates it.</summary>
     /// <param name="address">Where it is.</param>
     /// <param name="partitions">The number of partitions of a new book.</param>
-    /// <param name="time">Gives events their times; the system's clock by default.</param>
     /// <exception cref="DaybookException">It is open elsewhere, or damaged.</exception>
-    public static async Task<TargetBook> OpenAsync(BookAddress.Stored address, int partitions, TimeProvider? time = null)
+    public static async Task<TargetBook> OpenAsync(BookAddress.Stored address, int partitions)
     {
         var existing = address is BookAddress.InFolder { Folder: var folder }
             ? await BookFolder.ReadPartitionsAsync(folder).ConfigureAwait(false)
             : await PartitionsOfUnusedAsync(address).ConfigureAwait(false);
         var builder = address.Choose().Configure(o => o.Partitions = existing ?? partitions);
-        return new(await builder.OpenAsync(time: time).ConfigureAwait(false));
+        return new(await builder.OpenAsync().ConfigureAwait(false));
     }
 
     /// <summary>All stored events, those of the engine included, partition by partition.</summary>

@@ -53,7 +53,7 @@ internal abstract class BookOperations : IAsyncDisposable
         throw new DaybookException(ErrorCode.InvalidArgument,
             "A node does not serve the copies of tagged events. Stop the application, and pass the book's folder or store as --book.");
 
-    /// <summary>The last matching events in the order of their times, and if it <paramref name="follows"/>, all later ones.</summary>
+    /// <summary>The last matching events, oldest first, and if it <paramref name="follows"/>, all later ones.</summary>
     public async Task<IAsyncEnumerable<RecordedEvent>> TailAsync(
         int count, Func<RecordedEvent, bool> matches, bool follows, CancellationToken cancellationToken)
     {

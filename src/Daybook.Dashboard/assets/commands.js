@@ -46,7 +46,7 @@ export function commands(main, [id = '', suffix]) {
       note.replaceChildren(
         hidesDetail && found.outcome ? 'It was rejected. The detail contains personal data.' : outcomeOf(found),
         events ? ` ${plural(events, 'event')}` : '', found.commands.length > 1 ? ` by ${plural(found.commands.length, 'command')}` : '', events ? '.' : '',
-        found.isComplete ? '' : ' The search reached its limit, so there may be more.',
+        found.isComplete ? '' : ' The search reached its limit or met deleted events, so there may be more.',
         found.cause ? el('span', null, ' Caused by ', isId(found.cause) ? el('a', { href: `#/commands/${found.cause}` }, 'another command') : found.cause, '.') : '');
       trail.replaceChildren(...found.commands.map(command => el('li', { 'data-depth': Math.min(command.depth, 8) },
         el('p.soft.mono', null, command.depth ? el('a', { href: `#/commands/${command.id}/${command.events[0].position}` }, command.id) : command.id),

@@ -46,9 +46,11 @@ internal sealed class LossAcceptance(StoreServer server, ServerCheck check, Serv
     {
         await check.WriteAsync($"update {_schema}.ledgers set metadata = decode(replace(encode(metadata, 'escape'), $1, $2), 'escape')",
             cancellationToken, former.ToString(), _id.ToString()).ConfigureAwait(false);
+        await using var ledgers = await PostgresLedgerStore.OpenAsync(_options, cancellationToken).ConfigureAwait(false);
+        await BookRollback.RewindSubscriptionsAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
         if (!await ExistsAsync("checkpoints", cancellationToken).ConfigureAwait(false))
             return;
-        await RewindReactionsAsync(coordinator, former, cancellationToken).ConfigureAwait(false);
+        await RewindReactionsAsync(ledgers, coordinator, former, cancellationToken).ConfigureAwait(false);
 
         // Without its epoch, a process of the former history can neither advance a checkpoint nor claim it again.
         await check.WriteAsync($"update {_models}.checkpoints set book = $2, epoch = 0 where book = $1",
@@ -58,9 +60,9 @@ internal sealed class LossAcceptance(StoreServer server, ServerCheck check, Serv
     }
 
     /// <summary>A reaction whose checkpoint counts lost records continues from the progress that the book has recorded.</summary>
-    private async Task RewindReactionsAsync(ICoordinator coordinator, Guid former, CancellationToken cancellationToken)
+    private async Task RewindReactionsAsync(
+        PostgresLedgerStore ledgers, ICoordinator coordinator, Guid former, CancellationToken cancellationToken)
     {
-        await using var ledgers = await PostgresLedgerStore.OpenAsync(_options, cancellationToken).ConfigureAwait(false);
         var ends = await BookRollback.ReadEndsAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
         await check.WriteAsync($"""
             delete from {_models}.checkpoints

@@ -34,7 +34,10 @@ internal static class BackupChoice
         var reaching = books[0].Where(backup => Reaches(backup.Manifest, options)).ToList();
         if (reaching.Count == 0)
             throw Beyond(books[0].Last().Name, books[0].Last().Manifest, place);
-        return options is { Position: null, Time: null } ? reaching[^1] : reaching[0];
+        // A backup that is dated after a later one may not reach the time. The later one has all of it.
+        return options.Position is not null ? reaching[0]
+            : options.Time is null ? reaching[^1]
+            : books[0].Reverse().TakeWhile(backup => Reaches(backup.Manifest, options)).LastOrDefault(books[0].Last());
     }
 
     private static BookImage Expect(string name, BookImage backup, RestoreOptions options, string place)

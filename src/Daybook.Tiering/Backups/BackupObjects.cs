@@ -89,13 +89,18 @@ internal sealed class BackupObjects(IUnderStore under)
         }
     }
 
-    /// <summary>Marks the beginning of a backup, named by its time. From now on no ledger is deleted that it may refer to.</summary>
+    /// <summary>Marks the beginning of a backup, named by its time. Names give the order, so it is later than all others even if the
+    /// clock was set back. From now on no ledger is deleted that it may refer to.</summary>
     /// <param name="now">The time.</param>
     /// <param name="id">An id that no other backup has.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     /// <returns>The name.</returns>
     public async ValueTask<string> BeginAsync(DateTimeOffset now, Guid id, CancellationToken cancellationToken)
     {
+        if (await ListAsync(cancellationToken).ConfigureAwait(false) is [.., var (last, _)]
+            && DateTimeOffset.TryParseExact(last, Form, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var named)
+            && named > now)
+            now = named;
         for (; ; now = now.AddSeconds(1))
         {
             var name = now.UtcDateTime.ToString(Form, CultureInfo.InvariantCulture);

@@ -10,7 +10,7 @@ public sealed record RestoreOptions
     /// <summary>Where the new book ends: it has no event after this position. Default null: at the end of the backup.</summary>
     public BookPosition? Position { get; init; }
 
-    /// <summary>When the new book ends: it has no command that was decided after this time. Default null:
+    /// <summary>When the new book ends: it has no command that was decided or imported after this time. Default null:
     /// at the end of the backup.</summary>
     public DateTimeOffset? Time { get; init; }
 

@@ -106,9 +106,7 @@ public sealed partial class RoundTripTests(RoundTripTests.ExportedHall hall) : I
         Assert.Contains(ExportedAppend.CommandIdHeader, File.ReadAllText(_folder["again"]), StringComparison.Ordinal);
         Assert.Contains(ExportedAppend.TraceParentHeader, File.ReadAllText(_folder["again"]), StringComparison.Ordinal);
 
-        var clock = new ImportClock();
-        clock.Set(DateTimeOffset.UtcNow.AddDays(1));
-        await using var book = await Register(builder).UseSubjectKeys(hall.Keys).OpenAsync(time: clock);
+        await using var book = await Register(builder).UseSubjectKeys(hall.Keys).OpenAsync(time: new Tomorrow());
         await Wait.UntilAsync(async () => (await SeatAsync("pending")).Notes.EndsWith("expired", StringComparison.Ordinal),
             "the pending timer fired");
         Assert.Equal(new Seat("t-pending", "Ann", "←←←expired"), await SeatAsync("pending"));
@@ -120,6 +118,11 @@ public sealed partial class RoundTripTests(RoundTripTests.ExportedHall hall) : I
         Assert.Equal("ticket-taken", Assert.IsType<Outcome.Rejected>(twice).Reason);
 
         async Task<Seat> SeatAsync(string key) => (await book.ReadAsync<Seat>(key)).State!;
+    }
+
+    private sealed class Tomorrow : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => System.GetUtcNow().AddDays(1);
     }
 
     /// <summary>The export of a book whose timers have fired, were cancelled or are pending.</summary>

@@ -30,7 +30,7 @@ internal sealed class Rush(Life life)
         await Deployment.PauseAsync(s_gap);
 
         var restores = step.Operation is Operation.Restore or Operation.RestoreAtTime or Operation.Clone;
-        if (restores || step.Operation == Operation.TruncateWithoutHandlers)
+        if (restores || step.Operation is Operation.TruncateWithoutHandlers or Operation.Import)
             await rush;
         var isEffective = await operation();
         await rush;

@@ -26,6 +26,10 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         {
             Script = [.. Enumerable.Repeat(Operation.Work, 10), Operation.Truncate, Operation.Restore, Operation.Wait],
         },
+        ["a restore to a time keeps a later import"] = new(Operation.Import, "sensor", life => life.Deployment.ImportsByClock = true)
+        {
+            Script = [Operation.Work, Operation.Work, Operation.Import, Operation.RestoreAtTime],
+        },
         ["a restore abandons a saga"] = Erasing(Operation.Restore, "order", BookKeys.Reactions, "billing"),
         ["a re-partitioning abandons a saga"] = Erasing(Operation.Repartition, "order", BookKeys.Reactions, "billing"),
         ["an incomplete read model looks healthy"] = new(Operation.Expire, "read model", life => Erase(life, BookKeys.Incomplete, "")),

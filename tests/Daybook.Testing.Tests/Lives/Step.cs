@@ -29,6 +29,7 @@ internal enum Operation
     Offload,
     LoseBrokerTail,
     FinalizeUpgrade,
+    Import,
 }
 
 /// <summary>What can happen to a real database. Only lives in PostgreSQL have these.</summary>

@@ -40,7 +40,8 @@ internal sealed class BookEngine
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
             NewTruncation(), _agreement,
-            new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time))) { DeadLetters = DeadLetters };
+            new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time),
+                new SubscriptionHistory(plan.Logger, time))) { DeadLetters = DeadLetters };
         Feeds = new BookFeeds(Storage, _closing, options.Partitions, Router.HeadOf, scheduler, time);
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);

@@ -142,7 +142,7 @@ internal sealed class HeldPartition : IAsyncDisposable
     private async Task ReplayAsync(ParkedRecord parked)
     {
         var from = _start.With(Partition, new ReadPlace(new JournalOffset(parked.Offset)));
-        Func<SubscriptionState, SubscriptionState> settle = state => state.Without(parked); // one that was parked again is another record
+        Func<SubscriptionState, SubscriptionState> settle = state => state.AfterReplay(parked, _context.Time.GetUtcNow());
         try
         {
             var filter = _filter with { Types = null, IncludesEngineEvents = true }; // it may have been parked under other types

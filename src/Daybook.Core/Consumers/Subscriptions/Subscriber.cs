@@ -123,7 +123,7 @@ internal sealed class Subscriber : IAsyncDisposable
         var next = WithProgress(living.With(me), found);
         var isSame = before is not null && living == found && next.Position == found.Position && next.Attempts == found.Attempts
             && me.Partitions.SequenceEqual(before.Partitions) && me.Attempt == before.Attempt;
-        return isSame && _context.Time.GetElapsedTime(before!.Beat) < s_beat ? found : next;
+        return isSame && _context.Time.GetElapsedTime(before!.Beat) < s_beat ? found : next.WithoutOldReplays(_context.Time.GetUtcNow());
     }
 
     private int[] Share(SubscriptionState state)

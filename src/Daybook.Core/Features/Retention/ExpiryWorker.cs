@@ -19,6 +19,7 @@ internal sealed partial class ExpiryWorker(
     private readonly BackgroundPace _pace = new(services.Scheduler, services.Time);
     private readonly Dictionary<LedgerId, DateTimeOffset> _due = []; // when to look at a ledger
     private readonly Dictionary<LedgerId, DateTimeOffset> _opened = []; // when ledgers that are being written were first seen
+    private readonly Dictionary<LedgerId, LedgerTimes> _times = [];
     private readonly AsyncLock _working = new(services.Scheduler);
     private readonly CancellationTokenSource _closing = new();
     private readonly ConditionLog<PartitionId> _kept = new(services.Time);
@@ -86,15 +87,18 @@ internal sealed partial class ExpiryWorker(
     {
         var ledgers = (await owner.Journal.Reader.WholeAsync(cancellationToken).ConfigureAwait(false)).Ledgers;
         CloseIfOld(owner, ledgers[^1].Id);
-        foreach (var (link, next) in ledgers.Zip(ledgers.Skip(1))) // the last one is being written
+        for (var i = 0; i < ledgers.Count - 1; i++) // the last one is being written
         {
+            var (link, next) = (ledgers[i], ledgers[i + 1]);
             if (_due.TryGetValue(link.Id, out var due) && due > services.Time.GetUtcNow())
                 continue;
             _due[link.Id] = services.Time.GetUtcNow() + rules.Pause; // unless it succeeds
             var expiry = new LedgerExpiry(owner, services, rules, settle, pace);
+            var before = i > 0 ? _times.GetValueOrDefault(ledgers[i - 1].Id) : default;
             try
             {
-                _due[link.Id] = await expiry.RunAsync(link, next.First, cancellationToken).ConfigureAwait(false);
+                _due[link.Id] = await expiry.RunAsync(link, next.First, before, cancellationToken).ConfigureAwait(false);
+                _times[link.Id] = expiry.Times;
                 await pace(cancellationToken).ConfigureAwait(false); // there may be thousands of small ledgers
             }
             catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch)

@@ -23,17 +23,26 @@ internal sealed class LedgerExpiry(
     /// <summary>Why events stay that should go; null when none do.</summary>
     public DaybookException? Kept { get; private set; }
 
+    /// <summary>Known once the ledger has been read.</summary>
+    public LedgerTimes Times { get; private set; }
+
     /// <param name="link">The ledger.</param>
     /// <param name="end">The offset after its last record.</param>
+    /// <param name="before">The <see cref="Times"/> of the previous ledger.</param>
     /// <param name="cancellationToken">Stops between two steps.</param>
     /// <returns>When to look at the ledger again.</returns>
-    public async ValueTask<DateTimeOffset> RunAsync(JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
+    public async ValueTask<DateTimeOffset> RunAsync(
+        JournalLedger link, JournalOffset end, LedgerTimes before, CancellationToken cancellationToken)
     {
-        var survey = new LedgerSurvey(stream => rules.Of(stream) is not null);
+        var clock = new JournalClock(services.Time.GetUtcNow()) { Latest = before.Latest };
+        var survey = new LedgerSurvey(stream => rules.Of(stream) is not null) { Clock = clock };
         await survey.RunAsync(owner.Journal.ReadAsync(link.First, end, cancellationToken), pace, cancellationToken).ConfigureAwait(false);
         var streams = survey.Streams.Select(stream => new SurveyedStream(stream.Key, rules.Of(stream.Key)!, stream.Value));
+        var newest = survey.HasEventsAhead ? await WrittenByAsync(end, clock, cancellationToken).ConfigureAwait(false) : survey.Newest;
+        newest = newest > before.Newest ? newest : before.Newest;
+        Times = new LedgerTimes(clock.Latest, newest);
         var now = services.Time.GetUtcNow();
-        foreach (var some in streams.Where(stream => stream.Policy.Events is not null || survey.Newest + stream.Policy.Age <= now)
+        foreach (var some in streams.Where(stream => stream.Policy.Events is not null || newest + stream.Policy.Age <= now)
             .Chunk(StreamsAtOnce))
         {
             await Task.WhenAll(some.Select(stream => ExpireAsync(stream, cancellationToken))).ConfigureAwait(false);
@@ -45,8 +54,18 @@ internal sealed class LedgerExpiry(
             await settle(owner.Id, visible, cancellationToken).ConfigureAwait(false);
             await new LedgerRewrite(owner.Journal, _expired, pace).RunAsync(link, end, cancellationToken).ConfigureAwait(false);
         }
-        return streams.Select(stream => stream.Policy).Distinct().Select(policy => NextLook(policy, survey.Newest, now))
+        return streams.Select(stream => stream.Policy).Distinct().Select(policy => NextLook(policy, newest, now))
             .Append(DateTimeOffset.MaxValue).Min();
+    }
+
+    /// <summary>A time by which a closed ledger had been written: the next stamp that is in order, or else the present.</summary>
+    private async ValueTask<DateTimeOffset> WrittenByAsync(JournalOffset end, JournalClock ledger, CancellationToken cancellationToken)
+    {
+        var now = services.Time.GetUtcNow();
+        var clock = new JournalClock(now) { Latest = ledger.Latest };
+        return await CutRecord.ReadAsync(owner.Journal.Reader, end, owner.Feed.Head, cancellationToken).Select(record => record.Time)
+            .FirstOrDefaultAsync(time => time is { } stamp && clock.Add(stamp) == StampOrder.InOrder, cancellationToken)
+            .ConfigureAwait(false) ?? now;
     }
 
     /// <summary>Notes how far a stream has expired, once its state needs none of those events. If that cannot be, they stay.</summary>
@@ -84,3 +103,8 @@ internal sealed class LedgerExpiry(
 
     private readonly record struct SurveyedStream(string Name, Retention Policy, long Last);
 }
+
+/// <summary>How far time had come at the end of a ledger.</summary>
+/// <param name="Latest">The journal's last stamp that was in order.</param>
+/// <param name="Newest">The time from which the age of its events counts. It never goes back, so that no stream gets a gap.</param>
+internal readonly record struct LedgerTimes(DateTimeOffset Latest, DateTimeOffset Newest);

@@ -82,5 +82,5 @@ internal sealed class CommandRuns(CommandIndex? index, OpenRun[] runs)
     }
 
     private static FoundCommand Of(in JournalRecord record, Position position) =>
-        new(record.Outcome(position), CommandHeader.Of(record.Command.Metadata(), record.Command.Fingerprint));
+        new(record.Outcome(position), CommandHeader.Of(record.Command));
 }

@@ -4,14 +4,14 @@ namespace Daybook.Core.Log;
 
 /// <summary>What the index needs to know of a recorded command.</summary>
 /// <param name="Id">Its id.</param>
-/// <param name="Time">When it was decided, in Unix milliseconds. It is rounded up, so that the command never expires early.</param>
+/// <param name="Time">When it was written, in Unix milliseconds. It is rounded up, so that the command never expires early.</param>
 /// <param name="CausedAt">See <see cref="CommandOptions.CausedAt"/>.</param>
 /// <param name="Offset">Its record.</param>
 internal readonly record struct IndexedCommand(CommandId Id, long Time, long CausedAt, JournalOffset Offset)
 {
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static IndexedCommand Of(RecordedCommand command, JournalOffset offset) =>
-        new(command.Id, command.Time.ToUnixTimeMilliseconds() + 1, command.CausedAt, offset);
+        new(command.Id, command.Stamp.ToUnixTimeMilliseconds() + 1, command.CausedAt, offset);
 
     /// <returns>False if the current record is not the outcome of a command.</returns>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -35,18 +35,16 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
     {
         await _book.FindEarlierAsync(cancellationToken).ConfigureAwait(false);
         var whole = new BookCut(image.Ends, image.Manifests(), new Dictionary<LedgerId, LedgerEnd>());
-        var cut = await whole.UpToAsync(source, Position, Time, cancellationToken).ConfigureAwait(false);
+        var cut = await whole.UpToAsync(source, Position, Time, image.Taken, cancellationToken).ConfigureAwait(false);
         await checkLedgers(cut.Ledgers).ConfigureAwait(false);
-        var dropped = await whole.FirstTimeAfterAsync(cut, source, cancellationToken).ConfigureAwait(false);
-        var (records, former) = (ProgressCopies.Restore(image.Carried(), cut, dropped), image.Former());
+        var former = image.Former();
+        var carried = await RewindAsync(whole, cut, former, cancellationToken).ConfigureAwait(false);
         var incoming = await IncomingLedgers.OpenAsync(to.Ledgers, to.Coordinator, cancellationToken).ConfigureAwait(false);
         await _book.ClaimAsync(earlier: null, cancellationToken).ConfigureAwait(false);
         await CopyLedgersAsync(cut, incoming, cancellationToken).ConfigureAwait(false);
         await incoming.RecordAsync(cut.Ends.Count, cancellationToken).ConfigureAwait(false);
 
-        var end = BookImage.PositionAt(id, cut.Ends);
-        var carried = LetterCopies.Restore(records, cut.Ends, Time, dropped);
-        await _book.CarryAsync(carried, subscription => Rewind(subscription, end), cancellationToken).ConfigureAwait(false);
+        await _book.CarryAsync(carried, static subscription => subscription, cancellationToken).ConfigureAwait(false);
         if (former is not null)
             await former.UpTo(cut.Ends).WriteAsync(to.Coordinator, cancellationToken).ConfigureAwait(false);
         foreach (var (partition, journal) in cut.Journals)
@@ -57,7 +55,7 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
         if (TurnsSideEffectsOff)
             await TurnSideEffectsOffAsync(cancellationToken).ConfigureAwait(false);
         await _book.CompleteAsync(cancellationToken).ConfigureAwait(false);
-        return end;
+        return BookImage.PositionAt(id, cut.Ends);
     }
 
     /// <summary>The backup of an early release has no record of its naming, which its ledgers then show.</summary>
@@ -67,16 +65,16 @@ internal sealed class BookRestore(BookImage image, ILedgerStore source, StoredBo
         await SideEffectRecord.TurnOffAsync(to.Coordinator, naming, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>A subscription continues where it was, or at the end of the new book if that is earlier.</summary>
-    private static SubscriptionState Rewind(SubscriptionState state, BookPosition end)
+    /// <summary>The coordination records of the image, with consumers and dead letters as they were at the cut.</summary>
+    private async ValueTask<List<CoordinationRecord>> RewindAsync(
+        BookCut whole, BookCut cut, FormerPositions? former, CancellationToken cancellationToken)
     {
-        var places = BookPosition.Parse(state.Position).Places.ToArray()
-            .Zip(end.Places.ToArray(), (place, last) => place.CompareTo(last) < 0 ? place : last);
-        return state with
-        {
-            Position = new BookPosition(end.Book, [.. places]).ToString(),
-            Parked = [.. state.Parked.Where(parked => parked.Offset < end.Places[parked.Partition].Next.Value)],
-        };
+        var (readers, taken) = (whole.Readers(source), Time > image.Taken ? Time.Value : image.Taken);
+        var dropped = await DroppedCommands.FindAsync(readers, cut.Ends, whole.Ends, taken, cancellationToken).ConfigureAwait(false);
+        var records = await new SubscriptionRestore(id, cut, dropped, new EarlierCut(readers, cut.Ends) { Taken = taken })
+            .RunAsync(image.Carried(), cancellationToken).ConfigureAwait(false);
+        var hasMoved = former?.IsWithin(cut.Ends) ?? true;
+        return [.. LetterCopies.Restore(ProgressCopies.Restore(records, cut, dropped), cut.Ends, Time, dropped.Since, hasMoved)];
     }
 
     private async ValueTask CopyLedgersAsync(BookCut cut, IncomingLedgers incoming, CancellationToken cancellationToken)

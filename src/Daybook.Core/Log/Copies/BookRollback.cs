@@ -41,6 +41,22 @@ public static class BookRollback
             .ConfigureAwait(false);
     }
 
+    /// <summary>Moves each named subscription that counts lost records back to its last progress within the journals.</summary>
+    [Experimental("DAYBOOK900")]
+    public static async ValueTask RewindSubscriptionsAsync(
+        ILedgerStore ledgers, ICoordinator coordinator, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(ledgers);
+        ArgumentNullException.ThrowIfNull(coordinator);
+        long[]? ends = null;
+        foreach (var key in await coordinator.ListAsync(BookKeys.Subscriptions, cancellationToken).ConfigureAwait(false))
+        {
+            ends ??= [.. (await ReadEndsAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false)).Select(end => end.Value)];
+            if (await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false) is { } record)
+                await RewindAsync(coordinator, record, ends, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Reads the offset after the last record of each partition. A checkpoint beyond it counts records that were lost.</summary>
     [Experimental("DAYBOOK900")]
     public static async ValueTask<IReadOnlyList<JournalOffset>> ReadEndsAsync(
@@ -52,6 +68,25 @@ public static class BookRollback
         var stored = await RelocatedLedgers.OfBookAsync(ledgers, coordinator, cancellationToken).ConfigureAwait(false);
         var ends = new JournalEnds(stored, coordinator, partitions, _ => null, Scheduler.ThreadPool, TimeProvider.System);
         return Array.ConvertAll(await ends.MeasureAsync(cancellationToken).ConfigureAwait(false), end => end.Next);
+    }
+
+    private static async ValueTask RewindAsync(
+        ICoordinator coordinator, CoordinationRecord record, long[] ends, CancellationToken cancellationToken)
+    {
+        var (state, progress) = (SubscriptionState.Parse(record), new ProgressRecords(coordinator));
+        var name = ProgressRecords.OfSubscription(record.Key[(BookKeys.Subscriptions.Length + 1)..]);
+        var position = BookPosition.Parse(state.Position);
+        for (var i = 0; i < ends.Length; i++)
+        {
+            var (partition, end) = (new PartitionId(i), new JournalOffset(ends[i]));
+            var kept = await progress.ReadAsync(name, partition, cancellationToken).ConfigureAwait(false);
+            if (kept?.Next > end)
+                kept = await progress.ChangeAsync(name, partition, found => found!.UpTo(end), cancellationToken).ConfigureAwait(false);
+            if (position.Places[i].CompareTo(new ReadPlace(end)) > 0)
+                position = position.With(partition, new ReadPlace(kept?.Next ?? end));
+        }
+        await coordinator.UpdateAsync(record.Key, state.Rewound(position, ends).ToBytes(), record.Version, cancellationToken)
+            .ConfigureAwait(false);
     }
 
     private static Guid? IdIn(CoordinationRecord? record) =>

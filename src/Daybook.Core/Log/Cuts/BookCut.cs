@@ -41,19 +41,17 @@ internal sealed record BookCut(
         return (moment, new BookCut(Array.ConvertAll(offsets, offset => offset.Value), journals, cuts));
     }
 
-    /// <summary>The latest consistent state that has nothing after a position, which must not be beyond this cut, or no command decided
-    /// after a time. With neither, this cut.</summary>
+    /// <summary>The latest consistent state that has nothing after a position, which must not be beyond this cut, or no command written
+    /// after a time. With neither, this cut, which was made at <paramref name="taken"/>.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: that state is empty.
     /// <see cref="ErrorCode.Truncated"/>: events that it needs were deleted.</exception>
     public async ValueTask<BookCut> UpToAsync(
-        ILedgerStore ledgers, BookPosition? position, DateTimeOffset? time, CancellationToken cancellationToken)
+        ILedgerStore ledgers, BookPosition? position, DateTimeOffset? time, DateTimeOffset taken, CancellationToken cancellationToken)
     {
         if (position is null && time is null)
             return this;
-        var readers = new JournalReader?[Ends.Count];
-        foreach (var (partition, manifest) in Journals)
-            readers[partition.Value] = new JournalReader(ledgers, BookKeys.Manifest(partition), manifest);
-        var earlier = new EarlierCut(readers, Ends);
+        var readers = Readers(ledgers);
+        var earlier = new EarlierCut(readers, Ends) { Taken = taken };
         var ends = position is null
             ? await earlier.AtAsync(time!.Value, cancellationToken).ConfigureAwait(false)
             : await earlier.AtAsync(position, cancellationToken).ConfigureAwait(false);
@@ -74,16 +72,12 @@ internal sealed record BookCut(
         return new BookCut(Array.ConvertAll(ends, end => end.Value), journals, cuts);
     }
 
-    /// <summary>When the first command was decided that this cut has and an earlier one lacks; null if there is none.</summary>
-    public async ValueTask<DateTimeOffset?> FirstTimeAfterAsync(BookCut earlier, ILedgerStore ledgers, CancellationToken cancellationToken)
+    /// <summary>Readers of the journals; null for partitions that have none.</summary>
+    public JournalReader?[] Readers(ILedgerStore ledgers)
     {
-        var times = new List<DateTimeOffset?>();
-        foreach (var (partition, manifest) in Journals.Where(each => earlier.Ends[each.Key.Value] < Ends[each.Key.Value]))
-        {
-            var (from, end) = (new JournalOffset(earlier.Ends[partition.Value]), new JournalOffset(Ends[partition.Value]));
-            times.Add(await CutRecord.ReadAsync(new(ledgers, BookKeys.Manifest(partition), manifest), from, end, cancellationToken)
-                .Select(record => record.Time).FirstOrDefaultAsync(time => time is not null, cancellationToken).ConfigureAwait(false));
-        }
-        return times.Min();
+        var readers = new JournalReader?[Ends.Count];
+        foreach (var (partition, manifest) in Journals)
+            readers[partition.Value] = new JournalReader(ledgers, BookKeys.Manifest(partition), manifest);
+        return readers;
     }
 }

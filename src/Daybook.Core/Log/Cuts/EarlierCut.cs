@@ -8,24 +8,40 @@ namespace Daybook.Core.Log;
 /// <param name="ends">Where they end.</param>
 internal sealed class EarlierCut(IReadOnlyList<JournalReader?> journals, IReadOnlyList<long> ends)
 {
-    /// <summary>A transaction carries the time of its decision, so its records may follow those of later commands by this much.</summary>
-    private static readonly TimeSpan s_longestVote = TimeSpan.FromMinutes(1);
+    /// <summary>A time by which all records had been written.</summary>
+    public DateTimeOffset Taken { get; init; } = DateTimeOffset.MaxValue;
 
     /// <summary>For a position that is not beyond the end.</summary>
     public ValueTask<JournalOffset[]> AtAsync(BookPosition position, CancellationToken cancellationToken) =>
         CloseAsync(Array.ConvertAll(position.Places.ToArray(), place => place.Next), cancellationToken);
 
-    /// <summary>For a time; each journal ends before its first command that was decided later.</summary>
-    public async ValueTask<JournalOffset[]> AtAsync(DateTimeOffset time, CancellationToken cancellationToken)
+    /// <summary>For a time; each journal ends before its first command that was written later.</summary>
+    public async ValueTask<JournalOffset[]> AtAsync(DateTimeOffset time, CancellationToken cancellationToken) =>
+        await CloseAsync(await OffsetsAtAsync(time, cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Where each journal first passes a time, without regard to transactions.</summary>
+    public async ValueTask<JournalOffset[]> OffsetsAtAsync(DateTimeOffset time, CancellationToken cancellationToken)
     {
-        var cut = new JournalOffset[ends.Count];
-        for (var i = 0; i < cut.Length; i++)
+        var offsets = new JournalOffset[ends.Count];
+        for (var i = 0; i < offsets.Length; i++)
+            offsets[i] = await OffsetAtAsync(i, time, cancellationToken).ConfigureAwait(false);
+        return offsets;
+    }
+
+    /// <summary>A record that is dated ahead stays only if a later one shows that it was written in time.</summary>
+    private async ValueTask<JournalOffset> OffsetAtAsync(int partition, DateTimeOffset time, CancellationToken cancellationToken)
+    {
+        var (clock, end) = (new JournalClock(time > Taken ? time : Taken), new JournalOffset(ends[partition]));
+        JournalOffset? ahead = null;
+        await foreach (var (offset, stamp, _) in ReadAsync(partition, default, end, cancellationToken).ConfigureAwait(false))
         {
-            var from = journals[i] is { } journal ? await LedgerAtAsync(journal, time, cancellationToken).ConfigureAwait(false) : default;
-            cut[i] = await FirstAsync(i, from, new JournalOffset(ends[i]), record => record.Time > time, cancellationToken)
-                .ConfigureAwait(false);
+            var order = stamp is null ? StampOrder.Behind : clock.Add(stamp.Value);
+            if (order == StampOrder.InOrder && stamp > time)
+                return ahead ?? offset;
+            if (order != StampOrder.Behind)
+                ahead = order == StampOrder.Ahead ? ahead ?? offset : null;
         }
-        return await CloseAsync(cut, cancellationToken).ConfigureAwait(false);
+        return ahead ?? end;
     }
 
     /// <summary>Moves the offsets back until no record before them needs one after them.</summary>
@@ -70,20 +86,4 @@ internal sealed class EarlierCut(IReadOnlyList<JournalReader?> journals, IReadOn
         CancellationToken cancellationToken) => journals[partition] is { } journal
         ? CutRecord.ReadAsync(journal, from, end, cancellationToken)
         : AsyncEnumerable.Empty<CutRecord>();
-
-    /// <summary>The start of the last ledger that no command decided after a time can precede.</summary>
-    private static async ValueTask<JournalOffset> LedgerAtAsync(JournalReader journal, DateTimeOffset time,
-        CancellationToken cancellationToken)
-    {
-        foreach (var link in journal.Manifest.Ledgers.Reverse())
-        {
-            var reader = await journal.OpenAsync(link.Id, cancellationToken).ConfigureAwait(false);
-            if (reader.LastAddConfirmed < new EntryId(0))
-                continue;
-            var entry = JournalReader.Verified(link.Id, await reader.ReadAsync(new EntryId(0), cancellationToken).ConfigureAwait(false));
-            if (time - entry.FirstTime() >= s_longestVote)
-                return link.First;
-        }
-        return journal.Manifest.Start;
-    }
 }

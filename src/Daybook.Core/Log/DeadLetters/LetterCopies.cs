@@ -10,8 +10,9 @@ internal static class LetterCopies
     /// <param name="ends">The offset after the last record of each restored partition.</param>
     /// <param name="time">The time that the book is restored to; null for none.</param>
     /// <param name="dropped">When the first command was decided that the restore cuts off; null if it cuts off none.</param>
-    public static IEnumerable<CoordinationRecord> Restore(
-        IEnumerable<CoordinationRecord> records, IReadOnlyList<long> ends, DateTimeOffset? time, DateTimeOffset? dropped)
+    /// <param name="hasMoved">Whether the book is known to have all records that a re-partitioning placed.</param>
+    public static IEnumerable<CoordinationRecord> Restore(IEnumerable<CoordinationRecord> records, IReadOnlyList<long> ends,
+        DateTimeOffset? time, DateTimeOffset? dropped, bool hasMoved = false)
     {
         var all = records.ToList();
         var byKey = all.ToDictionary(record => record.Key, StringComparer.Ordinal);
@@ -22,7 +23,7 @@ internal static class LetterCopies
 
         // A letter that lacks records was being deleted while the backup read it.
         bool IsRestored(LetterEntry entry) => entry.Exists && LetterRecord.Parse(byKey[entry.Key.Head]) is var letter
-            && entry.Size >= letter.Parts && IsBefore(letter, ends.ElementAtOrDefault(letter.Partition), time);
+            && entry.Size >= letter.Parts && IsBefore(letter, ends.ElementAtOrDefault(letter.Partition), hasMoved ? null : time);
     }
 
     /// <summary>The records for a re-partitioned book, in which each letter has a position at or before its event.</summary>
@@ -42,5 +43,5 @@ internal static class LetterCopies
 
     /// <summary>The event of a moved letter may have been truncated, and its partition may be empty since.</summary>
     private static bool IsBefore(LetterRecord letter, long end, DateTimeOffset? time) =>
-        letter.Moved ? letter.Offset <= end && (time is null || letter.Time <= time) : letter.Offset < end;
+        letter.Moved ? letter.Offset <= end && (time is null || letter.Time <= time || letter.FailedAt <= time) : letter.Offset < end;
 }

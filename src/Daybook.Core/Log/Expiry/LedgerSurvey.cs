@@ -13,8 +13,14 @@ internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy)
     /// <summary>The version of the last such event, by stream.</summary>
     public IReadOnlyDictionary<string, long> Streams => _streams;
 
-    /// <summary>When the newest of those events was recorded.</summary>
+    /// <summary>Has followed the journal up to the ledger, and goes on through it.</summary>
+    public JournalClock Clock { get; init; } = new(DateTimeOffset.MaxValue);
+
+    /// <summary>The time from which the age of the newest of those events counts, apart from those that are dated ahead.</summary>
     public DateTimeOffset Newest { get; private set; }
+
+    /// <summary>Whether some of them have a stamp in the future, which says nothing about their age.</summary>
+    public bool HasEventsAhead { get; private set; }
 
     /// <summary>The transactions that are open at the end of the ledger.</summary>
     public LateCommits Late { get; } = new();
@@ -55,6 +61,7 @@ internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy)
         {
             var record = cursor.Read();
             Late.Add(record);
+            var order = record.Time is { } stamp ? Clock.Add(stamp) : default;
             for (var groups = record.Groups; groups.Left > 0;)
             {
                 var group = groups.Next();
@@ -63,8 +70,16 @@ internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy)
                     continue;
                 streams.TryGetValue(name, out var last);
                 streams[name] = Math.Max(last, group.LastVersion);
-                Newest = record.Command.Time > Newest ? record.Command.Time : Newest;
+                AddTime(record.Command, order);
             }
         }
+    }
+
+    /// <summary>An import does not make an event younger. Nor does a clock that was set back make it older than those before it.</summary>
+    private void AddTime(RecordedCommand command, StampOrder order)
+    {
+        var time = command.ImportedAt is not null && command.Time < Clock.Latest ? command.Time : Clock.Latest;
+        Newest = time > Newest ? time : Newest;
+        HasEventsAhead |= order == StampOrder.Ahead;
     }
 }

@@ -14,7 +14,7 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
     /// <summary>For a decision, the other partitions that got events.</summary>
     public PartitionId[] Participants { get; init; } = [];
 
-    /// <summary>When its command was decided; the least value for a record without a command.</summary>
+    /// <summary>Its command's <see cref="RecordedCommand.Stamp"/>; the least value for a record without a command.</summary>
     public DateTimeOffset Time { get; init; }
 
     /// <summary>The events that it stores, with the copies that <see cref="TagCopies"/> keeps.</summary>
@@ -55,7 +55,7 @@ internal sealed record JournalStep(Position Position, TransactionStep Kind, Tran
         return new JournalStep(position, record.Step, record.Transaction)
         {
             Participants = record.Participants.Count == 0 ? [] : record.Participants.ToArray(),
-            Time = record.Command.Time,
+            Time = record.Command.Stamp,
             Events = Array.TrueForAll(events, TagCopies.IsFirstOfCategory) ? events : Array.FindAll(events, TagCopies.IsFirstOfCategory),
             LacksEvents = lacksEvents,
         };

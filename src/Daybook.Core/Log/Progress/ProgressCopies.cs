@@ -4,8 +4,8 @@ using Daybook.Reactions;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// Adapts the progress of reactions to a copy of their book. Each method takes all records that the copy carries, and passes those of
-/// other kinds through.
+/// Adapts the progress of reactions and subscriptions to a copy of their book. Each method takes all records that the copy carries, and
+/// passes those of other kinds through.
 /// </summary>
 internal static class ProgressCopies
 {
@@ -33,23 +33,28 @@ internal static class ProgressCopies
     /// <summary>For a restored book. An event whose commands the book may lack is delivered again.</summary>
     /// <param name="records">The records of the backup.</param>
     /// <param name="cut">Where the restored book ends.</param>
-    /// <param name="dropped">When the first command was decided that the backup has and the book lacks; null for none.</param>
-    public static IEnumerable<CoordinationRecord> Restore(IEnumerable<CoordinationRecord> records, BookCut cut, DateTimeOffset? dropped)
+    /// <param name="dropped">The commands that the backup has and the book lacks; null for none.</param>
+    public static IEnumerable<CoordinationRecord> Restore(IEnumerable<CoordinationRecord> records, BookCut cut, DroppedCommands? dropped)
     {
         var (progress, others) = Split(records, cut.Ends.Count);
         return others.Concat(
             from each in progress
-            let state = dropped is { } time ? each.State.Before(time - s_clockSkew) : each.State
+            let state = dropped?.Since is { } since ? each.State.Before(SafeTime(since), dropped.Taken) : each.State
             let start = FirstReadable(cut.Journals.GetValueOrDefault(each.Partition))
             select RecordOf(ProgressRecords.KeyOf(each.Reaction, each.Partition),
                 state.Within(start, new JournalOffset(cut.Ends[each.Partition.Value])) with { Epoch = 0 }));
     }
 
+    /// <summary>Progress up to the result does not count a command that was written at a time.</summary>
+    public static DateTimeOffset SafeTime(DateTimeOffset written) => new(Math.Max(0, written.UtcTicks - s_clockSkew.Ticks), TimeSpan.Zero);
+
     /// <summary>For a re-partitioned book. The history is translated too, since that book may be restored to an earlier time.</summary>
     public static IEnumerable<CoordinationRecord> Move(IEnumerable<CoordinationRecord> records, int partitions, MovedConsumers consumers)
     {
         var (progress, others) = Split(records, partitions);
-        return others.Concat(progress.GroupBy(each => each.Reaction).SelectMany(reaction => Move([.. reaction], consumers)));
+        return others.Concat(progress.GroupBy(each => each.Reaction)
+            .Where(consumer => !ProgressRecords.IsSubscription(consumer.Key) || consumer.Count() == partitions) // else it claims too much
+            .SelectMany(consumer => Move([.. consumer], consumers)));
     }
 
     private static IEnumerable<CoordinationRecord> Move(List<Entry> reaction, MovedConsumers consumers)
@@ -69,7 +74,7 @@ internal static class ProgressCopies
 
     /// <summary>Truncation waited for every reaction to pass this offset. A feed cannot always read from the journal's start, where
     /// records may commit events that are gone.</summary>
-    private static JournalOffset FirstReadable(JournalManifest? journal) => journal?.Timers?.Next ?? journal?.Start ?? default;
+    public static JournalOffset FirstReadable(JournalManifest? journal) => journal?.Timers?.Next ?? journal?.Start ?? default;
 
     /// <summary>Leaves out retired reactions: a new book has a new sink, so nothing can bring them back.</summary>
     private static (List<Entry> Progress, List<CoordinationRecord> Others) Split(IEnumerable<CoordinationRecord> records, int partitions)

@@ -6,28 +6,33 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// The coordination records with the progress of reactions and outlets, one for each reaction and partition. A reaction is named with
-/// <see cref="ProjectionId.ReactionPrefix"/>, as in its status.
+/// <see cref="ProjectionId.ReactionPrefix"/>, as in its status. Named subscriptions have such records too, which only a restore reads.
 /// </summary>
 internal sealed class ProgressRecords(ICoordinator coordinator)
 {
+    private const string SubscriptionPrefix = "subscription:";
+
     /// <summary>The name of a reaction that an operator may have given without its prefix.</summary>
     public static string WithPrefix(string name) =>
         name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal) ? name : ProjectionId.ReactionPrefix + name;
 
-    public static string KeyOf(string reaction, PartitionId partition) =>
-        $"{BookKeys.Reactions}/{reaction[ProjectionId.ReactionPrefix.Length..]}.{partition}";
+    /// <summary>The name under which a subscription has its progress.</summary>
+    public static string OfSubscription(string name) => SubscriptionPrefix + name;
 
-    /// <summary>The reaction and partition of a key; null for the key of any other record.</summary>
-    public static (string Reaction, PartitionId Partition)? Parse(string key) =>
-        CoordinationKey.IsChild(BookKeys.Reactions, key) && key.LastIndexOf('.') is > 0 and var dot
-            && int.TryParse(key.AsSpan(dot + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var partition)
-            ? (ProjectionId.ReactionPrefix + key[(BookKeys.Reactions.Length + 1)..dot], new PartitionId(partition))
-            : null;
+    public static bool IsSubscription(string consumer) => consumer.StartsWith(SubscriptionPrefix, StringComparison.Ordinal);
+
+    public static string KeyOf(string consumer, PartitionId partition) => IsSubscription(consumer)
+        ? $"{BookKeys.SubscriptionProgress}/{consumer[SubscriptionPrefix.Length..]}.{partition}"
+        : $"{BookKeys.Reactions}/{consumer[ProjectionId.ReactionPrefix.Length..]}.{partition}";
+
+    /// <summary>The consumer and partition of a key; null for the key of any other record.</summary>
+    public static (string Consumer, PartitionId Partition)? Parse(string key) =>
+        Parse(key, BookKeys.Reactions, ProjectionId.ReactionPrefix) ?? Parse(key, BookKeys.SubscriptionProgress, SubscriptionPrefix);
 
     /// <summary>The reactions and partitions that have a record, retired ones included.</summary>
     public async ValueTask<List<(string Reaction, PartitionId Partition)>> ListAsync(CancellationToken cancellationToken) =>
         [.. (await coordinator.ListAsync(BookKeys.Reactions, cancellationToken).ConfigureAwait(false))
-            .Select(Parse).OfType<(string, PartitionId)>()];
+            .Select(key => Parse(key)).OfType<(string, PartitionId)>()];
 
     /// <summary>Null if there is no record.</summary>
     public async ValueTask<ProgressState?> ReadAsync(string reaction, PartitionId partition, CancellationToken cancellationToken) =>
@@ -77,4 +82,10 @@ internal sealed class ProgressRecords(ICoordinator coordinator)
         static ProgressState Retire(ProgressState? found) => found is { IsRetired: true } ? found
             : new() { Epoch = found?.Epoch ?? 0, History = [found?.History[^1] ?? [0, 0]], IsRetired = true };
     }
+
+    private static (string Consumer, PartitionId Partition)? Parse(string key, string parent, string prefix) =>
+        CoordinationKey.IsChild(parent, key) && key.LastIndexOf('.') is > 0 and var dot
+            && int.TryParse(key.AsSpan(dot + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var partition)
+            ? (prefix + key[(parent.Length + 1)..dot], new PartitionId(partition))
+            : null;
 }

@@ -4,7 +4,7 @@ using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
 
-/// <summary>What the coordinator keeps of a reaction or outlet on one partition. The layout is in docs/journal-format.md.</summary>
+/// <summary>The progress of a reaction, outlet or subscription on one partition. The layout is in docs/journal-format.md.</summary>
 internal sealed record ProgressState
 {
     private const int NewestFormat = 1;
@@ -57,7 +57,15 @@ internal sealed record ProgressState
         };
 
     /// <summary>The progress that was recorded before a time, or the start if there is none.</summary>
-    public ProgressState Before(DateTimeOffset time) => this with { History = ProgressHistory.Before(History, time), Published = null };
+    /// <param name="time">The time.</param>
+    /// <param name="now">A time by which all of it had been recorded; null if none is known.</param>
+    public ProgressState Before(DateTimeOffset time, DateTimeOffset? now = null) =>
+        this with { History = ProgressHistory.Before(History, time, now ?? DateTimeOffset.MaxValue), Published = null };
+
+    /// <summary>The progress that was recorded before it passed an offset.</summary>
+    public ProgressState UpTo(JournalOffset end) =>
+        (this with { History = [.. History.TakeWhile((point, i) => i == 0 || point[ProgressHistory.Offset] <= end.Value)] })
+        .Within(default, end);
 
     /// <summary>Limits the progress to the records that a journal has.</summary>
     public ProgressState Within(JournalOffset start, JournalOffset end) =>

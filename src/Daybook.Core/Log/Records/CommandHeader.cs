@@ -25,11 +25,14 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
         },
         fingerprint);
 
+    /// <summary>The header of a record, with its time of writing and without its hidden counts.</summary>
+    public static CommandHeader Of(RecordedCommand command) => Of(command.Metadata(), command.Fingerprint).Stamped(command);
+
     public static CommandHeader Read(ref RecordDecoder decoder)
     {
         var command = RecordedCommand.Read(ref decoder);
         var metadata = command.Metadata();
-        var header = Of(metadata, command.Fingerprint).WithEventCount(metadata.Size.Events);
+        var header = Of(metadata, command.Fingerprint).Stamped(command).WithEventCount(metadata.Size.Events);
         return command.CausedAt is var cause and not 0 ? header with { Options = header.Options with { CausedAt = cause } } : header;
     }
 
@@ -39,7 +42,7 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
     public void Write(RecordEncoder encoder)
     {
         encoder.WriteGuid(CommandId.Value);
-        encoder.WriteInt64(TimeTicks);
+        encoder.WriteInt64(Options.OriginalTime?.UtcTicks ?? TimeTicks);
         var fields = (Options.CausationId is null ? HeaderFields.None : HeaderFields.Causation)
             | (Options.CorrelationId is null ? HeaderFields.None : HeaderFields.Correlation)
             | (Options.Tenant is null ? HeaderFields.None : HeaderFields.Tenant)
@@ -57,10 +60,14 @@ internal readonly record struct CommandHeader(CommandId CommandId, long TimeTick
         WriteOptional(encoder, Options.Tenant);
         WriteOptional(encoder, Options.TraceParent);
         if (CustomHeaders.AreIn(Options))
-            CustomHeaders.Write(encoder, Options);
+            CustomHeaders.Write(encoder, Options, TimeTicks);
         if (Result is EventData result)
             CommandAttributes.Write(encoder, result);
     }
+
+    private CommandHeader Stamped(RecordedCommand command) => command.ImportedAt is { } written
+        ? this with { TimeTicks = written.UtcTicks, Options = Options with { OriginalTime = command.Time } }
+        : this;
 
     private static void WriteOptional(RecordEncoder encoder, string? text)
     {

@@ -17,13 +17,18 @@ internal static class CustomHeaders
     /// <summary>Holds <see cref="BranchSize.Events"/>. Earlier releases store and show it like any header; this one hides it.</summary>
     private const string EventCount = "daybook.events";
 
+    /// <summary>Holds the UTC ticks at which an import wrote the record. Earlier releases show it like any header; this one hides
+    /// it.</summary>
+    private const string Written = "daybook.written";
+
     /// <summary>The options for the branches of a command that has so many events; unchanged for 0.</summary>
     public static CommandOptions WithEventCount(CommandOptions options, int events) =>
         events == 0 ? options : options.With(EventCount, events.ToString(CultureInfo.InvariantCulture));
 
-    public static bool AreIn(CommandOptions options) => options.Headers is not null || options.CausedAt != 0;
+    public static bool AreIn(CommandOptions options) =>
+        options.Headers is not null || options.CausedAt != 0 || options.OriginalTime.HasValue;
 
-    public static void Write(RecordEncoder encoder, CommandOptions options)
+    public static void Write(RecordEncoder encoder, CommandOptions options, long writtenTicks)
     {
         encoder.Require(EntryFeatures.Headers);
         var place = encoder.BeginLength();
@@ -32,8 +37,15 @@ internal static class CustomHeaders
             encoder.WriteText(Cause);
             encoder.WriteText(options.CausedAt.ToString(CultureInfo.InvariantCulture));
         }
+        if (options.OriginalTime.HasValue)
+        {
+            encoder.WriteText(Written);
+            encoder.WriteText(writtenTicks.ToString(CultureInfo.InvariantCulture));
+        }
         foreach (var (name, value) in options.Headers ?? ImmutableDictionary<string, string>.Empty)
         {
+            if (name == Written) // an export of an earlier release passes on that of a former import
+                continue;
             encoder.WriteText(name);
             encoder.WriteText(value);
         }
@@ -46,9 +58,23 @@ internal static class CustomHeaders
         var headers = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var decoder = new RecordDecoder(block); !decoder.AtEnd;)
             headers[decoder.ReadText()] = decoder.ReadText();
-        var hasHidden = headers.Remove(Cause) | headers.Remove(EventCount, out var count);
+        var hasHidden = headers.Remove(Cause) | headers.Remove(Written) | headers.Remove(EventCount, out var count);
         return (hasHidden && headers.Count == 0 ? null : headers,
             int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var events) ? events : 0);
+    }
+
+    /// <summary>The time of writing among stored headers; null if they have none.</summary>
+    public static DateTimeOffset? ImportedAt(ReadOnlySpan<byte> block)
+    {
+        for (var decoder = new RecordDecoder(block); !decoder.AtEnd;)
+        {
+            var name = decoder.ReadBytes();
+            var value = decoder.ReadBytes();
+            if (Ascii.Equals(name, Written) && long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var ticks)
+                && ticks <= DateTimeOffset.MaxValue.UtcTicks)
+                return new DateTimeOffset(ticks, TimeSpan.Zero);
+        }
+        return null;
     }
 
     /// <summary>The <see cref="CommandOptions.CausedAt"/> among stored headers.</summary>

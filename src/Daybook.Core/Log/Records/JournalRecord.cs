@@ -51,8 +51,8 @@ internal readonly ref struct JournalRecord
     /// <summary>The command's header; only if <see cref="Time"/> is not null.</summary>
     public RecordedCommand Command { get; }
 
-    /// <summary>When the command was decided; null for a record without a command.</summary>
-    public DateTimeOffset? Time => Command.Bytes.IsEmpty ? null : Command.Time;
+    /// <summary>The command's <see cref="RecordedCommand.Stamp"/>; null for a record without a command.</summary>
+    public DateTimeOffset? Time => Command.Bytes.IsEmpty ? null : Command.Stamp;
 
     /// <summary>The events that are stored in the record, by stream. Readers see them here if the record <see cref="IsAccepted"/>;
     /// prepared events appear at the record that commits them.</summary>

@@ -24,8 +24,14 @@ internal readonly ref struct RecordedCommand
         get => new(new Guid(_bytes[..TimeAt]));
     }
 
-    /// <summary>When it was decided.</summary>
+    /// <summary>The time that readers see. It says nothing about the record's place in the journal.</summary>
     public DateTimeOffset Time => new RecordDecoder(_bytes[TimeAt..]).ReadTime();
+
+    /// <summary>What the owner's clock showed when it decided the command. See <see cref="JournalClock"/> for their order.</summary>
+    public DateTimeOffset Stamp => ImportedAt ?? Time;
+
+    /// <summary>When an import wrote it; null for other commands, and for imports by releases before 0.3.0.</summary>
+    public DateTimeOffset? ImportedAt => Has(HeaderFields.Custom) ? CustomHeaders.ImportedAt(BlockAfter(HeaderFields.Texts)) : null;
 
     /// <summary>Distinguishes the command from another under its id; 0 when the record has none.</summary>
     public ulong Fingerprint => Has(HeaderFields.Fingerprint) ? BinaryPrimitives.ReadUInt64LittleEndian(_bytes[FingerprintAt..]) : 0;

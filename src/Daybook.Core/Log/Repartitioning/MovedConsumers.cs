@@ -10,6 +10,7 @@ internal sealed class MovedConsumers(FormerPositions former, ReactionStarts star
         {
             Position = former.Find(position, book).ToString(),
             Parked = [.. state.Parked.Select(parked => Move(parked, position))],
+            Replayed = state.Replayed?.Select(parked => Move(parked, position)).ToList(),
         };
     }
 

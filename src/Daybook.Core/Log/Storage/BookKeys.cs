@@ -38,6 +38,7 @@ internal static class BookKeys
     public const string ChainPages = "chains";
     public const string Shapes = "shapes";
     public const string Subscriptions = "subscriptions";
+    public const string SubscriptionProgress = "subscription-progress";
     public const string Reactions = "reactions";
     public const string DeadLetters = "dead-letters";
     public const string Offloaded = "offloaded";
@@ -65,6 +66,7 @@ internal static class BookKeys
     private static readonly (string Key, bool IsPrefix, CopyKind CarriedBy)[] s_copied =
     [
         (Subscriptions, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
+        (SubscriptionProgress, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
         (Reactions, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
 
         // After the progress of reactions: a letter is written before the progress passes its event.

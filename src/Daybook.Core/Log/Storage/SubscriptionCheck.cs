@@ -12,7 +12,7 @@ internal static class SubscriptionCheck
             throw new JsonException("A member is missing.");
         var partitions = PartitionsOf(state.Position);
         return state.Members.All(member => member is { Id: not null, Partitions: not null, Attempt: null or { Event: not null } })
-            && state.Parked.All(parked => parked is { Stream: not null, Reason: not null, Partition: >= 0 }
+            && state.Parked.Concat(state.Replayed ?? []).All(parked => parked is { Stream: not null, Reason: not null, Partition: >= 0 }
                 && parked.Partition < partitions)
             && (state.Attempts ?? []).All(attempt => attempt is { Event: not null })
             ? state

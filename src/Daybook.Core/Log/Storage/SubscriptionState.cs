@@ -18,6 +18,11 @@ internal sealed record SubscriptionState
     /// events.</summary>
     private const char Suspect = '2';
 
+    /// <summary>So many replayed events are remembered, each for as long as a replayed dead letter is by default.</summary>
+    private const int MostReplayed = 100;
+
+    private static readonly TimeSpan s_replayedRetention = TimeSpan.FromDays(7);
+
     /// <summary>The filter in words, of the subscriber that joined last.</summary>
     public required string Filter { get; init; }
 
@@ -28,6 +33,11 @@ internal sealed record SubscriptionState
     public IReadOnlyList<SubscriptionMember> Members { get; init; } = [];
 
     public IReadOnlyList<ParkedRecord> Parked { get; init; } = [];
+
+    /// <summary>The latest events that were replayed, with the time of that, so that a restore can park them again; null for
+    /// none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ParkedRecord>? Replayed { get; init; }
 
     /// <summary>The latest events whose last attempt failed; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -101,14 +111,37 @@ internal sealed record SubscriptionState
     public SubscriptionState Without(ParkedRecord parked) => Parked.Contains(parked)
         ? this with { Parked = [.. Parked.Where(one => one != parked)] } : this;
 
-    /// <summary>Whether another event can be parked after this one.</summary>
-    public bool HasRoom() => ToBytes().Length <= CoordinationKey.MaxValueBytes - Reserve;
+    /// <summary>Removes a parked event that was handled, unless it was parked again.</summary>
+    public SubscriptionState AfterReplay(ParkedRecord parked, DateTimeOffset now) => !Parked.Contains(parked) ? this : Without(parked) with
+    {
+        Replayed = [.. (Replayed ?? []).Append(parked with { Reason = "", At = now, IsReplaying = false }).TakeLast(MostReplayed)],
+    };
 
-    /// <summary>Leaves out <see cref="Crashes"/> if the record would be too large with them: saving progress matters more.</summary>
+    public SubscriptionState WithoutOldReplays(DateTimeOffset now) =>
+        Replayed is [.., var last] && now - last.At > s_replayedRetention ? this with { Replayed = null } : this;
+
+    /// <summary>Goes back to places of a book whose journals have lost their ends.</summary>
+    /// <param name="position">Where it continues.</param>
+    /// <param name="ends">The offset after the last record of each journal.</param>
+    public SubscriptionState Rewound(BookPosition position, IReadOnlyList<long> ends) => this with
+    {
+        Position = position.ToString(),
+        Parked = [.. Parked.Where(one => one.Offset < ends[one.Partition])],
+        Replayed = Replayed?.Where(one => one.Offset < ends[one.Partition]).ToList() is [_, ..] kept ? kept : null,
+    };
+
+    /// <summary>Whether another event can be parked after this one.</summary>
+    public bool HasRoom() => (this with { Replayed = null }).ToBytes().Length <= CoordinationKey.MaxValueBytes - Reserve;
+
+    /// <summary>Leaves out <see cref="Replayed"/> and then <see cref="Crashes"/> if the record would be too large with them: saving
+    /// progress matters more.</summary>
     public byte[] ToBytes()
     {
         var bytes = JsonSerializer.SerializeToUtf8Bytes(this, SubscriptionJson.Default.SubscriptionState);
-        return bytes.Length > CoordinationKey.MaxValueBytes && Crashes is not null ? (this with { Crashes = null }).ToBytes() : bytes;
+        return bytes.Length <= CoordinationKey.MaxValueBytes ? bytes
+            : Replayed is not null ? (this with { Replayed = null }).ToBytes()
+            : Crashes is not null ? (this with { Crashes = null }).ToBytes()
+            : bytes;
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>.</exception>

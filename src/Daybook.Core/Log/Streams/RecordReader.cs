@@ -53,8 +53,7 @@ internal sealed class RecordReader(JournalReader journal)
     {
         var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
         var record = entry.RecordAt(at.Byte).Read();
-        return (record.Outcome(new Position(partition, OffsetOf(entry, at))),
-            CommandHeader.Of(record.Command.Metadata(), record.Command.Fingerprint));
+        return (record.Outcome(new Position(partition, OffsetOf(entry, at))), CommandHeader.Of(record.Command));
     }
 
     private async ValueTask<JournalEntry> EntryAsync(Location at, CancellationToken cancellationToken)

@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using Daybook.Core.Log;
 
 namespace Daybook.Core.Operations;
 
@@ -9,14 +9,10 @@ namespace Daybook.Core.Operations;
 internal sealed class TrailSearch(BookClient book, TimeProvider time)
 {
     private const int AtOnce = 8;
-    private const int BatchRecords = 1000;
-
-    /// <summary>How far each partition is read.</summary>
-    private const int MostRecords = 20_000;
 
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>The clocks of two owners may differ by that.</summary>
+    /// <summary>The usual difference between the clocks of two owners.</summary>
     private static readonly TimeSpan s_skew = TimeSpan.FromSeconds(1);
 
     /// <summary>The trail of the command <c>id</c>. One that the book has forgotten needs the position <c>at</c> of an event.</summary>
@@ -34,101 +30,86 @@ internal sealed class TrailSearch(BookClient book, TimeProvider time)
         var position = at is null ? (outcome as Outcome.Accepted)?.Position : PositionOf(at);
         if (position is not { } place)
             return new CommandTrail(id.Value, TextOf(outcome), null, [], IsComplete: true);
-        var end = (await book.Partitions.RangeAsync(place.Partition, cancellationToken).ConfigureAwait(false)).End;
-        var decided = await TimeAtAsync(place.Partition, place.Offset, end, cancellationToken).ConfigureAwait(false) ?? time.GetUtcNow();
-        var (events, isComplete) = await SinceAsync(decided - s_skew, id, cancellationToken).ConfigureAwait(false);
-        var cause = events.FirstOrDefault(each => each.Metadata.CommandId == id)?.Metadata.CausationId;
-        return new CommandTrail(id.Value, TextOf(outcome), cause, Order(id, events), isComplete);
+        var windows = new JournalWindow?[book.Partitions.Map.Count];
+        var own = windows[place.Partition.Value] = await OpenAsync(place.Partition, id, cancellationToken).ConfigureAwait(false);
+        var since = await StampAtAsync(own, place, cancellationToken).ConfigureAwait(false) is { } stamp
+            ? new DateTimeOffset(Math.Max(0, stamp.UtcTicks - s_skew.Ticks), TimeSpan.Zero)
+            : time.GetUtcNow();
+        var isComplete = await SearchAsync(windows, id, place, since, cancellationToken).ConfigureAwait(false);
+        var found = Collect(windows, id, place);
+        var lacksParts = found.LacksEvents || (found.Commands.Count == 0 && own.IsTruncated)
+            || found.Missing().Any(part => !part.IsDecision || windows.ElementAtOrDefault(part.Partition.Value)?.IsTruncated == true);
+        return new CommandTrail(id.Value, TextOf(outcome), found.Cause, found.Commands, isComplete && !lacksParts);
     }
 
-    /// <summary>The events since a time that belong to the command, or to one that something has caused.
-    /// What follows from a command mostly follows soon.</summary>
-    private async Task<(ConcurrentBag<RecordedEvent> Events, bool IsComplete)> SinceAsync(DateTimeOffset since, CommandId id,
-        CancellationToken cancellationToken)
+    /// <summary>The command's own transaction comes first, and then what follows from it, which mostly follows soon.</summary>
+    /// <returns>Whether all that was written since was read.</returns>
+    private async Task<bool> SearchAsync(
+        JournalWindow?[] windows, CommandId id, Position place, DateTimeOffset since, CancellationToken cancellationToken)
     {
-        var (found, isComplete) = (new ConcurrentBag<RecordedEvent>(), true);
+        var isComplete = true;
         using var late = new CancellationTokenSource(s_timeout, time);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
-        var partitions = Enumerable.Range(0, book.Partitions.Map.Count).Select(number => new PartitionId(number));
+        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = ending.Token };
         try
         {
-            await Parallel.ForEachAsync(partitions,
-                new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = ending.Token }, async (partition, token) =>
+            await Parallel.ForEachAsync(Enumerable.Range(0, windows.Length).Where(i => windows[i] is null), options, async (i, token) =>
             {
-                if (!await ReadAsync(partition, token).ConfigureAwait(false))
+                var window = windows[i] = await OpenAsync(new PartitionId(i), id, token).ConfigureAwait(false);
+                await window.MoveToAsync(since, token).ConfigureAwait(false);
+                await window.ReadOnAsync(token).ConfigureAwait(false);
+            }).ConfigureAwait(false);
+            await CompleteTransactionsAsync(windows, id, place, ending.Token).ConfigureAwait(false);
+            await Parallel.ForEachAsync(windows, options, async (window, token) =>
+            {
+                if (!await window!.ReadSinceAsync(since, time.GetUtcNow(), token).ConfigureAwait(false))
                     isComplete = false;
             }).ConfigureAwait(false);
-            return (found, isComplete);
+            await CompleteTransactionsAsync(windows, id, place, ending.Token).ConfigureAwait(false);
+            return isComplete;
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested && e is OperationCanceledException or DaybookException)
         {
-            return (found, false);
+            return false;
         }
+    }
 
-        async Task<bool> ReadAsync(PartitionId partition, CancellationToken token)
+    /// <summary>A decision names its participants, so their windows grow until they have its records, whatever the stamps say.</summary>
+    private static async Task CompleteTransactionsAsync(
+        JournalWindow?[] windows, CommandId id, Position place, CancellationToken cancellationToken)
+    {
+        while (Collect(windows, id, place).Missing().Select(part => windows.ElementAtOrDefault(part.Partition.Value))
+            .Where(window => window is { IsWhole: false }).Distinct().ToList() is [_, ..] lacking)
         {
-            var end = (await book.Partitions.RangeAsync(partition, token).ConfigureAwait(false)).End;
-            var next = await FirstSinceAsync(partition, since, token).ConfigureAwait(false);
-            for (var last = next.Plus(MostRecords); next < end && next < last;)
+            foreach (var window in lacking)
             {
-                var batch = await book.Partitions.ReadFeedAsync(partition, next, BatchRecords, token).ConfigureAwait(false);
-                foreach (var recorded in batch.Events.Where(each => each.Metadata.CommandId == id || each.Metadata.CausationId is not null))
-                    found.Add(recorded);
-                next = batch.Next;
+                await window!.ReadBackAsync(cancellationToken).ConfigureAwait(false);
+                await window.ReadOnAsync(cancellationToken).ConfigureAwait(false);
             }
-            return next >= end;
         }
     }
 
-    /// <summary>The first record that may be as late as a time.</summary>
-    private async Task<JournalOffset> FirstSinceAsync(PartitionId partition, DateTimeOffset since, CancellationToken cancellationToken)
+    /// <summary>Reads from a record on. A commit has the stamp of its prepared record, and one without events that of the next.</summary>
+    private static async Task<DateTimeOffset?> StampAtAsync(JournalWindow window, Position place, CancellationToken cancellationToken)
     {
-        var range = await book.Partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false);
-        var (low, high) = (range.Start, range.End);
-        while (low < high)
+        window.MoveTo(place.Offset);
+        await window.ReadOnAsync(cancellationToken).ConfigureAwait(false);
+        if (window.Steps is not [{ Kind: TransactionStep.Committed } commit, ..])
+            return window.Steps.Find(step => step.Time != default)?.Time;
+        while (await window.ReadBackAsync(cancellationToken).ConfigureAwait(false))
         {
-            var middle = low.Plus((high.Value - low.Value) / 2);
-            if (await TimeAtAsync(partition, middle, high, cancellationToken).ConfigureAwait(false) < since)
-                low = middle.Plus(1);
-            else
-                high = middle;
-        }
-        return low;
-    }
-
-    /// <summary>When the first event of some records was decided; null when they have none.</summary>
-    private async Task<DateTimeOffset?> TimeAtAsync(PartitionId partition, JournalOffset from, JournalOffset end,
-        CancellationToken cancellationToken)
-    {
-        while (from < end)
-        {
-            var batch = await book.Partitions.ReadFeedAsync(partition, from, 1, cancellationToken).ConfigureAwait(false);
-            if (batch.Events.Count > 0)
-                return batch.Events[0].Metadata.Time;
-            from = batch.Next;
+            if (window.Steps.Find(step => step.Kind == TransactionStep.Prepared && step.Transaction == commit.Transaction) is { } prepared)
+                return prepared.Time;
         }
         return null;
     }
 
-    private static List<CausedCommand> Order(CommandId first, IEnumerable<RecordedEvent> events)
-    {
-        var commands = events.GroupBy(each => each.Metadata.CommandId).ToDictionary(group => group.Key,
-            group => group.OrderBy(each => each.Metadata.Time)
-            .ThenBy(each => each.Stream.Value, StringComparer.Ordinal).ThenBy(each => each.Version).ToList());
-        var caused = commands.Where(command => command.Key != first).ToLookup(command => command.Value[0].Metadata.CausationId);
-        var (ordered, seen) = (new List<CausedCommand>(), new HashSet<CommandId>());
-        Add(first, 0);
-        return ordered;
+    private async Task<JournalWindow> OpenAsync(PartitionId partition, CommandId id, CancellationToken cancellationToken) => new(
+        book.Partitions, partition, await book.Partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false),
+        each => !each.IsCopy && (each.Metadata.CommandId == id || each.Metadata.CausationId is not null));
 
-        void Add(CommandId id, int depth)
-        {
-            if (!seen.Add(id) || !commands.TryGetValue(id, out var its))
-                return;
-            ordered.Add(new CausedCommand(id.Value, depth, [.. its.Select(EventRow.Of)]));
-            foreach (var next in caused[id.ToString()].OrderBy(command => command.Value[0].Metadata.Time))
-                Add(next.Key, depth + 1);
-        }
-    }
+    private static TrailRecords Collect(JournalWindow?[] windows, CommandId id, Position place) =>
+        new(id, place, [.. windows.SelectMany(window => window?.Steps ?? [])]);
 
     private static string? TextOf(Outcome? outcome) => outcome switch
     {

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Consumers;
+using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Scheduling;
 
@@ -16,14 +17,21 @@ internal sealed class BookEvents(IReadOnlyList<MeasuredFeed> feeds)
     public IAsyncEnumerable<RecordedEvent> ReadAsync(CancellationToken cancellationToken) =>
         feeds.ToAsyncEnumerable().SelectMany(feed => ReadAsync(feed, feed.Start, cancellationToken));
 
-    /// <summary>The last events that are wanted, in the order of their times.</summary>
+    /// <summary>The last events that are wanted. Each partition keeps its order, and times only merge the partitions.</summary>
     public async Task<IReadOnlyList<RecordedEvent>> LastAsync(int count, Func<RecordedEvent, bool> wanted,
         CancellationToken cancellationToken)
     {
-        var last = new List<RecordedEvent>();
+        var last = new List<(RecordedEvent Event, DateTimeOffset Time)>();
         foreach (var feed in feeds)
-            last.AddRange(await LastAsync(feed, count, wanted, cancellationToken).ConfigureAwait(false));
-        return [.. last.OrderBy(recorded => recorded.Metadata.Time).TakeLast(count)];
+        {
+            var clock = new JournalClock(TimeProvider.System.GetUtcNow());
+            foreach (var recorded in await LastAsync(feed, count, wanted, cancellationToken).ConfigureAwait(false))
+            {
+                clock.Add(recorded.Metadata.Time);
+                last.Add((recorded, clock.Latest));
+            }
+        }
+        return [.. last.OrderBy(each => each.Time).TakeLast(count).Select(each => each.Event)];
     }
 
     /// <summary>What is recorded after that, without an end.</summary>

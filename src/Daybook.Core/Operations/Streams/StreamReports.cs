@@ -64,7 +64,7 @@ internal sealed record StateAt(long Version, string? State, long Before, string?
 /// <param name="Outcome">What became of it, in a sentence; null when that is not remembered.</param>
 /// <param name="Cause">The command or message that caused it; null when there is none.</param>
 /// <param name="Commands">The command and those that followed from it, each after its cause.</param>
-/// <param name="IsComplete">Whether all that was recorded since was searched.</param>
+/// <param name="IsComplete">Whether all that was recorded since was searched, and each transaction is whole.</param>
 internal sealed record CommandTrail(Guid Id, string? Outcome, string? Cause, IReadOnlyList<CausedCommand> Commands, bool IsComplete);
 
 /// <summary>A command of a trail.</summary>

@@ -20,8 +20,8 @@ internal interface ISubscriptionRecords
 internal sealed record RecordChange(ReadOnlyMemory<byte> Value, long? Version);
 
 /// <summary>The records in the coordination store of the book.</summary>
-internal sealed class SubscriptionRecords(Opening<StoredBook> storage, BookClosing closing, SubscriptionSizeWarning warning)
-    : ISubscriptionRecords
+internal sealed class SubscriptionRecords(
+    Opening<StoredBook> storage, BookClosing closing, SubscriptionSizeWarning warning, SubscriptionHistory history) : ISubscriptionRecords
 {
     public ValueTask<CoordinationRecord?> RecordAsync(string name, RecordChange? change, CancellationToken cancellationToken) =>
         closing.EndsAsync(
@@ -34,13 +34,18 @@ internal sealed class SubscriptionRecords(Opening<StoredBook> storage, BookClosi
         },
         name, cancellationToken);
 
-    private static async ValueTask<CoordinationRecord?> ExchangeAsync(StoredBook book, string name, RecordChange? change,
+    private async ValueTask<CoordinationRecord?> ExchangeAsync(StoredBook book, string name, RecordChange? change,
         CancellationToken cancellationToken)
     {
         try
         {
             if (change is not null)
-                return await book.WriteSubscriptionAsync(name, change.Value, change.Version, cancellationToken).ConfigureAwait(false);
+            {
+                var written = await book.WriteSubscriptionAsync(name, change.Value, change.Version, cancellationToken)
+                    .ConfigureAwait(false);
+                await history.NoteAsync(book.Progress, name, written, change.Version is null, cancellationToken).ConfigureAwait(false);
+                return written;
+            }
         }
         catch (DaybookException e) when (e is InDoubtException || e.Code == ErrorCode.VersionMismatch)
         {

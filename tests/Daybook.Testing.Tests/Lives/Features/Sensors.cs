@@ -62,11 +62,14 @@ internal sealed class Sensors : Feature
             ? policies.Category<FirstSensor>(Retention.For(Kept))
             : policies.Category<SecondSensor>(Retention.For(Kept)));
 
-    public override (object Command, string Outcome) Next(Random random, Situation now, int ticket)
+    public override (object Command, string Outcome) Next(Random random, Situation now, int ticket) => (NextReading(random), "accepted");
+
+    /// <summary>Chooses a reading and applies it to the model.</summary>
+    public Measure NextReading(Random random)
     {
         var measure = new Measure(s_names[random.Next(s_names.Length)], random.Next(1, 100));
         _sums = _sums.SetItem(measure.Sensor, _sums[measure.Sensor] + measure.Value);
-        return (measure, "accepted");
+        return measure;
     }
 
     public override async Task CompareAsync(Inspection inspection)

@@ -23,13 +23,13 @@ internal sealed class Cleanup(Life life)
         await life.Clients.SubscribeAsync(); // truncation does not wait for subscriptions
         var (sink, needsProcess) = (Deployment.Sink, release != life.Expected.Release);
         if (needsProcess)
-            await RestartAsync(release, new LossySink());
+            await Deployment.RestartAsync(release, new LossySink());
         var isCut = false;
         foreach (var (partition, head) in heads)
             isCut |= await TruncateAsync(partition, isAged ? head : head.Plus(-random.NextInt64(head.Value / 4)));
         life.Expected.HasLostEvents |= isCut;
         if (needsProcess)
-            await RestartAsync(life.Expected.Release, sink);
+            await Deployment.RestartAsync(life.Expected.Release, sink);
         return isCut;
     }
 
@@ -39,12 +39,14 @@ internal sealed class Cleanup(Life life)
             await _aging.ForExpiryAsync();
         var before = await ReadingsAsync();
         await TryAsync(token => Deployment.Book.Expiry!.WorkAsync(rests: false, token).AsTask());
-        var (after, oldest) = (await ReadingsAsync(), Deployment.Calendar.GetUtcNow() - Sensors.Kept);
-        var (young, kept) = (before.Count(time => time > oldest), after.Count(time => time > oldest));
+        var (after, now) = (await ReadingsAsync(), Deployment.Calendar.GetUtcNow());
+        var (young, kept) = (before.Count(IsYoung), after.Count(IsYoung));
         if (young != kept)
             throw new DifferenceException([new Difference("readings", "that are too young to expire", young, kept)]);
         life.Expected.HasLostEvents |= after.Count < before.Count;
         return after.Count < before.Count;
+
+        bool IsYoung(DateTimeOffset time) => time > now - Sensors.Kept && time <= now; // one from the future ages from its import
     }
 
     public async Task<bool> OffloadAsync()
@@ -83,13 +85,6 @@ internal sealed class Cleanup(Life life)
         {
             await Deployment.Scheduler.YieldAsync();
         }
-    }
-
-    private async Task RestartAsync(int release, LossySink sink)
-    {
-        await Deployment.StopAsync();
-        Deployment.Sink = sink;
-        await Deployment.StartAsync(release);
     }
 
     private async Task<JournalOffset> StartOfAsync(PartitionId partition) =>

@@ -6,6 +6,7 @@ internal sealed class Operator(Life life)
     private readonly Processes _processes = new(life);
     private readonly Copies _copies = new(life);
     private readonly Cleanup _cleanup = new(life);
+    private readonly Imports _imports = new(life);
 
     private Deployment Deployment => life.Deployment;
 
@@ -43,6 +44,7 @@ internal sealed class Operator(Life life)
             Operation.Offload => _cleanup.OffloadAsync(),
             Operation.LoseBrokerTail => LoseBrokerTailAsync(random),
             Operation.FinalizeUpgrade => new Levels(life).FinalizeAsync(random),
+            Operation.Import => Always(_imports.RunAsync(random)),
             _ => throw new ArgumentOutOfRangeException(nameof(step)),
         };
     }

@@ -11,9 +11,12 @@ internal sealed class Calendar(TimeProvider simulated) : TimeProvider
 
     public int Today { get; private set; }
 
+    /// <summary>A wrong time that the clock shows; null for the right one.</summary>
+    public DateTimeOffset? Shown { get; set; }
+
     public static DateTimeOffset StartOf(int day) => new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddDays(day);
 
-    public override DateTimeOffset GetUtcNow() => StartOf(Today) + simulated.GetElapsedTime(_midnight);
+    public override DateTimeOffset GetUtcNow() => Shown ?? StartOf(Today) + simulated.GetElapsedTime(_midnight);
 
     public void Skip(int days) => (Today, _midnight) = (Today + days, simulated.GetTimestamp());
 }

@@ -50,6 +50,10 @@ internal sealed class Deployment
     /// <summary>One of the methods of <see cref="CommandMemory"/>, for the next process.</summary>
     public Action<DaybookOptions> Memory { get; set; } = CommandMemory.Long;
 
+    /// <summary>Whether an import sets the clock to each event's time, so that no time of writing is recorded. Only a seeded fault
+    /// does.</summary>
+    public bool ImportsByClock { get; set; }
+
     /// <summary>Runs just before a process starts.</summary>
     public Action? Launching { get; set; }
 
@@ -89,6 +93,13 @@ internal sealed class Deployment
     {
         await Server!.StopAsync();
         await Scheduler.YieldAsync();
+    }
+
+    public async Task RestartAsync(int release, LossySink sink)
+    {
+        await StopAsync();
+        Sink = sink;
+        await StartAsync(release);
     }
 
     public Task CrashAsync()
