@@ -34,11 +34,13 @@ internal static class BackupChoice
         var reaching = books[0].Where(backup => Reaches(backup.Manifest, options)).ToList();
         if (reaching.Count == 0)
             throw Beyond(books[0].Last().Name, books[0].Last().Manifest, place);
-        // A backup that is dated after a later one may not reach the time. The later one has all of it.
-        return options.Position is not null ? reaching[0]
-            : options.Time is null ? reaching[^1]
-            : books[0].Reverse().TakeWhile(backup => Reaches(backup.Manifest, options)).LastOrDefault(books[0].Last());
+        return options.Position is not null ? reaching[0] : options.Time is null ? reaching[^1] : FirstAfter([.. books[0]], options);
     }
+
+    /// <summary>A backup that is dated after a later one may not reach the time, and the later one has all of it.</summary>
+    private static (string Name, BookImage Manifest) FirstAfter(List<(string Name, BookImage Manifest)> backups, RestoreOptions options) =>
+        backups.Where((backup, i) => Reaches(backup.Manifest, options)
+            && backups.Skip(i).All(later => later.Manifest.Taken >= backup.Manifest.Taken)).FirstOrDefault(backups[^1]);
 
     private static BookImage Expect(string name, BookImage backup, RestoreOptions options, string place)
     {

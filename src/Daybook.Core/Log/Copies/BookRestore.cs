@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
