@@ -1,7 +1,10 @@
+using Daybook.Coordination;
 using Daybook.Core.Log;
 using Daybook.Core.Tests.Expiry;
 
 namespace Daybook.Core.Tests.Subscriptions;
+
+#pragma warning disable DAYBOOK900 // plumbing for providers
 
 /// <summary>Subscriptions of a book whose store has lost the end of its journals.</summary>
 public sealed class LostProgressTests
@@ -22,8 +25,9 @@ public sealed class LostProgressTests
             Parked = [new(0, 1, "meter/kept", 1, "why", default), new(0, 800, "meter/lost", 1, "why", default)],
         };
         await book.Coordinator.CreateAsync("subscriptions/s", state.ToBytes());
+        var history = """{"format":1,"epoch":0,"history":[[0,0],[5,2],[9,900]]}"""u8.ToArray();
         if (hasHistory)
-            await book.Coordinator.CreateAsync("subscription-progress/s.0", """{"epoch":0,"history":[[0,0],[5,2],[9,900]]}"""u8.ToArray());
+            await book.Coordinator.CreateAsync("subscription-progress/s.0", history);
 
         await BookRollback.RewindSubscriptionsAsync(book.Ledgers, book.Coordinator);
 

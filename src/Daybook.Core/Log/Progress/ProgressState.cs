@@ -43,7 +43,7 @@ internal sealed record ProgressState
         VersionedRecord.Parse(record.Key, record.Value.Span, NewestFormat, ProgressStateJson.Default.ProgressState)
             is { Format: NewestFormat, Epoch: >= 0, History.Count: > 0 } state && state.History.All(ProgressHistory.IsPoint)
             ? state
-            : throw VersionedRecord.Damaged(record.Key, "It is not the progress of a reaction.");
+            : throw VersionedRecord.Damaged(record.Key, "It is not the progress of a reaction or subscription.");
 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, ProgressStateJson.Default.ProgressState);
 
