@@ -28,6 +28,7 @@ internal sealed class EventShape
         _depth++;
         var shape = OfValue(type.WithNullableAnnotation(NullableAnnotation.None));
         _depth--;
+        shape.IsStruct = type.IsValueType;
         return shape;
     }
 

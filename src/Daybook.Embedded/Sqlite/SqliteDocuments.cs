@@ -25,7 +25,7 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
         _options = options;
         _form = new DocumentForm<TDocument>(options.Json);
         _fold = new DocumentFold<TDocument>(projection, code, _form);
-        Shapes = new(projection, _form.RecordedShape, _form.ChangesSince);
+        Shapes = new(projection, _form.RecordedShapes, _form.ChangesSince);
         _table = SqliteSchema.TableOf(projection);
         _select = $"SELECT document, checksum FROM {_table} WHERE key = ?1";
         _upsert = $"INSERT INTO {_table} (key, document, checksum) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET document = " +

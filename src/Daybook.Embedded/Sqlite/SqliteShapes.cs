@@ -8,9 +8,9 @@ namespace Daybook.Embedded.Sqlite;
 /// stop counting when the file is deleted. The table is optional, so earlier releases still open the file.
 /// </summary>
 /// <param name="projection">The version.</param>
-/// <param name="text">The shape of its document type in the running code.</param>
+/// <param name="rows">The rows that describe its document type in the running code.</param>
 /// <param name="compare">Describes how the code is incompatible with recorded shapes; null if it is not.</param>
-internal sealed class SqliteShapes(ProjectionId projection, string text, Func<IEnumerable<string>, string?> compare)
+internal sealed class SqliteShapes(ProjectionId projection, string[] rows, Func<IEnumerable<string>, string?> compare)
 {
     private readonly string _table = SqliteSchema.TableOf(projection);
 
@@ -21,7 +21,7 @@ internal sealed class SqliteShapes(ProjectionId projection, string text, Func<IE
         session.Execute(
             "CREATE TABLE IF NOT EXISTS daybook_shapes (name TEXT NOT NULL, shape TEXT NOT NULL, checksum INTEGER NOT NULL) STRICT");
         var recorded = IsEmpty(session) ? [] : Recorded(session);
-        if (recorded.Contains(text))
+        if (rows.All(recorded.Contains))
             return;
         if (compare(recorded) is { } changes)
             throw new DaybookException(ErrorCode.InvalidArgument,
@@ -35,7 +35,7 @@ internal sealed class SqliteShapes(ProjectionId projection, string text, Func<IE
         Check(session);
         if (IsEmpty(session))
             Remove(session, _table);
-        if (!Recorded(session).Contains(text))
+        foreach (var text in rows.Except(Recorded(session)))
             session["INSERT INTO daybook_shapes VALUES (?1, ?2, ?3)"].Bind(1, _table).Bind(2, text)
                 .Bind(3, SqliteChecksum.Of(_table, Encoding.UTF8.GetBytes(text))).Run();
     }
@@ -49,7 +49,7 @@ internal sealed class SqliteShapes(ProjectionId projection, string text, Func<IE
     private List<string> Recorded(SqliteSession session)
     {
         var texts = new List<string>();
-        using var read = new SqliteStatement(session.Handle, "SELECT shape, checksum FROM daybook_shapes WHERE name = ?1");
+        using var read = new SqliteStatement(session.Handle, "SELECT shape, checksum FROM daybook_shapes WHERE name = ?1 ORDER BY rowid");
         read.Bind(1, _table);
         while (read.Step())
         {

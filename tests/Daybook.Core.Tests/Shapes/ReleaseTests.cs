@@ -43,7 +43,7 @@ public sealed partial class ReleaseTests
         await AgreeAsync(new Grown(1, Appended.Approved, "new"), "b");
         Assert.Equal(s_terms, await TermsAsync<Terms>());
         await TermsAsync<Grown>();
-        Assert.Equal(["shapes/0", "shapes/1"], await _records.ListAsync(BookKeys.Shapes));
+        Assert.Equal(["shapes/0", "shapes/1", "shapes/2", "shapes/3"], await _records.ListAsync(BookKeys.Shapes));
     }
 
     [Fact]
@@ -103,7 +103,8 @@ public sealed partial class ReleaseTests
     public async Task Record_has_its_documented_layout()
     {
         await (await Place(new()).AddEvent<Noted>().OpenAsync()).DisposeAsync();
-        Assert.Equal("""{"format":1,"shapes":[{"kind":"Event","name":"loan.noted","id":"b6156e57dc07","text":"{ text: string }"}]}""",
+        Assert.Equal("""{"format":1,"shapes":[{"kind":"Event","name":"loan.noted","id":"b6156e57dc07","text":"{ text: string }","""
+            + "\"details\":\"{'members':{'/text':{'null':false}}}\"}]}".Replace("'", @"\u0022", StringComparison.Ordinal),
             Encoding.UTF8.GetString((await _records.ReadAsync("shapes/0"))!.Value.Span));
     }
 
@@ -122,7 +123,10 @@ public sealed partial class ReleaseTests
     public async Task Shapes_have_no_ceiling_and_survive_an_interrupted_or_concurrent_write()
     {
         RecordedShape[] shapes = [.. Enumerable.Range(0, 300).Select(i => (i, Text: new string('ü', i == 7 ? 100_000 : i + 1)))
-            .Select(each => new RecordedShape(StoredKind.Event, $"e{each.i}", TypeShape.IdOf(each.Text), each.Text))];
+            .Select(each => new RecordedShape(StoredKind.Event, $"e{each.i}", TypeShape.IdOf(each.Text), each.Text)
+            {
+                Details = each.i % 3 == 0 ? null : new string('"', each.i == 8 ? 50_000 : each.i * 20),
+            })];
         var empty = await ShapeRecords.ReadAsync(_records, default);
         Assert.True(await empty.TryAddAsync(_records, shapes[7..8], default));
         Assert.False(await empty.TryAddAsync(_records, shapes[..1], default));

@@ -29,6 +29,18 @@ public sealed class SqliteShapeTests
     }
 
     [Fact]
+    public async Task Default_that_stored_documents_depend_on_cannot_change()
+    {
+        await using var books = await FilledAsync();
+        await using var next = books.Open();
+        await next.Writer(new Changed<InKuna>()).StartAsync(default, new Epoch(2));
+        await using var last = books.Open();
+        var refused = await Assert.ThrowsAsync<DaybookException>(
+            async () => await last.Writer(new Changed<InEuro>()).StartAsync(default, new Epoch(3)));
+        Assert.Contains("Keep its default", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Type_changes_freely_while_there_are_no_documents()
     {
         await using var books = new SqliteBooks();
@@ -45,7 +57,9 @@ public sealed class SqliteShapeTests
         const string row = "'projection_tally_v1', '{ Count: long, Note: string, Sum: decimal }', 2858134001";
         await using var books = await FilledAsync();
         Assert.Equal(table, books.Query("SELECT sql FROM sqlite_schema WHERE name = 'daybook_shapes'"));
-        Assert.Equal(row, books.Query("SELECT printf('%Q, %Q, %d', name, shape, checksum) FROM daybook_shapes"));
+        Assert.Equal(row, books.Query("SELECT printf('%Q, %Q, %d', name, shape, checksum) FROM daybook_shapes WHERE rowid = 1"));
+        Assert.StartsWith("{ Count: long, Note: string, Sum: decimal }\n{\"",
+            books.Query("SELECT shape FROM daybook_shapes WHERE rowid = 2"), StringComparison.Ordinal);
         books.Sql($"DROP TABLE daybook_shapes; {table}; INSERT INTO daybook_shapes VALUES ({row})");
         await using var next = books.Open();
         var refused = await Assert.ThrowsAsync<DaybookException>(
@@ -64,6 +78,10 @@ public sealed class SqliteShapeTests
     internal sealed record Renamed(decimal Total);
 
     internal sealed record Grown(decimal Sum, string? Note = null);
+
+    internal sealed record InKuna(decimal Sum, string? Note, string Currency = "HRK");
+
+    internal sealed record InEuro(decimal Sum, string? Note, string Currency = "EUR");
 
     [Projection("tally")]
     private sealed class Changed<T> : IDocumentProjection<T>

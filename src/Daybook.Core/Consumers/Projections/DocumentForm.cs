@@ -42,16 +42,28 @@ public sealed class DocumentForm<TDocument>
 
     internal JsonSerializerOptions Json => _info.Options;
 
-    /// <summary>The shape of the document type, for a sink to store next to the documents.</summary>
-    internal string RecordedShape => ShapeText.Of(Shape);
+    /// <summary>
+    /// The shape of the document type, for a sink to store next to the documents: its text, and the text with a second line of details.
+    /// Daybook 0.2.0 reads the first and skips the second.
+    /// </summary>
+    internal string[] RecordedShapes => [Shape.Text, $"{Shape.Text}\n{Shape.Details}"];
 
-    private Shape Shape => field ??= new ContractShapes(_info.Options).Of(typeof(TDocument));
+    private TypeShape Shape => field ??= new(StoredKind.State, typeof(TDocument).Name, typeof(TDocument), _info.Options);
 
     /// <summary>Describes how the type would misread documents of the recorded shapes; null if it reads them all.</summary>
-    internal string? ChangesSince(IEnumerable<string> recorded) =>
-        ShapeComparison.Of(recorded.Select(ShapeParser.TryParse).OfType<Shape>(), Shape) is { Count: > 0 } changes
+    internal string? ChangesSince(IEnumerable<string> recorded)
+    {
+        var history = new ShapeHistory([.. from row in recorded
+            let lines = row.Split('\n', 2)
+            where ShapeParser.TryParse(lines[0]) is not null
+            select new RecordedShape(Shape.Kind, Shape.Name, TypeShape.IdOf(lines[0]), lines[0])
+            {
+                Details = lines.ElementAtOrDefault(1),
+            }]);
+        return !history.HasOpened(Shape) && history.ChangesOf(Shape).FindAll(change => !history.IsInherited(change)) is [_, ..] changes
             ? ShapeChange.Join(changes)
             : null;
+    }
 
     private static JsonTypeInfo<TDocument> InfoIn(JsonSerializerOptions json)
     {

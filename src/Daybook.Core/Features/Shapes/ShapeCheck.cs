@@ -27,11 +27,14 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         model.Known.Learn(records.Shapes);
         model.Known.Categories = records.Categories;
         var plan = new ShapePlan(model, records.Shapes, SendsCommands);
-        if (plan.Mismatches.Count == 0 || IsWriting)
-            return (plan, records);
-        var unused = await StoredNames.UnusedAsync(storage, plan.Mismatches.Select(found => found.Type.Name), cancellationToken)
-            .ConfigureAwait(false);
-        plan.Mismatches.FindAll(found => unused.Contains(found.Type.Name)).ForEach(plan.Replace);
+        if (plan.Mismatches.Count > 0 && !IsWriting)
+        {
+            var unused = await StoredNames.UnusedAsync(storage, plan.Mismatches.Select(found => found.Type.Name), cancellationToken)
+                .ConfigureAwait(false);
+            plan.Mismatches.FindAll(found => unused.Contains(found.Type.Name)).ForEach(plan.Replace);
+        }
+        var hotfixes = new HotfixCheck(storage, isOnlyWriter: storage.Ledgers.ListsLocally && !IsWriting);
+        (await hotfixes.HarmlessAsync(plan.Mismatches, cancellationToken).ConfigureAwait(false)).ForEach(plan.Tolerate);
         return (plan, records);
     }
 
@@ -59,7 +62,7 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
         }
     }
 
-    [LoggerMessage(1210, LogLevel.Warning, "This release may misread values that a later release has stored: {Finding}")]
+    [LoggerMessage(1210, LogLevel.Warning, "This release may misread values that another release has stored: {Finding}")]
     private static partial void LogRollback(ILogger logger, string finding);
 
     [LoggerMessage(1211, LogLevel.Warning, "Pending timers with this command will fail, if there are any: {Finding}")]

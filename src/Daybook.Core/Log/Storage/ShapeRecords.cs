@@ -60,20 +60,33 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
 
     private static string KeyOf(int number) => string.Create(CultureInfo.InvariantCulture, $"{BookKeys.Shapes}/{number}");
 
-    private static IEnumerable<RecordedShape> Split(RecordedShape shape) => shape.Text.Chunk(PartChars).Select(
-        (text, part) => shape with { Text = new string(text), Part = part, Continues = (part + 1) * PartChars < shape.Text.Length });
+    private static IEnumerable<RecordedShape> Split(RecordedShape shape)
+    {
+        var count = (Math.Max(shape.Text.Length, shape.Details?.Length ?? 0) + PartChars - 1) / PartChars;
+        return Enumerable.Range(0, count).Select(part => shape with
+        {
+            Text = PartOf(shape.Text, part),
+            Details = shape.Details is null ? null : PartOf(shape.Details, part),
+            Part = part,
+            Continues = part + 1 < count,
+        });
+    }
+
+    private static string PartOf(string text, int part) =>
+        text[Math.Min(part * PartChars, text.Length)..Math.Min((part + 1) * PartChars, text.Length)];
 
     /// <summary>Leaves out a shape whose writer ended before its last part. The next opening writes it again.</summary>
     private static IEnumerable<RecordedShape> Join(List<RecordedShape> parts)
     {
-        var begun = new Dictionary<(string Id, int Part), string>();
+        var begun = new Dictionary<(string Id, int Part), (string? Text, string? Details)>();
         foreach (var part in parts)
         {
-            var text = begun.GetValueOrDefault((part.Id, part.Part)) + part.Text;
+            var before = begun.GetValueOrDefault((part.Id, part.Part));
+            var (text, details) = (before.Text + part.Text, part.Details is null ? null : before.Details + part.Details);
             if (part.Continues)
-                begun[(part.Id, part.Part + 1)] = text;
+                begun[(part.Id, part.Part + 1)] = (text, details);
             else
-                yield return TypeShape.IdOf(text) == part.Id ? part with { Text = text, Part = 0 }
+                yield return TypeShape.IdOf(text) == part.Id ? part with { Text = text, Details = details, Part = 0 }
                     : throw VersionedRecord.Damaged(BookKeys.Shapes, $"The shape of '{part.Name}' does not match its id.");
         }
     }
@@ -83,7 +96,7 @@ internal sealed record ShapeRecords(IReadOnlyList<RecordedShape> Shapes, int Cou
         var (record, chars) = (new List<RecordedShape>(), 0);
         foreach (var part in parts)
         {
-            var size = part.Name.Length + part.Text.Length + CharsAroundText;
+            var size = part.Name.Length + part.Text.Length + (part.Details?.Length ?? 0) + CharsAroundText;
             if (record.Count > 0 && chars + size > RecordChars)
             {
                 yield return record;

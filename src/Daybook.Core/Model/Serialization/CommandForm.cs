@@ -34,12 +34,12 @@ internal sealed class CommandForm(ValueCheck check, TypeShape? shape, KnownShape
         isChecked = shape is null;
         if (ShapeStamp.Of(body) is not { } id)
             return body;
-        var changes = shape is null || id == shape.Id ? []
-            : known.ChangesSince(id == ShapeStamp.First ? known.FirstIdOf(shape) : id, shape);
-        if (changes is [_, ..])
-            throw new DaybookException(ErrorCode.InvalidArgument, shape!.Explain(changes));
-        isChecked |= changes is not null && id != ShapeStamp.First;
-        return ShapeStamp.Remove(body);
+        var changes = shape is null ? null : known.ChangesSince(id == ShapeStamp.First ? known.FirstIdOf(shape) : id, shape);
+        var command = ShapeStamp.Remove(body);
+        if (changes?.In(command) is [_, ..] found)
+            throw new DaybookException(ErrorCode.InvalidArgument, shape!.Explain(found));
+        isChecked |= id == shape?.Id || (changes is not null && id != ShapeStamp.First);
+        return command;
     }
 
     /// <summary>Checks that a command has all that its body gave.</summary>

@@ -90,15 +90,17 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
     /// <param name="bytes">The stored form.</param>
     /// <param name="fingerprint">The fingerprint of the type that wrote it.</param>
     /// <param name="hasSameProperties">See <see cref="IsFaithful"/>.</param>
-    public bool CanReplaceEvents(ReadOnlyMemory<byte> bytes, long fingerprint, bool hasSameProperties) => ChangesSince(fingerprint) switch
-    {
-        [] => true,
-        { } changes when Array.Exists(changes, change => change.Effect == ShapeEffect.Meaning) => false,
-        _ => IsFaithful(bytes, hasSameProperties),
-    };
+    public bool CanReplaceEvents(ReadOnlyMemory<byte> bytes, long fingerprint, bool hasSameProperties) =>
+        ChangesSince(fingerprint)?.In(bytes.Span) switch
+        {
+            [] => true,
+            { } changes when Array.Exists(changes, change => change.Effect is ShapeEffect.Meaning or ShapeEffect.Misread) => false,
+            _ => IsFaithful(bytes, hasSameProperties),
+        };
 
     /// <summary>How the type has changed since a snapshot was written, for a message; empty if that is not known.</summary>
-    public string Explain(long fingerprint) => ChangesSince(fingerprint) is [_, ..] changes ? $" {Shapes!.Value.Own.Explain(changes)}" : "";
+    public string Explain(long fingerprint) =>
+        ChangesSince(fingerprint)?.All is [_, ..] changes ? $" {Shapes!.Value.Own.Explain(changes)}" : "";
 
     /// <summary>Whether a stored form can be read, and what is read is stored as the same again.</summary>
     /// <param name="bytes">The stored form.</param>
@@ -128,7 +130,7 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
         return bytes.WrittenSpan;
     }
 
-    private ShapeChange[]? ChangesSince(long fingerprint) => Shapes is var (own, known) ? known.ChangesSince(fingerprint, own) : null;
+    private ValueChanges? ChangesSince(long fingerprint) => Shapes is var (own, known) ? known.ChangesSince(fingerprint, own) : null;
 
     private StoredState Store(object state)
     {

@@ -73,6 +73,6 @@ internal static class StoredContent
     private static JsonTypeInfo? ContractOf(Type type, JsonSerializerOptions options) =>
         options.TryGetTypeInfo(Nullable.GetUnderlyingType(type) ?? type, out var contract) ? contract : null;
 
-    private static bool IsSet(Type? type) =>
+    public static bool IsSet(Type? type) =>
         type is not null && ((type.IsGenericType && s_sets.Contains(type.GetGenericTypeDefinition())) || IsSet(type.BaseType));
 }

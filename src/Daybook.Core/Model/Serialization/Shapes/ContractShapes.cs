@@ -35,6 +35,8 @@ internal sealed class ContractShapes(JsonSerializerOptions options)
         var shape = (underlying ?? type).IsEnum ? OfEnum(type, underlying ?? type, converter)
             : converter is null && options.ContractOf(underlying ?? type) is { } contract ? Of(contract)
             : Shape.Named(Shape.Any);
+        shape.IsStruct = type.IsValueType && shape.Kind != ShapeKind.Enum && !Scalars.Contains(shape.Name);
+        shape.Source ??= new(converter is null ? underlying ?? type : type, converter, options);
         return underlying is null ? shape : Shape.Of(ShapeKind.Nullable, shape);
     }
 
@@ -87,6 +89,8 @@ internal sealed class ContractShapes(JsonSerializerOptions options)
     private ShapeMember MemberOf(JsonPropertyInfo property) => new(property.Name, Of(property.PropertyType, property.CustomConverter))
     {
         CodeName = DeclarationOf(property)?.Name ?? property.Name,
+        Property = property,
+        IsRequired = property.IsRequired,
         IsOptional = !property.IsRequired
             && property.AssociatedParameter is null or { IsMemberInitializer: true } or { HasDefaultValue: true } or { IsNullable: true },
     };
@@ -94,7 +98,7 @@ internal sealed class ContractShapes(JsonSerializerOptions options)
     /// <summary>Writes each member, because a converter may store it under any name or number.</summary>
     private Shape OfEnum(Type declared, Type type, JsonConverter? converter)
     {
-        var contract = (converter is null ? options : WithConverter(converter)).ContractOf(declared);
+        var contract = new ShapeSource(declared, converter, options).Contract;
         var shape = new Shape(ShapeKind.Enum) { Name = type.Name };
         foreach (var (name, value, number) in ConstantsOf(type))
         {
@@ -116,13 +120,6 @@ internal sealed class ContractShapes(JsonSerializerOptions options)
         var key = new Shape(ShapeKind.Enum) { Name = value.Name };
         key.Constants.AddRange(value.Constants.Select(each => new ShapeConstant(each.Name, each.Number, each.Text ?? each.Name)));
         return key;
-    }
-
-    private JsonSerializerOptions WithConverter(JsonConverter converter)
-    {
-        var changed = new JsonSerializerOptions(options);
-        changed.Converters.Insert(0, converter);
-        return changed;
     }
 
     private static IEnumerable<(string Name, object Value, decimal Number)> ConstantsOf(Type type) =>

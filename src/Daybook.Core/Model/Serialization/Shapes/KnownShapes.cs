@@ -13,7 +13,9 @@ internal sealed class KnownShapes
     private readonly ConcurrentDictionary<string, string> _firstIds = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<long, string> _idByFingerprint = new();
     private readonly ConcurrentDictionary<string, bool> _withNamesake = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<(string Id, TypeShape Code), ShapeChange[]> _changes = new();
+    private readonly ConcurrentDictionary<(string Id, long? Fingerprint, TypeShape Code), ValueChanges> _changes = new();
+    private Func<(string, long?, TypeShape), ValueChanges>? _compare;
+    private volatile IReadOnlyList<RecordedShape> _recorded = [];
 
     /// <summary>The recorded categories of states, each with the number of the first record that has it.</summary>
     public IReadOnlyDictionary<string, int> Categories { get; set; } = new Dictionary<string, int>();
@@ -24,10 +26,15 @@ internal sealed class KnownShapes
     /// <summary>Call it before the book opens.</summary>
     public void Accept(string name, string id) => _accepted.Add((name, id));
 
-    public bool IsAccepted(TypeShape type) => _accepted.Count > 0 && _accepted.Contains((type.Name, type.Id));
+    public bool IsAccepted(TypeShape type) => _accepted.Count > 0 && IsAccepted(type.Name, type.Id);
 
-    public void Learn(IEnumerable<RecordedShape> shapes)
+    public bool IsAccepted(string name, string id) => _accepted.Contains((name, id));
+
+    /// <param name="shapes">All shapes of the book, oldest first.</param>
+    public void Learn(IReadOnlyList<RecordedShape> shapes)
     {
+        if (shapes.Count > _recorded.Count)
+            _recorded = shapes;
         foreach (var shape in shapes)
         {
             _byId[shape.Id] = shape;
@@ -50,18 +57,31 @@ internal sealed class KnownShapes
     public string FirstIdOf(TypeShape command) =>
         _firstIds.GetValueOrDefault(command.HasNamesake || HadNamesake(command.Name) ? command.Name : ClassOf(command.Name), "");
 
-    /// <summary>The changes that would go unnoticed when one value is read; null if its shape is not recorded.</summary>
-    /// <param name="id">The shape in which the value was written.</param>
+    /// <summary>The changes that would go unnoticed when a command is read; null if its shape is not recorded.</summary>
+    /// <param name="id">The shape in which the command was written.</param>
     /// <param name="code">The type that reads it.</param>
-    public ShapeChange[]? ChangesSince(string id, TypeShape code) =>
-        IsAccepted(code) ? []
-        : _byId.TryGetValue(id, out var stored) ? _changes.GetOrAdd((id, code), static (key, stored) =>
-            [.. ShapeComparison.Of([stored.Parse()], key.Code.Shape).Where(change => change.Effect != ShapeEffect.SomeUnreadable)], stored)
+    public ValueChanges? ChangesSince(string id, TypeShape code) =>
+        IsAccepted(code) ? ValueChanges.None
+        : _byId.ContainsKey(id) ? _changes.GetOrAdd((id, null, code), _compare ??= Compare)
         : null;
 
     /// <summary>The same for a snapshot.</summary>
-    public ShapeChange[]? ChangesSince(long fingerprint, TypeShape code) =>
-        ChangesSince(_idByFingerprint.GetValueOrDefault(fingerprint, ""), code);
+    public ValueChanges? ChangesSince(long fingerprint, TypeShape code) =>
+        IsAccepted(code) ? ValueChanges.None
+        : _idByFingerprint.TryGetValue(fingerprint, out var id) ? _changes.GetOrAdd((id, fingerprint, code), _compare ??= Compare)
+        : null;
+
+    /// <summary>Details count only in the records of the same type, because unrelated types can have the same text.</summary>
+    private ValueChanges Compare((string Id, long? Fingerprint, TypeShape Code) key)
+    {
+        var (id, fingerprint, code) = key;
+        bool Wrote(RecordedShape shape) => shape.Id == id && (fingerprint is null || shape.Fingerprint == fingerprint);
+        List<RecordedShape> history = [.. _recorded.Where(shape => shape.Kind == code.Kind
+            && (shape.Name == code.Name || (shape.Kind == StoredKind.Command && !code.HasNamesake && !shape.HasNamesake
+                && ClassOf(shape.Name) == ClassOf(code.Name))))];
+        return history.Exists(Wrote) ? ValueChanges.Of(history, Wrote, code)
+            : ValueChanges.Of([_byId[id] with { Details = null, Supersedes = null }], _ => true, code);
+    }
 
     /// <summary>A name without its namespace, unless it is that of a generic type.</summary>
     private static string ClassOf(string name) => name.EndsWith(']') ? name : name[(name.AsSpan().LastIndexOfAny('.', '+') + 1)..];

@@ -19,6 +19,9 @@ internal enum Supersession
 /// <param name="Text">The shape, or one part of it.</param>
 internal sealed record RecordedShape(StoredKind Kind, string Name, string Id, string Text)
 {
+    /// <summary>The <see cref="ShapeDetails"/>, or one part of them. Null in a record of Daybook 0.2.0, which ignores them.</summary>
+    public string? Details { get; init; }
+
     public Supersession? Supersedes { get; init; }
 
     /// <inheritdoc cref="TypeShape.Fingerprint"/>
@@ -33,9 +36,13 @@ internal sealed record RecordedShape(StoredKind Kind, string Name, string Id, st
     /// <summary>Whether another part follows.</summary>
     public bool Continues { get; init; }
 
+    /// <summary>Whether both describe one shape, as far as is known.</summary>
+    public bool IsSame(RecordedShape other) => Id == other.Id && (Details is null || other.Details is null || Details == other.Details);
+
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: the text is not a shape.</exception>
-    public Shape Parse() => ShapeParser.TryParse(Text)
-        ?? throw new DaybookException(ErrorCode.Corrupted, $"The recorded shape of '{Name}' is damaged. Restore the book from a backup.");
+    public Shape Parse() => ShapeParser.TryParse(Text) is { } shape && (Details is null || ShapeDetails.TryApply(Details, shape))
+        ? shape
+        : throw new DaybookException(ErrorCode.Corrupted, $"The recorded shape of '{Name}' is damaged. Restore the book from a backup.");
 }
 
 /// <summary>One coordination record of shapes.</summary>

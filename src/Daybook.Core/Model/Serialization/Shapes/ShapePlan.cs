@@ -1,11 +1,5 @@
 namespace Daybook.Core.Model;
 
-/// <summary>A type that no longer matches what the book has recorded.</summary>
-internal sealed record ShapeMismatch(TypeShape Type, IReadOnlyList<ShapeChange> Changes)
-{
-    public string Message => Type.Explain(Changes);
-}
-
 /// <summary>Compares the types of a release with the shapes that a book has recorded. Does no I/O.</summary>
 internal sealed class ShapePlan
 {
@@ -34,7 +28,7 @@ internal sealed class ShapePlan
     /// <summary>The types that keep the book from opening.</summary>
     public List<ShapeMismatch> Mismatches { get; } = [];
 
-    /// <summary>The types of an earlier release that may misread what a later one has stored.</summary>
+    /// <summary>The types that open the book although they may misread what another release has stored.</summary>
     public List<ShapeMismatch> Rollbacks { get; } = [];
 
     /// <summary>The commands whose pending timers will fail.</summary>
@@ -58,46 +52,57 @@ internal sealed class ShapePlan
         Additions.Add(unused.Type.ToRecord(Supersession.Unused));
     }
 
-    /// <summary>Events and results do not name their shape, so the code must read all shapes that the book has had.</summary>
-    private void CheckAll(TypeShape type, List<RecordedShape> history)
+    /// <summary>Admits a mismatch that the release has not caused, or that affects no stored value.</summary>
+    public void Tolerate(ShapeMismatch harmless)
     {
-        var isAccepted = _model.Known.IsAccepted(type);
-        if (isAccepted || history.Exists(shape => shape.Supersedes == Supersession.Accepted))
+        Mismatches.Remove(harmless);
+        Rollbacks.Add(harmless);
+        Additions.Add(harmless.Type.ToRecord());
+    }
+
+    /// <summary>Events and results do not name their shape, so the code must read all shapes that the book has had.</summary>
+    private void CheckAll(TypeShape type, List<RecordedShape> records)
+    {
+        var id = new ShapeHistory(records).IdOf(type);
+        var isAccepted = _model.Known.IsAccepted(type.Name, id) || _model.Known.IsAccepted(type.Name, type.DetailedId);
+        if (isAccepted || records.Exists(shape => shape.Supersedes == Supersession.Accepted))
             Accepted.Add(type.Name);
-        history = Since(history, shape => shape.Supersedes == Supersession.Unused);
-        if (isAccepted)
+        records = records[Math.Max(0, records.FindLastIndex(shape => shape.Supersedes == Supersession.Unused))..];
+        if (isAccepted && !records.Exists(shape => shape.Supersedes == Supersession.Accepted && shape.Id == type.Id
+            && (shape.Details is null ? id == type.Id : shape.Details == type.Details)))
         {
-            if (!history.Contains(type.ToRecord(Supersession.Accepted)))
-                Additions.Add(type.ToRecord(Supersession.Accepted));
+            Additions.Add(type.ToRecord(Supersession.Accepted));
             return;
         }
-        var changes = ChangesOf(type, Since(history, shape => shape.Supersedes is not null));
-        var hasOpened = history.Exists(shape => shape.Id == type.Id);
+        var history = new ShapeHistory(records);
+        var changes = isAccepted ? [] : history.ChangesOf(type);
+        var own = history.HasOpened(type) ? []
+            : changes.FindAll(change => history.WasRolledBack(change.Origin) || !history.IsInherited(change));
+        if (own.Count > 0)
+        {
+            Mismatches.Add(new(type, own) { Id = id, History = history });
+            return;
+        }
         if (changes.Count > 0)
-            (hasOpened ? Rollbacks : Mismatches).Add(new(type, changes));
-        else if (!hasOpened)
+            Rollbacks.Add(new(type, changes) { Id = id });
+        if (history.NeedsRecord(type))
             Additions.Add(type.ToRecord());
     }
 
     /// <summary>Snapshots and stored commands name their shape, and are checked when they are read.</summary>
-    private void RecordOnly(TypeShape type, List<RecordedShape> history)
+    private void RecordOnly(TypeShape type, List<RecordedShape> records)
     {
-        if (history.Contains(type.ToRecord()))
+        if (records.Contains(type.ToRecord()))
             return;
         Additions.Add(type.ToRecord());
-        if (type.Kind == StoredKind.Command && _model.HasTimers && !_model.Known.IsAccepted(type)
-            && ChangesOf(type, history.TakeLast(1)) is { Count: > 0 } changes)
+        var history = new ShapeHistory(records);
+        if (_model.Known.IsAccepted(type) || history.HasOpened(type))
+            return;
+        // The last release has announced the changes before it, but an old timer may depend on its defaults.
+        bool IsNew(ShapeChange change) => change.Origin == records.Count - 1 || change is { Sign: ShapeSign.Lacks, Code: not null };
+        if (type.Kind == StoredKind.Command && _model.HasTimers && history.ChangesOf(type).FindAll(IsNew) is [_, ..] changes)
             Timers.Add(new(type, changes));
-        if (type.Kind == StoredKind.State && !_model.Known.IsAccepted(type) && !history.Exists(shape => shape.Id == type.Id)
-            && ChangesOf(type, history).Count > 0)
+        if (type.Kind == StoredKind.State && history.ChangesOf(type).Count > 0)
             ChangedStates.Add(type);
     }
-
-    private static List<ShapeChange> ChangesOf(TypeShape type, IEnumerable<RecordedShape> history) =>
-        history.All(shape => shape.Id == type.Id) ? []
-        : [.. ShapeComparison.Of(history.Select(shape => shape.Parse()), type.Shape)
-            .Where(change => !(type.FillsMissing && change.Effect == ShapeEffect.Missing))];
-
-    private static List<RecordedShape> Since(List<RecordedShape> history, Predicate<RecordedShape> isStart) =>
-        history[Math.Max(0, history.FindLastIndex(isStart))..];
 }

@@ -26,6 +26,8 @@ internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSer
         return (shapes.Of(type), shapes.HasEnums);
     });
 
+    private Lazy<string>? _details;
+
     public StoredKind Kind => kind;
 
     public string Name => name;
@@ -37,6 +39,23 @@ internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSer
     public string Text => field ??= ShapeText.Of(Shape);
 
     public string Id => field ??= IdOf(Text);
+
+    /// <summary>What the text leaves out. Finding it calls constructors and converters of the application.</summary>
+    public string Details =>
+        LazyInitializer.EnsureInitialized(ref _details, () => new(() => ShapeDetails.Of(ShapeInspector.Complete(Shape)))).Value;
+
+    /// <summary>The <see cref="Shape"/> with its facts.</summary>
+    public Shape Detailed
+    {
+        get
+        {
+            _ = Details;
+            return Shape;
+        }
+    }
+
+    /// <summary>Distinguishes shapes that have the same text.</summary>
+    public string DetailedId => IdOf(Text + Details);
 
     /// <summary>The fingerprint in the snapshots of a state; null for other types.</summary>
     public long? Fingerprint { get; init; }
@@ -52,16 +71,16 @@ internal sealed class TypeShape(StoredKind kind, string name, Type type, JsonSer
 
     /// <summary>What the book records of it.</summary>
     public RecordedShape ToRecord(Supersession? supersedes = null) =>
-        new(kind, name, Id, Text) { Supersedes = supersedes, Fingerprint = Fingerprint, HasNamesake = HasNamesake };
+        new(kind, name, Id, Text) { Details = Details, Supersedes = supersedes, Fingerprint = Fingerprint, HasNamesake = HasNamesake };
 
     /// <summary>The error message for changes, with the call that accepts them.</summary>
     public string Explain(IEnumerable<ShapeChange> changes) => Explain(ShapeChange.Join(changes));
 
     /// <inheritdoc cref="Explain(IEnumerable{ShapeChange})"/>
-    public string Explain(string changes) =>
+    public string Explain(string changes, string? id = null) =>
         $"The {this} does not match its stored values. {changes} " +
         (kind == StoredKind.Event ? "Or keep the old type, and add a new event type with an upcast. " : "") +
-        $"If the change is intended, call AcceptShape(\"{name}\", \"{Id}\") on the builder.";
+        $"If the change is intended, call AcceptShape(\"{name}\", \"{id ?? Id}\") on the builder.";
 
     public override string ToString() => kind switch
     {

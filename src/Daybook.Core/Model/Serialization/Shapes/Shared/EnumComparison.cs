@@ -6,7 +6,8 @@ internal static class EnumComparison
     public static bool IsByName(Shape shape) => shape.Constants.Exists(constant => constant.Text is not null);
 
     public static IEnumerable<ShapeChange> Of(Shape stored, Shape code, string path) =>
-        stored.Constants.Select(constant => ChangeOf(constant, stored, code, path)).OfType<ShapeChange>();
+        stored.Constants.Select(constant => ChangeOf(constant, stored, code, path)?.Showing(stored, ShapeSign.Is, constant.Stored))
+            .OfType<ShapeChange>();
 
     private static ShapeChange? ChangeOf(ShapeConstant constant, Shape stored, Shape code, string path)
     {

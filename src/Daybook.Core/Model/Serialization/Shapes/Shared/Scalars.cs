@@ -23,11 +23,17 @@ internal static class Scalars
         ["UInt128"] = (128, false),
     };
 
-    public static bool Contains(string name) => name == "bool" || IsInteger(name) || IsFraction(name) || IsText(name);
+    public static bool Contains(string name) => name == "bool" || IsNumber(name) || IsText(name);
 
     public static bool IsInteger(string name) => s_integers.ContainsKey(name);
 
     public static bool IsFraction(string name) => Array.IndexOf(s_fractions, name) >= 0;
+
+    public static bool IsStruct(string name) => Contains(name) && name is not ("string" or "Uri" or "Version");
+
+    public static bool IsNumber(string name) => IsInteger(name) || IsFraction(name);
+
+    public static bool IsTime(string name) => name is "DateTime" or "DateTimeOffset" or "DateOnly" or "TimeOnly" or "TimeSpan";
 
     /// <summary>Whether every stored value keeps its meaning when it is read as another type.</summary>
     public static bool Reads(string stored, string code)

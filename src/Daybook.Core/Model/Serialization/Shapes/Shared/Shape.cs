@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Daybook.Core.Model;
 
 // The analyzers compile this folder too, so it uses .NET Standard 2.0 only.
@@ -15,7 +17,7 @@ internal enum ShapeKind
 }
 
 /// <summary>How the values of a type are stored. Shapes of recursive types contain themselves.</summary>
-internal sealed class Shape(ShapeKind kind)
+internal sealed partial class Shape(ShapeKind kind)
 {
     /// <summary>The name of a value about which nothing is known.</summary>
     public const string Any = "any";
@@ -42,13 +44,19 @@ internal sealed class Shape(ShapeKind kind)
 
     public List<ShapeConstant> Constants { get; } = [];
 
-    /// <summary>Whether only derived types can be read. Not recorded.</summary>
+    /// <summary>Whether only derived types can be read. Not in the text.</summary>
     public bool IsAbstract { get; set; }
 
-    /// <summary>Whether the object keeps unknown members as extension data. Not recorded.</summary>
+    /// <summary>Whether it is a value type other than one of the <see cref="Scalars"/>. Not in the text.</summary>
+    public bool IsStruct { get; set; }
+
+    /// <summary>Whether its type cannot hold null, as far as is known.</summary>
+    public bool RejectsNull => kind == ShapeKind.Enum || Scalars.IsStruct(Name) || (IsStruct && Name != "JsonElement");
+
+    /// <summary>Whether the object keeps unknown members as extension data. Not in the text.</summary>
     public bool KeepsUnknown { get; set; }
 
-    /// <summary>The names of the members that are written but not read, and whether each holds a value of its own. Not recorded.</summary>
+    /// <summary>The members that are written but not read, and whether each holds a value of its own. Not in the text.</summary>
     public Dictionary<string, bool> Unread { get; } = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Whether a converter decides how it is stored.</summary>
@@ -68,17 +76,20 @@ internal sealed class Shape(ShapeKind kind)
 /// <summary>A member of an object.</summary>
 /// <param name="name">Its name in JSON.</param>
 /// <param name="shape">Its values.</param>
-internal sealed class ShapeMember(string name, Shape shape)
+internal sealed partial class ShapeMember(string name, Shape shape)
 {
     public string Name { get; } = name;
 
     public Shape Shape => shape;
 
-    /// <summary>Its name in the code. Not recorded.</summary>
+    /// <summary>Its name in the code. Not in the text.</summary>
     public string CodeName { get; set; } = name;
 
-    /// <summary>Whether the code expects values that lack it. Not recorded.</summary>
+    /// <summary>Whether the code expects values that lack it. Not in the text.</summary>
     public bool IsOptional { get; set; }
+
+    /// <summary>Whether the serializer rejects values that lack it. Not in the text.</summary>
+    public bool IsRequired { get; set; }
 }
 
 /// <summary>A member of an enum.</summary>
@@ -92,4 +103,7 @@ internal sealed class ShapeConstant(string name, decimal number, string? text)
     public decimal Number => number;
 
     public string? Text => text;
+
+    /// <summary>The string or the number that is stored.</summary>
+    public string Stored => text ?? number.ToString(CultureInfo.InvariantCulture);
 }

@@ -94,6 +94,6 @@ internal sealed class ShapeText
         }
     }
 
-    private static string Quoted(string name) => name.Length > 0 && name.All(IsPlain) ? name
+    public static string Quoted(string name) => name.Length > 0 && name.All(IsPlain) ? name
         : $"\"{string.Concat(name.Select(c => IsPlain(c) ? c.ToString() : "%" + ((int)c).ToString("X4", CultureInfo.InvariantCulture)))}\"";
 }

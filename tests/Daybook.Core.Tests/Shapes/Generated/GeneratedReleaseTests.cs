@@ -1,0 +1,118 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Daybook.Core.Model;
+using Xunit.Abstractions;
+
+namespace Daybook.Core.Tests.Shapes.Generated;
+
+/// <summary>
+/// Each seed gives an event type and a few releases that change it. Every release that the check admits stores random values, and each
+/// later one reads them with the real serializer, whatever the check says.
+/// </summary>
+public sealed class GeneratedReleaseTests(ITestOutputHelper output)
+{
+    private const int Releases = 6;
+    private const int ValuesPerRelease = 10;
+    private const int SoakSeeds = 500;
+
+    private static readonly ConcurrentDictionary<int, Trial[]> s_trials = new();
+
+    [Fact]
+    public void Admitted_release_reads_every_old_value_with_the_same_meaning()
+    {
+        var changed = Trials(Tier.Size(12, SoakSeeds)).Where(trial => !trial.IsUnchanged).ToList();
+        var admitted = changed.FindAll(trial => trial.Findings.Length == 0);
+        var misread = changed.Count(trial => trial.Misreading is not null);
+        output.WriteLine($"{changed.Count} changes, {admitted.Count} admitted, {misread} misread");
+
+        ExpectNone(admitted.Where(trial => trial.Misreading is not null));
+        Assert.InRange(misread, changed.Count / 5, changed.Count);
+        Assert.InRange(admitted.Count, changed.Count / 4, changed.Count * 3 / 4);
+    }
+
+    [Fact]
+    public void Unchanged_type_is_never_refused_and_adds_no_record() =>
+        ExpectNone(Trials(Tier.Size(12, SoakSeeds)).Where(trial => trial is { IsUnchanged: true, Findings: [_, ..] }));
+
+    /// <summary>Seeds a bug: without this rule, the check would admit a release that misreads.</summary>
+    [Theory, Soak]
+    [InlineData("a base64 string")]
+    [InlineData("would be read as a set")]
+    [InlineData("If 'M")]
+    [InlineData("or null, but")]
+    [InlineData("Keep its default")]
+    [InlineData("Keep the way in which it is converted")]
+    [InlineData("which it cannot read")]
+    public void Check_that_lacks_one_rule_is_caught(string rule) => Assert.Contains(Trials(SoakSeeds),
+        trial => trial is { Misreading: not null, Findings: [_, ..] }
+            && trial.Findings.All(text => text.Contains(rule, StringComparison.Ordinal)));
+
+    private static IEnumerable<Trial> Trials(int seeds) =>
+        Enumerable.Range(0, seeds).SelectMany(seed => s_trials.GetOrAdd(seed, _ => [.. Run(seed)]));
+
+    private static void ExpectNone(IEnumerable<Trial> failed) => Assert.False(failed.Any(), string.Join('\n', failed.Take(10)));
+
+    private static IEnumerable<Trial> Run(int seed)
+    {
+        var (random, records, stored) = (new Random(seed), new List<RecordedShape>(), new List<(string Json, List<object?> Meanings)>());
+        var generator = new SpecGenerator(random);
+        var running = generator.Object();
+        for (var number = 0; number < Releases; number++)
+        {
+            var release = new Release(number == 0 ? running : generator.Change(running), random);
+            var plan = release.Compare(records);
+            string[] findings = [.. plan.Mismatches.Concat(plan.Rollbacks).SelectMany(found => found.Changes, (_, change) => change.Text)];
+            var misreading = stored.Select(value => release.Misreading(value.Json, value.Meanings)).OfType<string>().FirstOrDefault();
+            yield return new(seed, number, false, findings, misreading) { Shapes = [.. records, release.Shape.ToRecord()] };
+            if (findings.Length > 0 || misreading is not null)
+                continue;
+            records.AddRange(plan.Additions);
+            stored.AddRange(Enumerable.Range(0, ValuesPerRelease).Select(_ => (release.Write(), new List<object?>())));
+            stored.ForEach(value => value.Meanings.Add(release.Read(value.Json)));
+            running = release.Spec;
+        }
+        var again = new Release(running, random).Compare(records);
+        yield return new(seed, Releases, true, [.. again.Mismatches.Concat(again.Rollbacks).Select(found => found.Message),
+            .. again.Additions.Select(added => $"added {added}")], null);
+    }
+
+    private sealed record Trial(int Seed, int Release, bool IsUnchanged, string[] Findings, string? Misreading)
+    {
+        public RecordedShape[] Shapes { get; init; } = [];
+
+        public override string ToString() => $"Seed {Seed}, release {Release}: {Misreading} {string.Join(' ', Findings)}" +
+            string.Concat(Shapes.Select(shape => $"\n    {shape.Text} {shape.Details}"));
+    }
+
+    private sealed class Release
+    {
+        private readonly SpecCompiler _types = new();
+        private readonly SpecValues _values;
+
+        public Release(ObjectSpec spec, Random random) =>
+            (Spec, _values, Shape) = (spec, new(_types, random), new(StoredKind.Event, "event", _types.TypeOf(spec), _types.Options));
+
+        public ObjectSpec Spec { get; }
+
+        public TypeShape Shape { get; }
+
+        public ShapePlan Compare(List<RecordedShape> records) => new(new([Shape], new()), records, sendsCommands: false);
+
+        public string Write() => JsonSerializer.Serialize(_values.Make(Spec), _types.TypeOf(Spec), _types.Options);
+
+        public object? Read(string json) => _values.MeaningOf(Spec, JsonSerializer.Deserialize(json, _types.TypeOf(Spec), _types.Options));
+
+        public string? Misreading(string json, List<object?> meanings)
+        {
+            try
+            {
+                var now = Read(json);
+                return meanings.TrueForAll(before => SpecValues.AreSame(before, now)) ? null : $"{json} has another meaning.";
+            }
+            catch (Exception e) when (e is JsonException or NotSupportedException or ArgumentException or InvalidOperationException)
+            {
+                return $"{json} cannot be read: {e.Message}";
+            }
+        }
+    }
+}
