@@ -110,7 +110,7 @@ internal sealed class BrokerOutlet(
         }
         catch (Exception error)
         {
-            throw new PoisonEventException(outlet.Name, projected.Recorded, error);
+            throw PoisonEventException.UnlessOutage(outlet.Name, projected.Recorded, error);
         }
     }
 

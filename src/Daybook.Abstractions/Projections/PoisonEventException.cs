@@ -7,6 +7,12 @@ public sealed class PoisonEventException(string projection, RecordedEvent record
     /// <summary>The event.</summary>
     public RecordedEvent Recorded { get; } = recorded;
 
+    /// <summary>What an error in the code of a projection or outlet means: the event is poison, unless the error is an outage.</summary>
+    internal static DaybookException UnlessOutage(string projection, RecordedEvent recorded, Exception error) =>
+        TransientErrors.IsOutage(error)
+            ? new DaybookException(ErrorCode.Unavailable, Describe(projection, recorded, error), error)
+            : new PoisonEventException(projection, recorded, error);
+
     private static string Describe(string projection, RecordedEvent recorded, Exception inner)
     {
         ArgumentNullException.ThrowIfNull(recorded);

@@ -1,6 +1,3 @@
-using System.Data.Common;
-using System.Net;
-using System.Net.Sockets;
 using Daybook.Projections;
 
 namespace Daybook.Reactions;
@@ -45,16 +42,8 @@ public interface IReaction
 
     /// <summary>
     /// Whether an error may pass without anybody doing anything. Default: what Daybook calls transient or in doubt, timeouts, lost
-    /// connections, HTTP 408, 429 and 5xx, and what a database calls transient.
+    /// connections, HTTP 408, 429 and 5xx, and the transient errors of common databases, brokers and client libraries, even if another
+    /// exception wraps them.
     /// </summary>
-    bool IsTransient(Exception error) => error switch
-    {
-        InDoubtException => true,
-        DaybookException known => known.IsTransient || known.Code is ErrorCode.Closed or ErrorCode.StoreFailed,
-        HttpRequestException { StatusCode: { } status } => status is HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests
-            || (int)status >= 500,
-        DbException database => database.IsTransient,
-        HttpRequestException or IOException or SocketException or TimeoutException or OperationCanceledException => true,
-        _ => false,
-    };
+    bool IsTransient(Exception error) => TransientErrors.Is(error);
 }

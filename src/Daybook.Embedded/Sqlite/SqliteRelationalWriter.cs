@@ -69,5 +69,5 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
 
     private static bool IsOfTheCode(Exception error) => SqliteErrors.Within(error) is { } sqlite
         ? SqliteErrors.IsRefusal(sqlite)
-        : error is not (PoisonEventException or OperationCanceledException or DaybookException { IsTransient: true });
+        : error is not (PoisonEventException or OperationCanceledException) && !TransientErrors.IsOutage(error);
 }

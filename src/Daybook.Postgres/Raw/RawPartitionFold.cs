@@ -30,6 +30,11 @@ internal sealed class RawPartitionFold(ProjectionId projection,
         {
             ExceptionDispatchInfo.Throw(passing); // such as a conflict that Entity Framework has wrapped; the batch is repeated
         }
+        catch (Exception error) when (error is not DaybookException && PostgresErrors.Within(error) is null
+            && TransientErrors.IsOutage(error)) // of another system, so the database must not be blamed
+        {
+            throw new DaybookException(ErrorCode.Unavailable, $"{projection.Label} failed: {ExceptionText.Of(error)}", error);
+        }
         catch (Exception error) when (IsOfTheCode(error))
         {
             await connection.ExecuteAsync("rollback", cancellationToken).ConfigureAwait(false);
@@ -52,13 +57,12 @@ internal sealed class RawPartitionFold(ProjectionId projection,
 
     public void Clear() => _batch = null;
 
-    // Conflicts, lost connections, a full disk and a server that is stopping are transient: no event is at fault.
-    private static bool IsOfTheCode(Exception error) => (PostgresErrors.Within(error) ?? error) switch
+    // No event is at fault for an outage, or for an error of the connection.
+    private static bool IsOfTheCode(Exception error) => !TransientErrors.IsOutage(error) && (PostgresErrors.Within(error) ?? error) switch
     {
-        PoisonEventException or OperationCanceledException or DaybookException { IsTransient: true } => false,
+        PoisonEventException or OperationCanceledException => false,
         PostgresException { InvariantSeverity: "FATAL" } => false, // the server has ended the session
-        NpgsqlException npgsql => !npgsql.IsTransient && npgsql is PostgresException { SqlState: not PostgresErrorCodes.DiskFull }
-            && !PostgresErrors.IsConflict(npgsql),
+        NpgsqlException npgsql => npgsql is PostgresException && !TransientErrors.IsOutage(npgsql),
         _ => true,
     };
 }

@@ -31,7 +31,7 @@ internal sealed class TablePartitionFold<TRow>(TableTarget<TRow> target, ITableP
             }
             catch (Exception error)
             {
-                throw new PoisonEventException(target.Build.Projection.Name, projected.Recorded, error);
+                throw PoisonEventException.UnlessOutage(target.Build.Projection.Name, projected.Recorded, error);
             }
         }
     }

@@ -66,7 +66,7 @@ public sealed partial class DocumentFold<TDocument>(
             }
             catch (Exception error)
             {
-                throw Poison(recorded, error);
+                throw PoisonEventException.UnlessOutage(id.Name, recorded, error);
             }
         }
     }
@@ -110,7 +110,7 @@ public sealed partial class DocumentFold<TDocument>(
         }
         catch (Exception error)
         {
-            throw Poison(projected.Recorded, error);
+            throw PoisonEventException.UnlessOutage(id.Name, projected.Recorded, error);
         }
     }
 

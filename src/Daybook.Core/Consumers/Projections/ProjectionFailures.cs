@@ -1,5 +1,3 @@
-using System.Data.Common;
-
 namespace Daybook.Projections;
 
 /// <summary>One row of the table of failures.</summary>
@@ -12,8 +10,8 @@ namespace Daybook.Projections;
 public sealed record ProjectionFailure(string Cause, IReadOnlyList<string> Names, FailureKind Kind);
 
 /// <summary>
-/// The one table that decides which failures are retried, which park and which stop a projection. Sinks use it too, so it also classifies
-/// database errors. A failure that no row names is retried a number of times and then parks.
+/// Decides which failures are retried, which park and which stop a projection. An error that a reaction would retry by default is retried
+/// too. Any other failure that no row names is retried a number of times and then parks.
 /// </summary>
 public static class ProjectionFailures
 {
@@ -52,22 +50,10 @@ public static class ProjectionFailures
         null => throw new ArgumentNullException(nameof(error)),
         DaybookException known => Of(known.Code.ToString()),
         AggregateException several => several.Flatten().InnerExceptions.Select(Of).FirstOrDefault(k => k != FailureKind.Retry),
-        DbException { SqlState: { Length: 5 } state } => s_kinds.TryGetValue(state, out var kind) ? kind : Of(state[..2]),
-        DbException { IsTransient: true } => FailureKind.Retry,
-        DbException { InnerException: { } inner } => Of(inner),
-        _ => OfType(error.GetType()),
+        _ when error is ObjectDisposedException || TransientErrors.Is(error) => FailureKind.Retry,
+        _ => FailureKind.RetryThenPark,
     };
 
     /// <summary>What a name of the table means; <see cref="FailureKind.RetryThenPark"/> when no row has it.</summary>
     public static FailureKind Of(string name) => s_kinds.GetValueOrDefault(name, FailureKind.RetryThenPark);
-
-    private static FailureKind OfType(Type? type)
-    {
-        for (; type is not null; type = type.BaseType)
-        {
-            if (s_kinds.TryGetValue(type.Name, out var kind))
-                return kind;
-        }
-        return FailureKind.RetryThenPark;
-    }
 }

@@ -102,7 +102,7 @@ internal sealed class HeldPartition : IAsyncDisposable
                 await work().ConfigureAwait(false);
                 isOver = true;
             }
-            catch (DaybookException e) when (e.IsTransient)
+            catch (Exception e) when (e is DaybookException known ? known.IsTransient : TransientErrors.IsOutage(e))
             {
                 await PauseAsync(s_retry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

@@ -29,7 +29,8 @@ internal sealed record SubscriptionContext(
         {
             return await Record.ChangeAsync(found => found is null ? null : change(found), late.Token).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is DaybookException { IsTransient: true } or InDoubtException or OperationCanceledException)
+        catch (Exception e) when (e is DaybookException { IsTransient: true } or InDoubtException or OperationCanceledException
+            || (e is not DaybookException && TransientErrors.IsOutage(e)))
         {
             return null;
         }

@@ -12,8 +12,6 @@ namespace Daybook.Core.Features;
 [Reaction("failed_timers")]
 internal sealed class FailedTimers : IReaction
 {
-    private static readonly IReaction s_rules = new FailedTimers();
-
     public static ProjectionId Id { get; } = ProjectionId.OfReaction(typeof(FailedTimers));
 
     public bool Concerns(ProjectedEvent projected) => projected.Body is TimersEnded { Failed: not null } or TimersLost;
@@ -35,7 +33,7 @@ internal sealed class FailedTimers : IReaction
     }
 
     /// <summary>Whether an error of a timer's command belongs here, and not to those that are retried.</summary>
-    public static bool IsPermanent(Exception error) => !s_rules.IsTransient(error);
+    public static bool IsPermanent(Exception error) => !TransientErrors.Is(error);
 
     /// <summary>Sends the command of a timer. It returns only if the book has recorded an outcome.</summary>
     /// <returns>Null when the command was sent before and is written differently now, since its type has changed.</returns>
