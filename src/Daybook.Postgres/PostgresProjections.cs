@@ -20,7 +20,7 @@ namespace Daybook.Postgres;
 /// Versions are kept until an operator drops them. Many nodes can use one schema concurrently.
 /// </summary>
 public sealed class PostgresProjections
-    : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, IAsyncDisposable
+    : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ILevelAwareSink, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<BuildKey, PostgresProjectionWriter> _builds = new();
@@ -53,6 +53,8 @@ public sealed class PostgresProjections
 
     /// <inheritdoc/>
     public void Bind(Guid book) => Database.Book = book.ToString();
+
+    void ILevelAwareSink.Follow(Func<Version> level) => Database.Level = level;
 
     /// <inheritdoc/>
     public IProjectionWriter Writer<TDocument>(IDocumentProjection<TDocument> projection)

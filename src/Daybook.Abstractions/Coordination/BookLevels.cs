@@ -9,7 +9,7 @@ internal static class BookLevels
     /// <summary>The level of a book that has recorded none, and of a process that has registered none.</summary>
     public static Version V02 { get; } = new(0, 2, 0);
 
-    /// <summary>Adds journal format 10 and the level records.</summary>
+    /// <summary>Adds journal format 10, the level records, and the patches of documents in PostgreSQL.</summary>
     public static Version V03 { get; } = new(0, 3, 0);
 
     /// <summary>The level of a new book, and the highest that this release can open.</summary>

@@ -2,6 +2,7 @@ using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Daybook.Projections.Queries;
 
 namespace Daybook.Postgres.Documents;
 
@@ -74,6 +75,34 @@ internal sealed class DocumentProperty
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"Documents cannot be ordered or ranged by '{_lambda}': the text that a document holds for a {_type.Name} sorts in " +
                 "another order. Store a number beside it, such as its ticks, and use that.");
+    }
+
+    /// <summary>Requires that the stored JSON has the value that the lambda returns.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a cast changes it, or it may be outdated.</exception>
+    internal void RequireStored()
+    {
+        if (_lambda.Body is UnaryExpression { NodeType: ExpressionType.Convert } cast && ChangesValue(cast))
+        {
+            throw Refused(_lambda, "the server compares the stored value, which this cast would change. Remove the cast, or store its " +
+                "result in a property");
+        }
+        for (var at = Unboxed(_lambda.Body); at is MemberExpression { Expression: { } owner } member; at = Unboxed(owner))
+        {
+            if (!StableGetter.Is(member.Member))
+            {
+                throw Refused(_lambda, $"{member.Member.Name} is computed from more than the document, so its stored value may be " +
+                    "outdated. Use Query(), or compare the properties that it is computed from");
+            }
+        }
+    }
+
+    private bool ChangesValue(UnaryExpression cast)
+    {
+        var source = Nullable.GetUnderlyingType(cast.Operand.Type) ?? cast.Operand.Type;
+        var target = Nullable.GetUnderlyingType(cast.Type) ?? cast.Type;
+        return source != target && NumberCasts.IsNumber(source) && NumberCasts.IsNumber(target)
+            ? NumberCasts.ExactBelow(source, target) == 0 || (source.IsEnum && Kind != DocumentValueKind.Number)
+            : cast.Method?.Name == "op_Explicit";
     }
 
     /// <summary>A value in the form that a document would hold.</summary>

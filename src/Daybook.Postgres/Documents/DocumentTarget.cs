@@ -15,6 +15,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget
     private readonly PostgresDatabase _database;
     private readonly IDocumentProjection<TDocument> _code;
     private readonly DocumentForm<TDocument> _form;
+    private readonly JsonbDocuments _jsonb;
     private readonly List<string> _indexed;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property chosen for an index cannot be
@@ -23,7 +24,8 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget
     {
         (_database, Build, _code) = (database, build, code);
         Json = WithTypes(database.Options.Json);
-        _form = new DocumentForm<TDocument>(Json, JsonbText.Of);
+        _jsonb = new JsonbDocuments(database, Json, typeof(TDocument));
+        _form = new DocumentForm<TDocument>(Json, _jsonb.Kept);
         Shape = ProjectionShape.OfDocument(code.GetType(), typeof(TDocument));
         Table = BuildKey.Qualified(database.Schema, build.Table);
         View = BuildKey.Qualified(database.Schema, build.LiveView);
@@ -72,7 +74,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget
     {
         var json = new ArrayBufferWriter<byte>();
         _form.Write(document, json);
-        return (_database.Encoding.IsBytes ? JsonbText.Of(json.WrittenMemory) : json.WrittenMemory).ToArray();
+        return _jsonb.ToStored(json.WrittenMemory).ToArray();
     }
 
     /// <summary>Reads a stored document.</summary>
@@ -80,7 +82,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget
     {
         try
         {
-            return JsonSerializer.Deserialize<TDocument>(json, Json) ?? throw BadDocument(key, null);
+            return JsonSerializer.Deserialize<TDocument>(_jsonb.FromStored(json).Span, Json) ?? throw BadDocument(key, null);
         }
         catch (Exception error) when (error is not DaybookException)
         {

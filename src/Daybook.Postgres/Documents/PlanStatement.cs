@@ -60,12 +60,22 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
         (var comparison, { } value) => $"{Value(filter.Property)} {Operator(comparison)} {Parameter(value, filter.Property.Kind)}",
     };
 
-    private string Parameter(string text, QueryValueKind kind = QueryValueKind.Text)
+    /// <summary>A value in the form that <see cref="Value"/> gives its property.</summary>
+    private string Parameter(string text, QueryValueKind kind)
+    {
+        if (kind is QueryValueKind.Text or QueryValueKind.Number)
+            return Parameter(text.Replace('\0', '\u0001'), kind == QueryValueKind.Text ? "text" : "numeric");
+        var time = DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
+        var ticks = (kind == QueryValueKind.Instant ? time.UtcTicks : time.Ticks) - DateTime.UnixEpoch.Ticks;
+        return Parameter(ticks.ToString(CultureInfo.InvariantCulture), "bigint");
+    }
+
+    private string Parameter(string text, string type = "text")
     {
         if (StorableText.Problem(text) is { } problem)
             throw new DaybookException(ErrorCode.InvalidArgument, $"The cursor or a value of the query {problem}, which no document can.");
         command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = text });
-        return string.Create(CultureInfo.InvariantCulture, $"${command.Parameters.Count}::{TypeOf(kind)}");
+        return string.Create(CultureInfo.InvariantCulture, $"${command.Parameters.Count}::{type}");
     }
 
     /// <summary>The least text that is greater than all texts with the prefix; null if there is none.</summary>
@@ -81,17 +91,22 @@ internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPla
         return null;
     }
 
-    private static string Value(QueryProperty property) => property.Kind == QueryValueKind.Text
-        ? DocumentProperty.TextAt(DocumentProperty.PathOf(property.Path))
-        : DocumentProperty.CastAt(DocumentProperty.PathOf(property.Path), TypeOf(property.Kind));
-
-    private static string TypeOf(QueryValueKind kind) => kind switch
+    private static string Value(QueryProperty property)
     {
-        QueryValueKind.Number => "numeric",
-        QueryValueKind.Instant => "timestamptz",
-        QueryValueKind.ClockTime => "timestamp",
-        _ => "text",
-    };
+        var path = DocumentProperty.PathOf(property.Path);
+        var text = $"(document #>> {path})";
+        return property.Kind switch
+        {
+            QueryValueKind.Text => DocumentProperty.TextAt(path),
+            QueryValueKind.Number => DocumentProperty.CastAt(path, "numeric"),
+            QueryValueKind.Instant => Ticks(text, $"(left({text}, 19) || ltrim(substr({text}, 20), '.0123456789'))::timestamptz"),
+            _ => Ticks(text, $"left({text}, 19)::timestamp"),
+        };
+    }
+
+    /// <summary>The server rounds to microseconds, so it parses only whole seconds. The fraction starts at character 20.</summary>
+    private static string Ticks(string text, string seconds) => $"(date_part('epoch', {seconds})::bigint * 10000000 + " +
+        $"rpad(substr(split_part(translate(substr({text}, 20), '-Z', '++'), '+', 1), 2), 7, '0')::bigint)";
 
     private static string Operator(ExpressionType comparison) => comparison switch
     {

@@ -82,5 +82,10 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
 
     private PostgresQuery<TDocument> With(QueryCondition condition) => new(this) { Conditions = Conditions.Add(condition) };
 
-    private DocumentProperty Property(LambdaExpression property) => DocumentProperty.Of(property, _model.Json);
+    private DocumentProperty Property(LambdaExpression lambda)
+    {
+        var property = DocumentProperty.Of(lambda, _model.Json);
+        property.RequireStored();
+        return property;
+    }
 }

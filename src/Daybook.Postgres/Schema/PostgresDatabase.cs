@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Daybook.Coordination;
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Store;
@@ -40,6 +41,9 @@ internal sealed class PostgresDatabase : IAsyncDisposable
 
     /// <summary>The book that checkpoints belong to; null when none was named, and then the book is not checked.</summary>
     internal string? Book { get; set; }
+
+    /// <summary>Returns the level of the book, which limits what may be written.</summary>
+    internal Func<Version> Level { get; set; } = () => BookLevels.Newest;
 
     /// <summary>Checks the book's first claim; null if each projection is claimed separately.</summary>
     internal SchemaEntry? Entry { get; set; }

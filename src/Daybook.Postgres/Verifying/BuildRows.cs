@@ -11,7 +11,14 @@ internal sealed class BuildRows(SchemaName schema, string kind, IReadOnlyList<st
 {
     private string Key => keyColumns.Count == 1 ? $"{keyColumns[0]}::text" : $"jsonb_build_array({string.Join(", ", keyColumns)})::text";
 
-    private string Value => kind is ProjectionKind.Document or ProjectionKind.Schema ? "document::text" : "to_jsonb(t)::text";
+    /// <summary>A patch is left out, because a document that was written at an earlier level lacks it.</summary>
+    private string Value => kind switch
+    {
+        ProjectionKind.Document =>
+            $"(case jsonb_typeof(document) when 'object' then document - '{JsonbPatch.Member}' else document end)::text",
+        ProjectionKind.Schema => "document::text",
+        _ => "to_jsonb(t)::text",
+    };
 
     /// <summary>Finds the columns of the primary key.</summary>
     internal static async Task<BuildRows> OfAsync(NpgsqlConnection connection, SchemaName schema, BuildRow build,

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Daybook.Projections;
@@ -56,16 +55,32 @@ internal sealed record Offer(string Id)
     public Guid Seller { get; init; }
 
     public OfferPlace? Place { get; init; }
-}
 
-/// <summary>Writes dates in a format that does not sort.</summary>
-internal sealed class DayFirstConverter : JsonConverter<DateOnly>
-{
-    public override DateOnly Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        DateOnly.ParseExact(reader.GetString()!, "dd.MM.yyyy", CultureInfo.InvariantCulture);
+    public long Serial { get; init; }
 
-    public override void Write(Utf8JsonWriter writer, DateOnly value, JsonSerializerOptions options) =>
-        writer.WriteStringValue(value.ToString("dd.MM.yyyy", CultureInfo.InvariantCulture));
+    public float Ratio { get; init; }
+
+    [JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]
+    public double Score { get; init; }
+
+    [JsonPropertyName("ends"), JsonConverter(typeof(UnixSecondsConverter))]
+    public DateTimeOffset Ends { get; init; }
+
+    [JsonConverter(typeof(NegatingConverter))]
+    public short Debt { get; init; }
+
+    public OfferCode Code { get; init; } = new("");
+
+    public Dictionary<string, double>? Stock { get; init; }
+
+    public JsonElement? Extra { get; init; }
+
+    public int DoubleStars => Stars * 2;
+
+    public int StarsAbovePar => Stars - Par.Value;
+
+    /// <summary>Stands in for a clock: it changes after the documents are written.</summary>
+    public static AsyncLocal<int> Par { get; } = new();
 }
 
 /// <summary>Stores each <see cref="Offer"/>. An event that is a string deletes the offer with that key.</summary>

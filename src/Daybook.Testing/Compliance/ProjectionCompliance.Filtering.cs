@@ -91,6 +91,7 @@ public abstract partial class ProjectionCompliance
         await ExpectUnsupportedAsync("does not sort", query.OrderBy(o => o.DayFirst));
         await ExpectUnsupportedAsync("does not sort", query.Where(o => o.Named > OfferState.Open));
         await ExpectUnsupportedAsync("not a single JSON value", query.Where(o => o.Place == new OfferPlace("Rome")));
+        await ExpectUnsupportedAsync("compares references", query.Where(o => (object?)o.Title == (object)"Rome"));
         await ExpectInvalidAsync("cannot be serialized", query.Where(o => o.Weight < double.PositiveInfinity));
         await ExpectInvalidAsync("U+0000", query.Where(o => o.Title == "\0"));
         await ExpectInvalidAsync("U+D83D", query.Where(o => o.Title == "\uD83D"));

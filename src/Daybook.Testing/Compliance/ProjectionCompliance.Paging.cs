@@ -52,10 +52,10 @@ public abstract partial class ProjectionCompliance
     public async Task Query_sorts_ties_by_key()
     {
         var (model, _) = await OffersAsync(
-            new Offer("😀") { Price = 1m, At = Noon.AddTicks(-4), Named = OfferState.Closed },
+            new Offer("😀") { Price = 1m, At = Noon.ToOffset(TimeSpan.FromHours(14)), Named = OfferState.Closed },
             new Offer("\uFFFD") { Price = 1.00m, At = Noon.ToOffset(TimeSpan.FromHours(-2)), Named = OfferState.Sold },
-            new Offer("a") { Price = 1.0m, At = Noon.AddTicks(5), Named = OfferState.Open },
-            new Offer("B") { Price = 1.000m, At = Noon.AddTicks(4) });
+            new Offer("a") { Price = 1.0m, At = Noon, Named = OfferState.Open },
+            new Offer("B") { Price = 1.000m, At = Noon.ToOffset(TimeSpan.FromMinutes(-90)) });
 
         await ExpectPagesAsync("B a \uFFFD 😀", model.Query());
         await ExpectPagesAsync("B a \uFFFD 😀", model.Query().OrderBy(o => o.Named).OrderByDescending(o => o.Price));

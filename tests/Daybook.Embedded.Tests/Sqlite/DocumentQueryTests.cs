@@ -43,6 +43,19 @@ public sealed class DocumentQueryTests
     }
 
     [Fact]
+    public async Task Cursor_of_release_0_2_0_with_a_long_value_still_works()
+    {
+        var query = (await FilledAsync(new MemoryProjections())).Query().Where(t => t.Count == 1).OrderBy(t => t.Sum);
+        using var content = new MemoryStream();
+        using var writer = new BinaryWriter(content);
+        writer.Write(Base64Url.DecodeFromChars("AYexSlg03wFhAQMwLjX2Eiyz4eQ")[..10]); // up to the sort value
+        writer.Write("9." + new string('0', 300));
+        byte[] cursor = [.. content.ToArray(), .. SHA256.HashData(content.ToArray())[..6]];
+
+        Assert.Equal(["b", "c"], (await query.PageAsync(5, Base64Url.EncodeToString(cursor))).Items.Select(item => item.Key));
+    }
+
+    [Fact]
     public async Task Altered_cursor_with_a_valid_checksum_gives_a_page_or_a_named_error()
     {
         var query = (await FilledAsync(new MemoryProjections())).Query().OrderBy(t => t.Sum).ThenBy(t => t.Note);

@@ -17,6 +17,7 @@ public sealed class PoisonTests(SharedPostgres postgres)
         var sink = sinks.Open(await postgres.DatabaseAsync());
         var writer = sink.Writer(new Notes());
         await writer.StartAsync(default, new Epoch(1));
+        sink.Database.Level = () => new Version(0, 2, 0); // a later level stores U+0000
 
         foreach (var (bad, why) in new (Note, string)[] { (new Text("a\0b"), "jsonb"), (new Number(double.NaN), "infinity") })
         {
@@ -38,7 +39,7 @@ public sealed class PoisonTests(SharedPostgres postgres)
         var writer = sink.Writer(new Notes());
         await writer.StartAsync(default, new Epoch(1));
         Note[] notes = [new Text("\u0001 \"quoted\" \\ \u2028 \U0001F600"), new Number(double.MaxValue), new Number(5e-324),
-            new Number(0.1), new Text("")];
+            new Number(0.1), new Text(""), new Text("a\0b")];
 
         await writer.ApplyAsync(Batches.Of(0, [.. notes]));
 

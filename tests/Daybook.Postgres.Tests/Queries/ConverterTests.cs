@@ -89,6 +89,8 @@ public sealed class ConverterTests(SharedPostgres postgres) : IAsyncLifetime
             () => q.Where(FormattableStringFactory.Create(formats[0], "a")),
             () => q.Where(FormattableStringFactory.Create(formats[1], "a")),
             () => q.Where(o => o.Name, (Comparison)99, "a"),
+            () => q.OrderBy(o => (int)o.Status), () => q.Where(o => (int)o.Named, Comparison.Equal, 1),
+            () => q.Where(o => o.IsPast, Comparison.Equal, true),
             () => q.Where(o => o.Named, Comparison.Equal, 1).Where(o => o.Hex, Comparison.Equal, -1),
         })
             Assert.Equal(ErrorCode.InvalidArgument, Assert.Throws<DaybookException>(ask).Code);
@@ -195,6 +197,8 @@ public sealed class ConverterTests(SharedPostgres postgres) : IAsyncLifetime
         public DateOnly Day { get; init; }
 
         public string[] Tags { get; init; } = [];
+
+        public bool IsPast => At < DateTimeOffset.UtcNow;
     }
 
     private sealed class HexConverter : JsonConverter<int>

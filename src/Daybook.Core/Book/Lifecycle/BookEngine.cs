@@ -29,7 +29,8 @@ internal sealed class BookEngine
         _agreement = new BookAgreement(plan.Agree, Storage);
         Level = new CurrentLevel(Storage, scheduler);
         Upgrade = new BookUpgrade(plan, Storage, Level);
-        Progress = Parts.Own(new BookProgress(Storage, scheduler, time, plan.Logger) { Import = Upgrade.ReactionStartingAsync });
+        Progress = Parts.Own(
+            new BookProgress(Storage, scheduler, time, plan.Logger) { Import = Upgrade.ReactionStartingAsync, Level = Level });
         var readModels = Parts.Own(new ReadModels(plan.ReadModels, _readiness, _closing, time, plan.Logging));
         _atomic = new AtomicSource(options.Partitions);
         Projections = Parts.Own(

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Linq.Expressions;
-using System.Text.Json;
 using Daybook.Projections.Queries;
 
 namespace Daybook.Projections;
@@ -60,8 +59,9 @@ public sealed class DocumentQuery<TDocument>
     /// <param name="size">The maximum number of documents, from 1 to 1,000.</param>
     /// <param name="cursor"><see cref="DocumentPage{TDocument}.Next"/> of the previous page; null or empty for the first page.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the size is out of range, the cursor is damaged or
-    /// belongs to another query, or no document can hold a value. Otherwise it fails as any read of the read model does.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the size is out of range, the cursor is damaged, belongs
+    /// to another query or has lost its place, or no document can hold a value. Otherwise it fails as any read of the read model
+    /// does.</exception>
     /// <exception cref="ArgumentException">A lambda is not supported.</exception>
     public async ValueTask<DocumentPage<TDocument>> PageAsync(
         int size, string? cursor = null, CancellationToken cancellationToken = default)
@@ -69,13 +69,17 @@ public sealed class DocumentQuery<TDocument>
         if (size is < 1 or > MaxPageSize)
             throw new DaybookException(ErrorCode.InvalidArgument, $"The page size must be from 1 to {MaxPageSize}, but is {size}.");
         var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
-        var plan = PlanFor(model.Json);
-        var cursors = new QueryCursor(typeof(TDocument), plan);
-        var after = string.IsNullOrEmpty(cursor) ? null : cursors.Read(cursor);
-        var rows = await model.FindAsync(plan, after, size + 1, cancellationToken).ConfigureAwait(false);
+        var query = Prepare(model);
+        var cursors = new QueryCursor(typeof(TDocument), query.Declared, query.RunsInSink);
+        var after = string.IsNullOrEmpty(cursor)
+            ? null
+            : await cursors.Read(cursor).RestoreAsync(query, cancellationToken).ConfigureAwait(false);
+        var rows = await query.FindAsync(after, size + 1, cancellationToken).ConfigureAwait(false);
         return new DocumentPage<TDocument>(
             [.. rows.Take(size).Select(row => KeyValuePair.Create(row.Position.Key, row.Document))],
-            rows.Count > size ? cursors.Write(rows[size - 1].Position) : null);
+            rows.Count > size
+                ? cursors.Write(CursorPosition.Between(rows[size - 1].Position, rows[size].Position, query.Declared.Order))
+                : null);
     }
 
     /// <summary>Counts the documents that meet the conditions.</summary>
@@ -85,7 +89,7 @@ public sealed class DocumentQuery<TDocument>
     public async ValueTask<long> CountAsync(CancellationToken cancellationToken = default)
     {
         var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
-        return await model.CountAsync(PlanFor(model.Json) with { Order = [] }, cancellationToken).ConfigureAwait(false);
+        return await Prepare(model).CountAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private DocumentQuery<TDocument> Sorted(
@@ -95,10 +99,10 @@ public sealed class DocumentQuery<TDocument>
         return new(_model, _keyPrefix, _conditions, first.Add((property, isDescending)));
     }
 
-    private QueryPlan PlanFor(JsonSerializerOptions json) => new(
-        _keyPrefix,
-        [.. _conditions.SelectMany(condition => new QueryLambda(condition, json).ToFilters())],
-        [.. _order.Select(sort => new QueryLambda(sort.Property, json).ToSort(sort.IsDescending))]);
+    private PreparedQuery<TDocument> Prepare(IQueryableReadModel<TDocument> model) => new(
+        model, _keyPrefix,
+        [.. _conditions.SelectMany(condition => new QueryLambda(condition, model.Json).ToFilters())],
+        [.. _order.Select(sort => new QueryLambda(sort.Property, model.Json).ToSort(sort.IsDescending))]);
 
     private async ValueTask<IQueryableReadModel<TDocument>> ModelAsync(CancellationToken cancellationToken)
     {

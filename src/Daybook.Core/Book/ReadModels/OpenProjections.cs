@@ -35,6 +35,7 @@ internal sealed record OpenProjections(
     {
         var book = progress.Storage.Id;
         Sink.Bind(book);
+        (Sink as ILevelAwareSink)?.Follow(() => progress.Level.Value);
         Host.Claims!.IsBookLocal = progress.Storage.Ledgers.ListsLocally;
         foreach (var reaction in Reactions)
         {

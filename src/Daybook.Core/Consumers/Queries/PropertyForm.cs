@@ -9,39 +9,30 @@ internal sealed class PropertyForm
 {
     private static readonly ConditionalWeakTable<JsonPropertyInfo, PropertyForm> s_known = [];
 
-    private static readonly DateTimeOffset s_time = new(2001, 2, 3, 4, 5, 6, TimeSpan.FromHours(7));
-
-    private static readonly object[] s_numbers =
+    private static readonly Type[] s_oneText =
     [
-        (byte)17, (sbyte)17, (short)17, (ushort)17, 17, 17u, 17L, 17ul, (Int128)17, (UInt128)17, (Half)17f, 17f, 17d, 17m,
-    ];
-
-    /// <summary>Samples of the types whose usual JSON sorts as their values do. A converter may write another format.</summary>
-    private static readonly (object Value, string Text)[] s_orderedTexts =
-    [
-        ('a', "a"), (true, "true"), (new DateOnly(2001, 2, 3), "2001-02-03"), (new TimeOnly(16, 5, 6), "16:05:06"),
-        (new Guid("0123abcd-0001-0002-0003-000000000004"), "0123abcd-0001-0002-0003-000000000004"),
+        typeof(string), typeof(bool), typeof(Guid), typeof(DateOnly), typeof(TimeOnly), typeof(TimeSpan), typeof(Version), typeof(Int128),
+        typeof(UInt128),
     ];
 
     private readonly JsonTypeInfo _info;
 
-    private PropertyForm(JsonPropertyInfo property)
+    private PropertyForm(MemberJson member)
     {
-        var json = property.Options;
-        if (property.CustomConverter is not null || property.NumberHandling is not null)
-        {
-            json = new JsonSerializerOptions(json) { NumberHandling = property.NumberHandling ?? json.NumberHandling };
-            if (property.CustomConverter is { } converter)
-                json.Converters.Insert(0, converter);
-            json.MakeReadOnly();
-        }
+        var (property, json) = (member.Property, OptionsOf(member));
         _info = json.GetTypeInfo(property.PropertyType);
         Type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
-        var (sample, kind, plain) = Sample();
-        var written = TryWrite(sample);
+        IsBuiltIn = property.CustomConverter is null && HasBuiltInConverter(_info)
+            && json.TryGetTypeInfo(Type, out var underlying) && HasBuiltInConverter(underlying);
+        // A converter may write a time as a number, or a number in hexadecimal.
+        var (sample, kind, plain) = PropertySamples.Typical(Type);
+        var written = sample is null ? default : TryWrite(sample);
         var isPlain = plain is not null && QueryValue.Parse(QueryValue.TextOf(written), kind) == QueryValue.Parse(plain, kind);
         Kind = written.ValueKind == JsonValueKind.Number ? QueryValueKind.Number : isPlain ? kind : QueryValueKind.Text;
         HasOrder = isPlain || Kind == QueryValueKind.Number || Type == typeof(string);
+        KeepsOrder = HasOrder && (IsBuiltIn || SortsSamples());
+        KeepsNull = (Type == property.PropertyType && Type.IsValueType) || QueryValue.TextOf(TryWrite(null)) is null;
+        AllowsNaN = PropertySamples.NaN(Type) is { } notANumber && QueryValue.TextOf(TryWrite(notANumber)) == "NaN";
     }
 
     /// <summary>The property's type, without <see cref="Nullable{T}"/>.</summary>
@@ -49,19 +40,64 @@ internal sealed class PropertyForm
 
     public QueryValueKind Kind { get; }
 
-    /// <summary>Whether the serialized values sort as the values do.</summary>
+    /// <summary>Whether no converter of the application is involved.</summary>
+    public bool IsBuiltIn { get; }
+
+    /// <summary>Whether it is an integer or an enum that is written as exactly that number.</summary>
+    public bool IsPlainInteger => IsBuiltIn && Kind == QueryValueKind.Number && IsInteger(Type);
+
+    /// <summary>Whether queries may sort by it and compare it with ranges.</summary>
     public bool HasOrder { get; }
 
-    public static PropertyForm Of(JsonPropertyInfo property) => s_known.GetValue(property, static info => new PropertyForm(info));
+    /// <summary>Whether the serialized values sort as the values do.</summary>
+    public bool KeepsOrder { get; }
 
-    public JsonElement Write(object value) => JsonSerializer.SerializeToElement(value, _info);
+    /// <summary>False if a converter writes null as something else.</summary>
+    public bool KeepsNull { get; }
 
-    /// <summary>Serializes a sample, because a converter may write a time as a number, or a number in hexadecimal.</summary>
+    public bool AllowsNaN { get; }
+
+    public static PropertyForm Of(MemberJson member) => s_known.GetValue(member.Property, _ => new PropertyForm(member));
+
+    /// <summary>Whether equal values of a type cannot differ in any way, as 1.0 and 1.00 or one time in two zones do.</summary>
+    public static bool HasOneText(Type type) => IsInteger(type) || s_oneText.Contains(type);
+
+    public JsonElement Write(object? value) => JsonSerializer.SerializeToElement(value, _info);
+
+    /// <summary>Returns null if the converter does not accept the JSON.</summary>
+    public object? TryRead(JsonElement written)
+    {
+        try
+        {
+            return written.Deserialize(_info);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+
+    private static bool IsInteger(Type type) => Type.GetTypeCode(type) is >= TypeCode.Char and <= TypeCode.UInt64;
+
+    private static bool HasBuiltInConverter(JsonTypeInfo info) => info.Converter.GetType().Assembly == typeof(JsonSerializer).Assembly;
+
+    private static JsonSerializerOptions OptionsOf(MemberJson member)
+    {
+        var (json, numbers) = (member.Property.Options, member.Property.NumberHandling ?? member.Owner.NumberHandling);
+        if (member.Property.CustomConverter is null && numbers is null)
+            return json;
+        json = new JsonSerializerOptions(json) { NumberHandling = numbers ?? json.NumberHandling };
+        if (member.Property.CustomConverter is { } converter)
+            json.Converters.Insert(0, converter);
+        json.MakeReadOnly();
+        return json;
+    }
+
     private JsonElement TryWrite(object? sample)
     {
         try
         {
-            return sample is null ? default : Write(sample);
+            return Write(sample);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -69,17 +105,17 @@ internal sealed class PropertyForm
         }
     }
 
-    private (object? Value, QueryValueKind Kind, string? Plain) Sample()
+    /// <summary>Compares the order of written samples with the order of the values that are read from them.</summary>
+    private bool SortsSamples()
     {
-        if (Type == typeof(DateTimeOffset))
-            return (s_time, QueryValueKind.Instant, "2001-02-03T04:05:06+07:00");
-        if (Type == typeof(DateTime))
-            return (s_time.UtcDateTime, QueryValueKind.ClockTime, "2001-02-02T21:05:06");
-        if (Type.IsEnum && Enum.GetValuesAsUnderlyingType(Type) is { Length: > 0 } values)
-            return (Enum.ToObject(Type, values.GetValue(0)!), QueryValueKind.Text, null);
-        if (Array.Find(s_numbers, number => number.GetType() == Type) is { } sample)
-            return (sample, QueryValueKind.Number, "17");
-        var (value, text) = Array.Find(s_orderedTexts, known => known.Value.GetType() == Type);
-        return (value, QueryValueKind.Text, text);
+        var plain = PlainText.KindOf(Type);
+        var samples = (
+            from written in PropertySamples.Several(Type).Select(TryWrite)
+            let value = TryRead(written)
+            where value is not null
+            select (Json: QueryValue.Parse(QueryValue.TextOf(written), Kind), Value: QueryValue.Parse(PlainText.Of(value, plain), plain)))
+            .ToList();
+        return samples.TrueForAll(x => x is { Json: not null, Value: not null }) && samples.TrueForAll(x => samples.TrueForAll(y =>
+            Math.Sign(QueryValue.Compare(x.Json!.Value, y.Json!.Value)) == Math.Sign(QueryValue.Compare(x.Value!.Value, y.Value!.Value))));
     }
 }

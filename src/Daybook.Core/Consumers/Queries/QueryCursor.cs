@@ -5,35 +5,43 @@ using System.Security.Cryptography;
 namespace Daybook.Projections.Queries;
 
 /// <summary>
-/// The cursors of one query. A cursor is Base64url of: the format (1), a hash of the query, the key, each sort value, and a checksum.
-/// Anyone can compute the checksum, so the content is validated too.
+/// The cursors of one query. A cursor is Base64url of: the format, a hash of the query, the key, each sort value, a part for each shortened
+/// text, and a checksum. Release 0.2.0 reads format 1 and ignores those parts; format 2 marks a cursor that needs them. Anyone can compute
+/// the checksum, so the content is validated too.
 /// </summary>
-internal sealed class QueryCursor(Type document, QueryPlan plan)
+/// <param name="document">The document type.</param>
+/// <param name="plan">The query as it was written.</param>
+/// <param name="runsInSink">Whether the sink gets the values.</param>
+internal sealed class QueryCursor(Type document, QueryPlan plan, bool runsInSink)
 {
     private const byte Format = 1;
+    private const byte SharingFormat = 2;
     private const int HashLength = 6;
 
-    public string Write(QueryPosition position)
+    public string Write(CursorPosition position)
     {
         var content = Bytes(writer =>
         {
-            writer.Write(Format);
+            writer.Write(position.Shortened.Values.Any(text => text.Shared > 0) ? SharingFormat : Format);
             writer.Write(QueryHash());
             writer.Write(position.Key);
             foreach (var value in position.Values)
                 WriteValue(writer, value);
+            foreach (var (sort, text) in position.Shortened)
+                WriteShortened(writer, sort, text);
         });
         byte[] cursor = [.. content, .. Hash(content)];
         return Base64Url.EncodeToString(cursor);
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it is damaged, or from another query.</exception>
-    public QueryPosition Read(string cursor)
+    public CursorPosition Read(string cursor)
     {
         try
         {
             var bytes = Base64Url.DecodeFromChars(cursor);
-            if (bytes.Length <= 2 * HashLength || bytes[0] != Format || !bytes.AsSpan().EndsWith(Hash(bytes[..^HashLength])))
+            if (bytes.Length <= 2 * HashLength || bytes[0] is not (Format or SharingFormat)
+                || !bytes.AsSpan().EndsWith(Hash(bytes[..^HashLength])))
                 throw Damaged();
             using var reader = new BinaryReader(new MemoryStream(bytes[1..^HashLength]));
             if (!reader.ReadBytes(HashLength).AsSpan().SequenceEqual(QueryHash()))
@@ -42,12 +50,33 @@ internal sealed class QueryCursor(Type document, QueryPlan plan)
                     "The cursor belongs to a query with other conditions or another order. Request the first page, without a cursor.");
             }
             var key = reader.ReadString();
-            return new QueryPosition(key, [.. plan.Order.Select(sort => ReadValue(reader, sort.Property.Kind))]);
+            var position = new CursorPosition(key, [.. plan.Order.Select(sort => ReadValue(reader, sort.Property.Kind))], []);
+            while (reader.BaseStream.Position < reader.BaseStream.Length)
+                ReadShortened(reader, position);
+            return position;
         }
         catch (Exception error) when (error is FormatException or IOException)
         {
             throw Damaged();
         }
+    }
+
+    private static void WriteShortened(BinaryWriter writer, int sort, ShortText text)
+    {
+        writer.Write7BitEncodedInt(sort);
+        writer.Write(text.Hash);
+        writer.Write7BitEncodedInt(text.Shared);
+        writer.Write(text.SharedHash);
+        writer.Write(text.Rest);
+    }
+
+    private void ReadShortened(BinaryReader reader, CursorPosition position)
+    {
+        var sort = reader.Read7BitEncodedInt();
+        if (position.Values.ElementAtOrDefault(sort) is not { } start || plan.Order[sort].Property.Kind != QueryValueKind.Text)
+            throw Damaged();
+        var text = new ShortText(start, reader.ReadUInt64(), reader.Read7BitEncodedInt(), reader.ReadUInt64(), reader.ReadString());
+        position.Shortened[sort] = text.Shared >= 0 ? text : throw Damaged();
     }
 
     /// <summary>Leaves out the bounds of ranges, which may move between two pages, as the current time does.</summary>
@@ -82,10 +111,11 @@ internal sealed class QueryCursor(Type document, QueryPlan plan)
             writer.Write(value);
     }
 
-    private static string? ReadValue(BinaryReader reader, QueryValueKind kind)
+    private string? ReadValue(BinaryReader reader, QueryValueKind kind)
     {
         var value = reader.ReadBoolean() ? reader.ReadString() : null;
-        return QueryValue.Parse(value, kind) is null ? throw Damaged() : value;
+        var isForeign = runsInSink && kind == QueryValueKind.Number && value == QueryValue.Least;
+        return isForeign || QueryValue.Parse(value, kind) is null ? throw Damaged() : value;
     }
 
     private static byte[] Bytes(Action<BinaryWriter> write)

@@ -38,9 +38,9 @@ public enum QueryValueKind
     /// <summary>As exact decimal numbers of any length. NaN is the greatest.</summary>
     Number,
 
-    /// <summary>As ISO 8601 times with their offsets applied, rounded to microseconds.</summary>
+    /// <summary>As ISO 8601 times with their offsets applied, exact to 100 nanoseconds.</summary>
     Instant,
 
-    /// <summary>As ISO 8601 times with their offsets ignored, rounded to microseconds.</summary>
+    /// <summary>As ISO 8601 times with their offsets ignored, exact to 100 nanoseconds.</summary>
     ClockTime,
 }

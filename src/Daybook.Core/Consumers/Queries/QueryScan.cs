@@ -10,6 +10,15 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
 {
     private readonly QueryValue[] _operands = [.. plan.Filters.Select(filter => Parse(filter.Value, filter.Property))];
 
+    /// <summary>Conditions on the document itself, in addition to the plan's.</summary>
+    public Func<object, bool>[] Tests { get; init; } = [];
+
+    /// <summary>For each sort key, what computes its value; null or missing if the JSON has it.</summary>
+    public Func<object, string?>?[] Readers { get; init; } = [];
+
+    /// <summary>The documents to scan, in key order; null to read them from the model.</summary>
+    public IEnumerable<KeyValuePair<string, TDocument>>? Candidates { get; init; }
+
     public ValueTask<long> CountAsync(CancellationToken cancellationToken) =>
         MatchesAsync(plan.KeyPrefix, cancellationToken).LongCountAsync(cancellationToken);
 
@@ -38,7 +47,7 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
     private async IAsyncEnumerable<(QueryPosition Position, TDocument Document)> MatchesAsync(
         string? from, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var documents = model.QueryAsync(from, cancellationToken: cancellationToken);
+        var documents = Candidates?.ToAsyncEnumerable() ?? model.QueryAsync(from, cancellationToken: cancellationToken);
         await foreach (var (key, document) in documents.ConfigureAwait(false))
         {
             if (plan.KeyPrefix is { } prefix && !key.StartsWith(prefix, StringComparison.Ordinal))
@@ -49,10 +58,10 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
     }
 
     /// <summary>Returns the document's position, or null if it fails a condition.</summary>
-    private QueryPosition? Match(string key, TDocument document)
+    public QueryPosition? Match(string key, TDocument document)
     {
         if (plan.Filters.Count + plan.Order.Count == 0)
-            return new QueryPosition(key, []);
+            return Passes(document) ? new QueryPosition(key, []) : null;
         using var written = JsonSerializer.SerializeToDocument(document, json.GetTypeInfo(typeof(TDocument)));
         var root = written.RootElement;
         for (var i = 0; i < _operands.Length; i++)
@@ -61,8 +70,11 @@ internal sealed class QueryScan<TDocument>(IReadModel<TDocument> model, JsonSeri
             if (!Holds(Parse(TextAt(root, filter.Property), filter.Property), filter.Operator, _operands[i]))
                 return null;
         }
-        return new QueryPosition(key, [.. plan.Order.Select(sort => TextAt(root, sort.Property))]);
+        string? ValueOf(QuerySort sort, int i) => Readers.ElementAtOrDefault(i) is { } read ? read(document) : TextAt(root, sort.Property);
+        return Passes(document) ? new QueryPosition(key, [.. plan.Order.Select(ValueOf)]) : null;
     }
+
+    private bool Passes(TDocument document) => Array.TrueForAll(Tests, test => test(document));
 
     private Row RowOf(QueryPosition position, TDocument? document) =>
         new(position, [.. plan.Order.Select((sort, i) => Parse(position.Values[i], sort.Property))], document);

@@ -6,13 +6,19 @@ namespace Daybook.Projections.Queries;
 
 /// <summary>A value of any <see cref="QueryValueKind"/>, in a form that compares as the value does in PostgreSQL.</summary>
 /// <param name="Sign">-1, 0 or 1 for a number; 2 for null; otherwise 0.</param>
-/// <param name="Magnitude">The position of a number's first digit, or the microseconds of a time.</param>
+/// <param name="Magnitude">The position of a number's first digit, or the ticks of a time.</param>
 /// <param name="Text">A text, or the significant digits of a number.</param>
 internal readonly partial record struct QueryValue(int Sign, long Magnitude, string Text)
 {
+    /// <summary>A number below all others, which is where C# sorts NaN. Sinks never get it.</summary>
+    public const string Least = "-NaN";
+
     private static readonly QueryValue s_null = new(2, 0, "");
 
     public bool IsNull => this == s_null;
+
+    /// <summary>A finite number with an exponent. PostgreSQL writes hundreds of zeros instead.</summary>
+    public string Scientific => string.Create(CultureInfo.InvariantCulture, $"{(Sign < 0 ? "-" : "")}0.{Text}0e{Magnitude}");
 
     /// <summary>A JSON value as text, as PostgreSQL's operator <c>#>></c> returns it.</summary>
     public static string? TextOf(JsonElement value) => value.ValueKind switch
@@ -40,8 +46,8 @@ internal readonly partial record struct QueryValue(int Sign, long Magnitude, str
 
     private static QueryValue? ParseNumber(string text)
     {
-        if (text is "NaN" or "Infinity" or "-Infinity")
-            return new QueryValue(text[0] == '-' ? -1 : 1, text == "NaN" ? long.MaxValue : int.MaxValue, "");
+        if (text is "NaN" or Least or "Infinity" or "-Infinity")
+            return new QueryValue(text[0] == '-' ? -1 : 1, text is "NaN" or Least ? long.MaxValue : int.MaxValue, "");
         if (Number().Match(text) is not { Success: true, Groups: var parts })
             return null;
         var digits = (parts[1].Value + parts[2].Value).TrimStart('0');
@@ -51,15 +57,10 @@ internal readonly partial record struct QueryValue(int Sign, long Magnitude, str
             : new QueryValue(text[0] == '-' ? -1 : 1, digits.Length - parts[2].Length + exponent, digits.TrimEnd('0'));
     }
 
-    private static QueryValue? ParseTime(string text, QueryValueKind kind)
-    {
-        if (!Time().IsMatch(text)
-            || !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at))
-            return null;
-        var (seconds, ticks) = Math.DivRem(kind == QueryValueKind.Instant ? at.UtcTicks : at.Ticks, TimeSpan.TicksPerSecond);
-        // PostgreSQL rounds the fraction as a double. Integer arithmetic would round some halves the other way.
-        return new QueryValue(0, (seconds * 1_000_000) + (long)Math.Round(ticks / 1e7 * 1e6), "");
-    }
+    private static QueryValue? ParseTime(string text, QueryValueKind kind) =>
+        Time().IsMatch(text) && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at)
+            ? new QueryValue(0, kind == QueryValueKind.Instant ? at.UtcTicks : at.Ticks, "")
+            : null;
 
     [GeneratedRegex(@"\A-?([0-9]{1,400})(?:\.([0-9]{1,400}))?(?:[eE]([+-]?[0-9]{1,3}))?\z")]
     private static partial Regex Number();

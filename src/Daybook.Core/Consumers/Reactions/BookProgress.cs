@@ -30,6 +30,9 @@ internal sealed partial class BookProgress(Opening<StoredBook> storage, Schedule
     /// <summary>The upgrade step that replaces a tentative start with the sink's checkpoint, and returns what the book then has.</summary>
     public required Func<string, PartitionId, ProgressState, CancellationToken, ValueTask<ProgressState>> Import { get; init; }
 
+    /// <summary>The level of the book, which limits what a sink may write.</summary>
+    public required CurrentLevel Level { get; init; }
+
     /// <summary>Whether they may run at all.</summary>
     public SideEffectSwitch Switch { get; } = new(storage, scheduler, time, logger);
 

@@ -1,0 +1,90 @@
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Text.Json;
+
+namespace Daybook.Projections.Queries;
+
+/// <summary>The part of a lambda that reads the document: a chain of members, and the casts of its result.</summary>
+internal sealed class QueryMember
+{
+    private readonly List<MemberJson> _chain = [];
+    private readonly LambdaExpression _lambda;
+    private readonly Expression _access;
+
+    /// <exception cref="ArgumentException">The expression is anything else.</exception>
+    public QueryMember(Expression expression, LambdaExpression lambda, JsonSerializerOptions json)
+    {
+        _lambda = lambda;
+        var at = _access = Unwrapped(expression);
+        for (; at is MemberExpression { Expression: { } owner } member; at = Unwrapped(owner))
+            _chain.Insert(0, Serialized(member.Member, owner, json));
+        if (at != lambda.Parameters[0] || _chain.Count == 0)
+            throw Unsupported($"'{expression}' is not a property of the document. Store the result in a property, and query that");
+        if (_chain.SkipLast(1).FirstOrDefault(step => step.Property.CustomConverter is not null) is { } converted)
+            throw Unsupported($"{converted.Property.Name} has a JSON converter, which hides its properties. Compare it as a whole");
+        Form = PropertyForm.Of(_chain[^1]);
+    }
+
+    public PropertyForm Form { get; }
+
+    public string[] Path => [.. _chain.Select(step => step.Property.Name)];
+
+    /// <summary>Whether the stored JSON is known to hold the member's present value.</summary>
+    public bool IsStored => Form.KeepsNull && _chain.TrueForAll(step => step.IsStored);
+
+    /// <summary>Whether the member is cast to another numeric type.</summary>
+    public bool IsCast { get; private set; }
+
+    /// <inheritdoc cref="NumberCasts.ExactBelow"/>
+    public double ExactBelow { get; private set; } = double.PositiveInfinity;
+
+    /// <summary>The member's value before any cast; null also if an object on the way is null.</summary>
+    public object? ValueIn(object document) => _chain.Aggregate((object?)document, (owner, step) => step.ValueIn(owner));
+
+    /// <summary>Turns an expression that contains the member into a function of the member's value.</summary>
+    public Func<object?, object?> Compile(Expression expression)
+    {
+        var value = Expression.Parameter(typeof(object));
+        var body = Expression.Convert(new Replacement(_access, Expression.Convert(value, _access.Type)).Visit(expression), typeof(object));
+        return Expression.Lambda<Func<object?, object?>>(body, value).Compile(preferInterpretation: true);
+    }
+
+    public ArgumentException Unordered() =>
+        Unsupported($"the JSON of this {Form.Type.Name} does not sort as its values do. Store a number next to it, and query that");
+
+    public ArgumentException Unsupported(string why) => QueryLambda.Unsupported(_lambda, why);
+
+    private MemberJson Serialized(MemberInfo member, Expression owner, JsonSerializerOptions json)
+    {
+        // A cast to a base type or an interface does not change how the object was written.
+        var type = Unwrapped(owner).Type is var uncast && owner.Type.IsAssignableFrom(uncast) ? uncast : owner.Type;
+        var found = (json.TryGetTypeInfo(type, out var contract) ? MemberJson.Find(member, contract) : null)
+            ?? throw Unsupported($"{member.Name} is not serialized. Store it in a property of the document, and query that");
+        return !found.OmitsDefault ? found : throw Unsupported($"the JSON omits {member.Name} when it has its default value. Mark it " +
+            "[JsonIgnore(Condition = JsonIgnoreCondition.Never)], and raise the projection's version");
+    }
+
+    /// <summary>Removes the casts that queries support, and notes what they do to numbers.</summary>
+    private Expression Unwrapped(Expression expression)
+    {
+        if (expression is MemberExpression { Member.Name: "Value", Expression: { } owner }
+            && Nullable.GetUnderlyingType(owner.Type) is not null)
+            return Unwrapped(owner);
+        if (expression is not UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked } cast)
+            return expression;
+        var source = Nullable.GetUnderlyingType(cast.Operand.Type) ?? cast.Operand.Type;
+        var target = Nullable.GetUnderlyingType(cast.Type) ?? cast.Type;
+        if (cast.Method is null && (source == target || !target.IsValueType))
+            return Unwrapped(cast.Operand);
+        if (!NumberCasts.IsNumber(source) || !NumberCasts.IsNumber(target) || Type.GetTypeCode(source) > Type.GetTypeCode(target)
+            || (cast.Method is { } method && method.DeclaringType != typeof(decimal)))
+            return expression;
+        (IsCast, ExactBelow) = (true, Math.Min(ExactBelow, NumberCasts.ExactBelow(source, target)));
+        return Unwrapped(cast.Operand);
+    }
+
+    private sealed class Replacement(Expression old, Expression replacement) : ExpressionVisitor
+    {
+        protected override Expression VisitMember(MemberExpression node) => node == old ? replacement : base.VisitMember(node);
+    }
+}
