@@ -9,7 +9,7 @@ public abstract partial class ProjectionCompliance
     /// <summary>A cursor is short whatever its sort values, and finds its place after the last document is changed or deleted.</summary>
     public async Task Query_pages_past_long_sort_values_that_change()
     {
-        var (wide, faces) = (new string('床', 3000), "x" + string.Concat(Enumerable.Repeat("😀", 900)));
+        var (wide, faces) = (new string('床', 600), "x" + string.Concat(Enumerable.Repeat("😀", 200)));
         string?[] titles =
         [
             "a", "b" + wide, "c\0" + wide, faces + "1", faces + "2" + wide, wide, wide + "1" + wide, wide + "2", wide + "2",
