@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Daybook.Coordination;
-using Daybook.Postgres.Schema;
 
 namespace Daybook.Postgres.Documents;
 
