@@ -203,6 +203,10 @@ public sealed class BookKeeperClient : IAsyncDisposable
     internal async Task<bool> IsRunningAsync(BookieId bookie) => Bookies.Any(each => each.Id == bookie)
         && (await _services.Bookies.InfoAsync(bookie).ConfigureAwait(false)).Status >= 0;
 
+    /// <inheritdoc cref="ZooKeeperMetadataStore.HasCookieAsync"/>
+    internal Task<bool> HasCookieAsync(BookieId bookie, CancellationToken cancellationToken) =>
+        ((ZooKeeperMetadataStore)OpenServices.Metadata).HasCookieAsync(bookie, cancellationToken);
+
     /// <summary>Ends waiting and reading, lets go of connections and session. Writers that are open fail; their ledgers stay open,
     /// to be recovered.</summary>
     public async ValueTask DisposeAsync()

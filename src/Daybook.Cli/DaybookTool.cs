@@ -16,12 +16,12 @@ using Daybook.Cli.Ledgers;
 using Daybook.Cli.Outcomes;
 using Daybook.Cli.Plugins;
 using Daybook.Cli.Projections;
+using Daybook.Cli.Reports;
 using Daybook.Cli.Status;
 using Daybook.Cli.Streams;
 using Daybook.Cli.Transactions;
 using Daybook.Cli.Upgrades;
 using Daybook.Files;
-using Daybook.Terminals;
 
 namespace Daybook.Cli;
 
@@ -44,7 +44,7 @@ internal static class DaybookTool
         IReadOnlyList<string> args, Func<string, string?> variable, TextWriter output, TextWriter error, TimeProvider? time = null,
         CancellationToken cancellationToken = default)
     {
-        (output, error) = (TerminalText.Escaping(output), TerminalText.Escaping(error));
+        (output, error) = (new LineWriter(output), new LineWriter(error));
         var words = Create(variable, time).Parse(args.Count == 0 ? ["--help"] : args,
             new ParserConfiguration { ResponseFileTokenReplacer = new ResponseFile(CommandLineParser.SplitCommandLine).TryRead });
         foreach (var mistake in words.Errors)
@@ -64,13 +64,21 @@ internal static class DaybookTool
         {
             return Interrupted;
         }
-        catch (Exception e) when (e is DaybookException or IOException or UnauthorizedAccessException)
+        catch (Exception e) // the runtime would print any other exception without escaping it
         {
-            var code = e is DaybookException known ? $" ({known.Code})" : "";
-            await error.WriteLineAsync($"daybook: {Passwords.HideIn(e.Message, words)}{code}").ConfigureAwait(false);
+            await LineWriter.WriteLinesAsync(error, Describe(e).Select(line => Passwords.HideIn(line, words))).ConfigureAwait(false);
             return Failed;
         }
     }
+
+    private static IEnumerable<string> Describe(Exception failure) => failure switch
+    {
+        _ when failure.GetBaseException() is OutOfMemoryException =>
+            ["daybook: The command ran out of memory. Raise the limit of its container or DOTNET_GCHeapHardLimit, and run it again."],
+        DaybookException known => [$"daybook: {known.Message} ({known.Code})"],
+        IOException or UnauthorizedAccessException => [$"daybook: {failure.Message}"],
+        _ => [$"daybook: Unexpected {failure.GetType()}: {failure.Message}", .. failure.StackTrace?.Split(Environment.NewLine) ?? []],
+    };
 
     /// <summary>The words of a command, then its subcommands or its arguments.</summary>
     private static string UsageOf(Command command)

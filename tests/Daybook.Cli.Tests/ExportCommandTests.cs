@@ -59,6 +59,30 @@ public sealed class ExportCommandTests : IDisposable
         Assert.Equal(["shelf/a", "reader/ada"], line.GetProperty("tags").EnumerateArray().Select(tag => tag.GetString()));
     }
 
+    [Theory]
+    [InlineData("""{"name":"M\u00FCller"}""", "Müller", true)]
+    [InlineData("""{"name":"M\u00FCller"}""", @"M\u00FCller", true)]
+    [InlineData("""{"name":"M\u00FCller"}""", "Muller", false)]
+    [InlineData("""{"mail":"ann\u002Bshop"}""", "\"mail\":\"ann+shop\"", true)]
+    [InlineData("""{"says":"\u0022no\u0022"}""", "\\\"no\\\"", true)]
+    [InlineData("""{"says":"a \"no\""}""", "a \"no\"", true)]
+    [InlineData("""{"mood":"\uD83D\uDE00"}""", "😀", true)]
+    [InlineData("{\"sum\":\n 1}", "\"sum\":1", true)]
+    [InlineData("one\ntwo", "one two", true)]
+    [InlineData("\u0001\u0002", "AQI=", true)]
+    [InlineData("\u0001\u0002", "AQ", false)]
+    public async Task Text_is_found_as_it_is_stored_printed_or_decoded(string body, string text, bool isFound)
+    {
+        await using (var book = await new DaybookBuilder().UseEmbedded(_folder["book"]).Configure(o => o.Partitions = 1).OpenAsync())
+        {
+            EventData[] events = [new("noted", System.Text.Encoding.UTF8.GetBytes(body))];
+            await book.Streams.AppendAsync(new StreamId("a/1"), ExpectedVersion.Any, events, new CommandId(Guid.NewGuid()));
+        }
+
+        foreach (var command in new[] { "export", "events find", "events tail" })
+            Assert.Equal(isFound, (await ToolAsync([.. command.Split(' '), "--text", text, "--book", _folder["book"]])).Output.Length > 0);
+    }
+
     [EventType("books.lent")]
     internal sealed record Lent([Tag] string Shelf, [Tag] string Reader);
 

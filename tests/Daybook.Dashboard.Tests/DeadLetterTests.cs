@@ -50,6 +50,45 @@ public sealed class DeadLetterTests
         Assert.Contains(Reason, output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Misspelled_reaction_fails_in_the_tool_and_on_the_dashboard()
+    {
+        const string Message = "The reaction 'shop' does not exist; there are: 'refill', 'ship'.";
+        await using var shop = await StartAsync(("ink", 0));
+        string[] place = ["--book", shop.Address.GetLeftPart(UriPartial.Authority), "--token", "ada"];
+
+        foreach (var line in new[] { "list shop", "replay shop", "drop shop --all", "drop reaction:shop stock/ink" })
+        {
+            var (code, output) = await ToolAsync(["dead-letters", .. line.Split(' '), .. place]);
+            Assert.True(code == 2 && output.Contains(Message, StringComparison.Ordinal), $"{line}: {output}");
+        }
+        foreach (var action in new[] { "replay", "drop" })
+        {
+            using var response = await shop.ActAsync(action, """{"reaction":"shop","stream":"stock/ink","version":1}""", "ada");
+            Assert.Equal(HttpStatusCode.NotFound, response.StatusCode);
+        }
+        Assert.Equal(0, (await ToolAsync(["dead-letters", "replay", "ship", .. place])).Code);
+
+        await shop.CloseAsync();
+        Assert.Contains(Message, (await ToolAsync("dead-letters", "list", "shop", "--book", shop.Folder)).Output, StringComparison.Ordinal);
+        Assert.Equal(0, (await ToolAsync("dead-letters", "list", "ship", "--book", shop.Folder)).Code);
+    }
+
+    [Theory]
+    [InlineData("resume", """{"projection":"typo"}""")]
+    [InlineData("resume", """{"projection":"typo","partition":0}""")]
+    [InlineData("resume", """{"projection":"typo","partition":0,"skip":1}""")]
+    [InlineData("accept", """{"projection":"typo"}""")]
+    public async Task Action_on_a_misspelled_projection_fails(string action, string body)
+    {
+        await using var shop = await StartAsync();
+
+        using var response = await shop.ActAsync(action, body, "ada");
+
+        Assert.False(response.IsSuccessStatusCode);
+        Assert.Contains("typo", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("bob", """{"reaction":"ship","stream":"stock/ink","version":1}""", HttpStatusCode.Forbidden)]
     [InlineData("ada", """{"stream":"stock/ink","version":1}""", HttpStatusCode.BadRequest)]

@@ -35,6 +35,11 @@ internal sealed class ZooKeeperMetadataStore : ILedgerMetadataStore
         return new ZooKeeperMetadataStore(calls, options, cluster);
     }
 
+    /// <summary>Whether a bookie has a cookie, which it gets at its first start and keeps while it is down.</summary>
+    public Task<bool> HasCookieAsync(BookieId bookie, CancellationToken cancellationToken) => _calls.AskAsync(null, async (client, stop) =>
+        await client.ExistsAsync($"{Paths.Cookies}/{bookie}", cancellationToken: stop).ConfigureAwait(false) is not null,
+        cancellationToken);
+
     public async ValueTask<VersionedMetadata> CreateAsync(LedgerMetadata template, CancellationToken cancellationToken = default)
     {
         while (true)

@@ -24,7 +24,8 @@ internal static class AggregateCommands
         return Folding(variable, "show", "Print the state of an aggregate as JSON.", [version], async (statesAt, words) =>
         {
             var state = (await statesAt([words.GetValue(version)]).ConfigureAwait(false))[0];
-            await words.InvocationConfiguration.Output.WriteLineAsync(JsonSerializer.Serialize(state, s_indented)).ConfigureAwait(false);
+            await LineWriter.KeepingLayout(words.InvocationConfiguration.Output).WriteLineAsync(JsonSerializer.Serialize(state, s_indented))
+                .ConfigureAwait(false);
             return 0;
         });
     }

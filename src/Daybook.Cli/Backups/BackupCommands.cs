@@ -91,8 +91,7 @@ internal static class BackupCommands
         {
             from, name,
         };
-        var report = new Report<DamageReport>(
-            all => all.Count == 0 ? "All checksums match." : string.Join(Environment.NewLine, all.Select(each => each.Problem)));
+        var report = new Report<DamageReport>(all => all.Select(each => each.Problem).DefaultIfEmpty("All checksums match."));
         place.AddTo(command);
         report.AddTo(command);
         command.SetAction(async (words, token) =>
@@ -101,6 +100,8 @@ internal static class BackupCommands
             if (!isBook && words.GetValue(from) is null)
                 throw new DaybookException(ErrorCode.InvalidArgument,
                     "Specify either a book with --book or a backup location with --from.");
+            if (words.GetValue(name) is { } backup && words.GetValue(from) is null)
+                throw new DaybookException(ErrorCode.InvalidArgument, $"Specify the location of backup '{backup}' with --from.");
             var under = words.GetValue(from) is { } location ? UnderPlace.Existing(location) : null;
             var found = under is null
                 ? await VerifyAsync(place, words, token).ConfigureAwait(false)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Reports;
 
 namespace Daybook.Cli.Completion;
 
@@ -40,7 +41,8 @@ internal static class CompletionCommands
         var shell = new Argument<string>("shell") { Description = "The shell." };
         shell.AcceptOnlyFromAmong([.. s_scripts.Keys]);
         var command = new Command("completion", "Print a shell completion script.") { shell };
-        command.SetAction((words, _) => words.InvocationConfiguration.Output.WriteLineAsync(s_scripts[words.GetRequiredValue(shell)]));
+        command.SetAction((words, _) =>
+            LineWriter.KeepingLayout(words.InvocationConfiguration.Output).WriteLineAsync(s_scripts[words.GetRequiredValue(shell)]));
         return command;
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Reports;
 using Daybook.Postgres;
 using Daybook.Postgres.Store;
 
@@ -21,7 +22,8 @@ internal static class SchemaCommand
         };
         var command = new Command("schema", "Print the SQL that creates or migrates the schemas of a book in PostgreSQL.") { schema, role };
         command.SetAction((words, _) =>
-            words.InvocationConfiguration.Output.WriteAsync(PostgresSchema.Script(words.GetRequiredValue(schema), words.GetValue(role))));
+            LineWriter.KeepingLayout(words.InvocationConfiguration.Output)
+                .WriteAsync(PostgresSchema.Script(words.GetRequiredValue(schema), words.GetValue(role))));
         return command;
     }
 }

@@ -73,8 +73,12 @@ internal sealed class DeadLetterCommands
             await using var book = node.Connect(words);
             var chosen = await ChosenAsync(book, words, token).ConfigureAwait(false);
             await act(book, chosen, token).ConfigureAwait(false);
-            var left = (await ChosenAsync(book, words, token).ConfigureAwait(false))
-                .IntersectBy(chosen.Select(letter => letter.Id), letter => letter.Id).ToList();
+            if (chosen.Count == 0 && words.GetValue(_stream) is { } stream)
+                await words.InvocationConfiguration.Error.WriteLineAsync(
+                    $"No such dead letter in stream '{stream}'. 'daybook dead-letters list' shows the streams and versions.")
+                    .ConfigureAwait(false);
+            var left = (await ListAsync(book, reaction: null, token).ConfigureAwait(false))
+                .IntersectBy(chosen.Select(letter => (letter.Reaction, letter.Id)), letter => (letter.Reaction, letter.Id)).ToList();
             if (!_report.IsJson(words))
                 await words.InvocationConfiguration.Output
                     .WriteLineAsync($"{done} {chosen.Count - left.Count} of {chosen.Count} dead letters.").ConfigureAwait(false);

@@ -1,8 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text;
 using Daybook.Core.Operations;
-using Daybook.Terminals;
 
 namespace Daybook.Cli.Events;
 
@@ -22,7 +20,7 @@ internal sealed class EventLines
         var written = 0L;
         await foreach (var recorded in events.ConfigureAwait(false))
         {
-            var line = words.GetValue(_json) ? EventJson.LineOf(recorded) : Text(recorded);
+            var line = words.GetValue(_json) ? EventJson.Of(recorded).ToLine() : Text(recorded);
             await words.InvocationConfiguration.Output.WriteLineAsync(line).ConfigureAwait(false);
             written++;
         }
@@ -31,16 +29,7 @@ internal sealed class EventLines
         return written;
     }
 
-    private static string Text(RecordedEvent recorded) => TerminalText.Escape(string.Create(CultureInfo.InvariantCulture,
+    private static string Text(RecordedEvent recorded) => string.Create(CultureInfo.InvariantCulture,
         $"{recorded.Metadata.Time.UtcDateTime:yyyy-MM-dd HH:mm:ss.fff'Z'}  {recorded.Stream}@{recorded.Version}  {recorded.Type} " +
-        $" {Body(recorded.Data.Span)}"));
-
-    /// <summary>The body on one line; the length of one that is no text.</summary>
-    private static string Body(ReadOnlySpan<byte> data)
-    {
-        var text = Encoding.UTF8.GetString(data).ReplaceLineEndings(" ");
-        return text.AsSpan().ContainsAnyInRange('\0', '\x1f') || text.Contains('\uFFFD', StringComparison.Ordinal)
-            ? string.Create(CultureInfo.InvariantCulture, $"({data.Length:N0} bytes)")
-            : text;
-    }
+        $" {BodyText.Of(recorded.Data.Span)}");
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using Daybook.Cli.Views;
 
 namespace Daybook.Cli.Events;
@@ -14,7 +13,7 @@ internal sealed class EventQuery
     private readonly Option<string?> _correlation = new("--correlation") { HelpName = "ID",
         Description = "Only events with this correlation id." };
     private readonly Option<string?> _text = new("--text") { HelpName = "TEXT",
-        Description = "Only events whose stored body contains this." };
+        Description = "Only events whose body contains this, as it is stored, printed or decoded." };
     private readonly Option<DateTimeOffset?> _since =
         TimeOption.Create("--since", "Only events at or after this time, such as 2026-12-22T06:30:00Z.");
     private readonly Option<DateTimeOffset?> _before = TimeOption.Create("--before", "Only events before this time.");
@@ -38,7 +37,7 @@ internal sealed class EventQuery
         if (words.GetValue(_correlation) is { } correlation)
             conditions.Add(each => each.Metadata.CorrelationId == correlation);
         if (words.GetValue(_text) is { } text)
-            conditions.Add(each => each.Data.Span.IndexOf(Encoding.UTF8.GetBytes(text)) >= 0);
+            conditions.Add(each => BodyText.Contains(each.Data.Span, text));
         if (words.GetValue(_since) is { } since)
             conditions.Add(each => each.Metadata.Time >= since);
         if (words.GetValue(_before) is { } before)

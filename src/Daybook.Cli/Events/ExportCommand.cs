@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
+using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 using Daybook.Core.Operations;
 
@@ -27,10 +28,11 @@ internal static class ExportCommand
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var opening = words.GetValue(copies) ? book.OpenEventsWithCopiesAsync(token) : book.OpenEventsAsync(token);
-            var events = (await opening.ConfigureAwait(false)).Where(query.Of(words));
-            await CheckWholeAsync(book, words.GetValue(copies), words.InvocationConfiguration.Error, token).ConfigureAwait(false);
-            await RunAsync(events, words.GetValue(to), words.InvocationConfiguration).ConfigureAwait(false);
+            var (withCopies, console) = (words.GetValue(copies), words.InvocationConfiguration);
+            var lines = await book.OpenExportAsync(withCopies, query.Of(words), text => console.Error.WriteLine($"Warning: {text}"), token)
+                .ConfigureAwait(false);
+            await CheckWholeAsync(book, withCopies, console.Error, token).ConfigureAwait(false);
+            await RunAsync(lines, words.GetValue(to), console).ConfigureAwait(false);
         });
         return command;
     }
@@ -49,11 +51,11 @@ internal static class ExportCommand
         await errors.WriteLineAsync($"Warning: {problem}").ConfigureAwait(false);
     }
 
-    private static async Task RunAsync(IAsyncEnumerable<RecordedEvent> events, string? file, InvocationConfiguration console)
+    private static async Task RunAsync(IAsyncEnumerable<string> events, string? file, InvocationConfiguration console)
     {
         if (file is null)
         {
-            if (await WriteAsync(events, console.Output).ConfigureAwait(false) == 0)
+            if (await WriteAsync(events, LineWriter.KeepingLayout(console.Output)).ConfigureAwait(false) == 0)
                 await console.Error.WriteLineAsync(EventLines.NoEvents).ConfigureAwait(false);
             return;
         }
@@ -63,12 +65,12 @@ internal static class ExportCommand
             .ConfigureAwait(false);
     }
 
-    private static async Task<long> WriteAsync(IAsyncEnumerable<RecordedEvent> events, TextWriter lines)
+    private static async Task<long> WriteAsync(IAsyncEnumerable<string> events, TextWriter lines)
     {
         var written = 0L;
-        await foreach (var recorded in events.ConfigureAwait(false))
+        await foreach (var line in events.ConfigureAwait(false))
         {
-            await lines.WriteAsync($"{EventJson.LineOf(recorded)}\n").ConfigureAwait(false);
+            await lines.WriteAsync($"{line}\n").ConfigureAwait(false);
             written++;
         }
         return written;

@@ -1,3 +1,6 @@
+using Daybook.Core.Log;
+using Daybook.Memory;
+
 namespace Daybook.Cli.Importing;
 
 /// <summary>What an <see cref="ExportFile"/> holds. Reading it checks the whole file, before anything is written.</summary>
@@ -8,72 +11,107 @@ internal sealed class ExportContents
     private const string TimersEnded = "daybook.timers-ended.v1";
 
     private readonly ExportFile _file;
-    private readonly Dictionary<StreamId, long> _versions = [];
-    private readonly List<ExportLine> _ownStreams = [];
+    private readonly ExportedTags _tags;
+    private readonly ExportedCommands _commands;
+    private readonly Dictionary<StreamId, (long Version, int Part)> _streams = [];
+    private readonly List<(long Number, StreamId Stream, PartitionId Partition)> _ownStreams = [];
     private readonly Dictionary<PartitionId, long> _firstTimers = [];
     private readonly HashSet<PartitionId> _withTimerEnds = [];
-    private int _partitions;
+    private List<int> _order = [];
+    private int _usedPartitions;
+    private int? _statedPartitions;
 
-    private ExportContents(ExportFile file) => (_file, Tags) = (file, new ExportedTags(file));
-
-    public ExportedTags Tags { get; }
+    private ExportContents(ExportFile file) => (_file, _tags, _commands) = (file, new ExportedTags(file), new ExportedCommands(file));
 
     public long Events { get; private set; }
 
-    public int Streams => _versions.Count;
+    public int Streams { get; private set; }
 
-    /// <summary>The partition count for a new book. A book with timers has events in every partition; in others the last ones may be
-    /// empty.</summary>
-    public int Partitions => _withTimerEnds.Count > 0 ? _partitions : Math.Max(_partitions, new DaybookOptions().Partitions);
+    /// <summary>The coordination records of the exported book, with their line. Files that were joined have several sets.</summary>
+    public List<(long Number, IReadOnlyDictionary<string, byte[]> Records)> Records { get; } = [];
 
-    /// <summary>Whether it is the stream in which a partition records the ends of its timers and erasures of personal data.</summary>
-    public static bool IsOwnStream(StreamId stream) => stream.Value.StartsWith(OwnStreamPrefix, StringComparison.Ordinal);
+    /// <summary>The lines of each command, in the order in which to import them.</summary>
+    public IEnumerable<LineRange[]> Commands =>
+        _order.Select(command => _commands.PartsWith(command).Order().Select(part => _commands[part].Lines).ToArray());
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a line cannot be imported.</exception>
-    public static ExportContents Of(ExportFile file, CancellationToken cancellationToken)
+    /// <summary>The partition count of the exported book. A file of 0.2.0 does not state it: a book with timers has events in every
+    /// partition, but in others the last ones may be empty.</summary>
+    public int Partitions => _statedPartitions
+        ?? (_withTimerEnds.Count > 0 ? _usedPartitions : Math.Max(_usedPartitions, new DaybookOptions().Partitions));
+
+    /// <param name="file">The file.</param>
+    /// <param name="allowsPartial">Whether a part of a transaction may become a whole one.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <exception cref="DaybookException">A line cannot be imported.</exception>
+    public static async Task<ExportContents> ReadAsync(ExportFile file, bool allowsPartial, CancellationToken cancellationToken)
     {
         var contents = new ExportContents(file);
-        foreach (var line in file.Read(cancellationToken))
+        foreach (var line in file.Read(null, cancellationToken))
             contents.Add(line);
-        contents.Tags.CheckComplete();
-        foreach (var (partition, number) in contents._firstTimers)
+        contents.Complete(allowsPartial);
+        foreach (var (number, records) in contents.Records)
         {
-            if (!contents._withTimerEnds.Contains(partition))
-                throw file.ErrorAt(number, "The event sets a timer, but the file does not record which timers have fired, so they would " +
-                    "all fire again. Export the whole book, without filters.");
+            try
+            {
+                await StoredBook.CheckExportedAsync(records, new MemoryCoordinator(), cancellationToken).ConfigureAwait(false);
+            }
+            catch (DaybookException e)
+            {
+                throw file.ErrorAt(number, $"\"bookRecords\" cannot be read, so export the book again: {e.Message}", e.Code, e);
+            }
         }
         return contents;
     }
 
     /// <summary>Checks that each partition's own stream stays with the aggregates whose timers it ends.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book has another number of partitions.</exception>
-    public void CheckPartitions(Book book)
+    public void CheckPartitions(int partitions)
     {
-        var node = IBookHost.Of(book).Node;
-        var moved = _ownStreams.Find(line => node.PartitionOf(line.Event.Stream) != line.Event.Position.Partition);
-        if (moved is not null || (_withTimerEnds.Count > 0 && book.Partitions.Count != _partitions))
-            throw _file.ErrorAt(moved?.Number ?? _ownStreams.FirstOrDefault()?.Number ?? 1,
+        var moved = _ownStreams.FindIndex(own => StoredBook.PartitionOf(own.Stream, partitions) != own.Partition);
+        if (moved >= 0 || (_withTimerEnds.Count > 0 && partitions != Partitions))
+            throw _file.ErrorAt(_ownStreams.Count > 0 ? _ownStreams[Math.Max(moved, 0)].Number : 1,
                 "Timers and erased personal data need the partition count of the exported book, but this book has " +
-                $"{book.Partitions.Count} partitions. Import into a new book with the original count as --partitions.");
+                $"{partitions} partitions. Import into a new book with the original count as --partitions.");
     }
 
     private void Add(ExportLine line)
     {
         var (e, partition) = (line.Event, line.Event.Position.Partition);
-        var expected = _versions.GetValueOrDefault(e.Stream) + 1;
-        Tags.Add(line);
+        var last = _streams.GetValueOrDefault(e.Stream);
+        var expected = last.Version + 1;
+        _tags.Add(line);
         if (e.Version.Value != expected)
             throw _file.ErrorAt(line.Number, $"Stream '{e.Stream}' continues with version {e.Version}, but {expected} was expected. " + (
                 e.Version.Value < expected ? "Remove the repeated lines."
                 : "Export without filters, and with --copies if the book uses tags or unique values. If it has truncated or expired " +
                     "events, use 'daybook backup' and 'restore'."));
-        (_versions[e.Stream], _partitions) = (expected, Math.Max(_partitions, partition.Value + 1));
+        _streams[e.Stream] = (expected, _commands.Add(line, expected == 1 ? null : last.Part));
+        _usedPartitions = Math.Max(_usedPartitions, partition.Value + 1);
+        _statedPartitions ??= line.Json.BookPartitions;
         Events++;
-        if (expected == 1 && IsOwnStream(e.Stream))
-            _ownStreams.Add(line);
+        if (line.Json.BookRecords is { } records)
+            Records.Add((line.Number, records));
+        if (expected == 1 && e.Stream.Value.StartsWith(OwnStreamPrefix, StringComparison.Ordinal))
+            _ownStreams.Add((line.Number, e.Stream, partition));
         if (e.Type == TimerSet)
             _firstTimers.TryAdd(partition, line.Number);
         else if (e.Type == TimersEnded)
             _withTimerEnds.Add(partition);
+    }
+
+    private void Complete(bool allowsPartial)
+    {
+        _tags.CheckComplete();
+        foreach (var (partition, number) in _firstTimers)
+        {
+            if (!_withTimerEnds.Contains(partition))
+                throw _file.ErrorAt(number, "The event sets a timer, but the file does not record which timers have fired, so they " +
+                    "would all fire again. Export the whole book, without filters.");
+        }
+        _commands.Complete(allowsPartial);
+        Streams = _streams.Count;
+        _streams.Clear();
+        _streams.TrimExcess();
+        _order = CommandOrder.Of(_file, _commands);
     }
 }

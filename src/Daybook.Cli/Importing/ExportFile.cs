@@ -6,55 +6,46 @@ using Daybook.Core.Operations;
 namespace Daybook.Cli.Importing;
 
 /// <summary>An event in an <see cref="ExportFile"/>.</summary>
-/// <param name="Number">Its line, from 1.</param>
+/// <param name="Range">Its line.</param>
 /// <param name="Event">The event as the exported book had it.</param>
-internal sealed record ExportLine(long Number, RecordedEvent Event);
+/// <param name="Json">The members of the line, other than <c>data</c>.</param>
+internal sealed record ExportLine(LineRange Range, RecordedEvent Event, EventJson Json)
+{
+    public long Number => Range.Number;
+}
 
 /// <summary>A file that <c>daybook export</c> wrote. It stays open, so that every pass reads the same file.</summary>
-internal sealed class ExportFile : IDisposable
+internal sealed class ExportFile(LineFile lines) : IDisposable
 {
-    /// <summary>A body can have the default depth of 64, and is nested in its line.</summary>
-    private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web) { MaxDepth = 65 };
+    /// <summary>The highest <see cref="DaybookOptions.MaxRecordBytes"/>.</summary>
+    private const int MaxBodyBytes = 16 << 20;
 
-    private readonly string _path;
-    private readonly FileStream _file;
+    /// <summary>Headers and tags take many times their length in memory.</summary>
+    private const int MaxMetadataBytes = 4 << 20;
 
-    private ExportFile(string path, FileStream file) => (_path, _file) = (path, file);
+    private const int MaxPartitions = 4096;
 
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it does not exist, or is a pipe.</exception>
-    public static ExportFile Open(string path)
+    /// <summary>Neither the reader nor the serializer recurses into the values that they skip.</summary>
+    private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web) { MaxDepth = LineFile.MaxLineBytes };
+
+    /// <summary>Reads the events of some lines, or of all. Blank lines and unknown members are ignored.</summary>
+    /// <exception cref="DaybookException">A line is not an event, or is too large.</exception>
+    public IEnumerable<ExportLine> Read(LineRange? range, CancellationToken cancellationToken)
     {
-        if (!File.Exists(path))
-            throw new DaybookException(ErrorCode.InvalidArgument, $"The file '{path}' does not exist. Create it with 'daybook export'.");
-        var file = File.OpenRead(path);
-        if (file.CanSeek)
-            return new ExportFile(path, file);
-        file.Dispose();
-        throw new DaybookException(ErrorCode.InvalidArgument,
-            $"'{path}' is a pipe, but the import reads its input several times. Save the export to a file first.");
-    }
-
-    /// <summary>Reads the events from the start. Blank lines and unknown members are ignored.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a line is not an event.</exception>
-    public IEnumerable<ExportLine> Read(CancellationToken cancellationToken)
-    {
-        // Latin-1 keeps the bytes, so invalid UTF-8 is found in its own line. A byte order mark selects another encoding.
-        _file.Position = 0;
-        using var reader = new StreamReader(_file, Encoding.Latin1, detectEncodingFromByteOrderMarks: true, leaveOpen: true);
-        for (var number = 1L; reader.ReadLine() is { } line; number++)
+        foreach (var (line, bytes) in lines.Read(range ?? lines.All))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            var encoding = reader.CurrentEncoding.CodePage == Encoding.Latin1.CodePage ? Encoding.Latin1 : Encoding.UTF8;
-            if (!string.IsNullOrWhiteSpace(line))
-                yield return new ExportLine(number, Parse(number, encoding.GetBytes(line)));
+            var text = bytes.Span.StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes;
+            if (text.Span.ContainsAnyExcept(" \t\f\v"u8))
+                yield return Parse(line, text.Span);
         }
     }
 
-    /// <summary>An error that names a line.</summary>
+    /// <inheritdoc cref="LineFile.ErrorAt"/>
     public DaybookException ErrorAt(long number, string problem, ErrorCode code = ErrorCode.InvalidArgument, Exception? cause = null) =>
-        new(code, $"Line {number} of '{_path}': {problem}", cause);
+        lines.ErrorAt(number, problem, code, cause);
 
-    public void Dispose() => _file.Dispose();
+    public void Dispose() => lines.Dispose();
 
     private static string? ProblemOf(EventJson e) => e switch
     {
@@ -62,6 +53,8 @@ internal sealed class ExportFile : IDisposable
         { Type: null or "" } => "\"type\" is missing.",
         { Version: < 1 } => "\"version\" is missing or less than 1.",
         { Partition: < 0 } or { Offset: < 0 } => "\"partition\" and \"offset\" must not be negative.",
+        { Partition: >= MaxPartitions } or { BookPartitions: < 1 or > MaxPartitions } => $"A book has 1 to {MaxPartitions} partitions.",
+        { Transaction: not null, TransactionEvents: null or < 1 } => "\"transactionEvents\" is missing or less than 1.",
         _ when e.CommandId == Guid.Empty => "\"commandId\" is missing.",
         _ when e.Time == default => "\"time\" is missing.",
         _ when e.Base64 is null == (e.Data.ValueKind == JsonValueKind.Undefined) => "The body must be in either \"data\" or \"base64\".",
@@ -69,24 +62,64 @@ internal sealed class ExportFile : IDisposable
         _ => null,
     };
 
-    private RecordedEvent Parse(long number, byte[] line)
+    /// <summary>Finds the body without building a document of it, which would take many times its length.</summary>
+    /// <param name="line">The line.</param>
+    /// <param name="member">Is set to the member that is being read.</param>
+    private static Range? FindData(ReadOnlySpan<byte> line, ref string? member)
+    {
+        Range? data = null;
+        var json = new Utf8JsonReader(line, new JsonReaderOptions { MaxDepth = s_json.MaxDepth });
+        if (!json.Read() || json.TokenType != JsonTokenType.StartObject)
+            throw new JsonException();
+        for (; json.Read() && json.TokenType == JsonTokenType.PropertyName; member = null)
+        {
+            member = Encoding.UTF8.GetString(json.ValueSpan[..Math.Min(json.ValueSpan.Length, 100)]);
+            json.Read();
+            var start = (int)json.TokenStartIndex;
+            json.Skip();
+            var (name, length) = (member.ToUpperInvariant(), json.BytesConsumed - start);
+            if (name is "HEADERS" or "TAGS" && length > MaxMetadataBytes)
+                throw TooLarge($"\"{member}\"", MaxMetadataBytes);
+            if (name is "DATA")
+                data = data is null ? start..(int)json.BytesConsumed : throw new JsonException();
+        }
+        return data;
+    }
+
+    private static DaybookException TooLarge(string what, int limit) =>
+        new(ErrorCode.TooLarge, $"{what} has more than {limit >> 20} MiB, which the import does not take. Remove or shorten the event.");
+
+    private static ExportLine Parse(LineRange range, ReadOnlySpan<byte> line, Range? data)
+    {
+        var members = data is { } body ? (byte[])[.. line[..body.Start], (byte)'0', .. line[body.End..]] : line;
+        var json = JsonSerializer.Deserialize<EventJson>(members, s_json)!;
+        if (ProblemOf(json) is { } problem)
+            throw new DaybookException(ErrorCode.InvalidArgument, problem);
+        var text = line[data ?? ..0];
+        if (Math.Max(text.Length, (json.Base64 ?? json.Raw)?.Length ?? 0) > MaxBodyBytes)
+            throw TooLarge("The body", MaxBodyBytes);
+        var recorded = (json.Tags is { Count: < 2 } ? json with { Tags = null } : json).ToEvent(text);
+        EventJson.Check(recorded);
+        return new ExportLine(range, recorded, json);
+    }
+
+    private ExportLine Parse(LineRange range, ReadOnlySpan<byte> line)
     {
         if (!Utf8.IsValid(line))
-            throw ErrorAt(number, "The text is not valid UTF-8.");
+            throw ErrorAt(range.Number, "The text is not valid UTF-8.");
+        string? member = null;
         try
         {
-            var e = JsonSerializer.Deserialize<EventJson>(line, s_json) ?? throw new JsonException();
-            return ProblemOf(e) is { } problem ? throw new DaybookException(ErrorCode.InvalidArgument, problem)
-                : (e.Tags is { Count: < 2 } ? e with { Tags = null } : e).ToEvent();
+            return Parse(range, line, FindData(line, ref member));
         }
         catch (JsonException error)
         {
-            var where = error.Path is ['$', '.', .. var member] ? $" in \"{member}\"" : "";
-            throw ErrorAt(number, $"Invalid JSON{where}. Each line must be one event, as 'daybook export' writes it.", cause: error);
+            var where = (error.Path is ['$', '.', .. var path] ? path : member) is { } name ? $" in \"{name}\"" : "";
+            throw ErrorAt(range.Number, $"Invalid JSON{where}. Each line must be one event, as 'daybook export' writes it.", cause: error);
         }
         catch (DaybookException error)
         {
-            throw ErrorAt(number, error.Message, error.Code, error);
+            throw ErrorAt(range.Number, error.Message, error.Code, error);
         }
     }
 }

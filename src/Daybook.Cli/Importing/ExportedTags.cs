@@ -6,14 +6,6 @@ internal sealed class ExportedTags(ExportFile file)
     /// <summary>For a type and its tags: the line from which they are unbalanced, and the lines that each tag has had since.</summary>
     private readonly Dictionary<string, (long Number, string[] Tags, long[] Lines)> _unbalanced = [];
 
-    /// <summary>The streams that hold copies, which readers of all events skip.</summary>
-    public HashSet<StreamId> WithCopies { get; } = [];
-
-    public static bool IsCopy(RecordedEvent e) => e.Tags is [var own, _, ..] && own != e.Stream.Value;
-
-    /// <summary>Whether it takes or frees a unique value. Such an event names the value's owner, but is not in that stream.</summary>
-    public static bool IsClaim(RecordedEvent e) => e.Type is "daybook.value-taken.v1" or "daybook.value-freed.v1";
-
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: its tags are invalid.</exception>
     public void Add(ExportLine line)
     {
@@ -25,10 +17,8 @@ internal sealed class ExportedTags(ExportFile file)
             throw file.ErrorAt(line.Number, "\"tags\" must be distinct stream names, and include \"stream\".");
         if (tags.Any(tag => tag.Length > StreamId.MaxLength || tag.Any(char.IsControl)))
             throw file.ErrorAt(line.Number, $"A tag must have at most {StreamId.MaxLength} characters, and no control characters.");
-        if (index > 0)
-            WithCopies.Add(e.Stream);
-        if (IsClaim(e))
-            return;
+        if (e.Type is "daybook.value-taken.v1" or "daybook.value-freed.v1")
+            return; // a claim names the value's owner, but is not in that stream
         var key = string.Join('\n', tags.Prepend(e.Type));
         if (!_unbalanced.TryGetValue(key, out var seen))
             _unbalanced[key] = seen = (line.Number, tags, new long[tags.Length]);

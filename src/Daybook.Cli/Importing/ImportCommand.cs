@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
+using Daybook.Cli.Reports;
 using Npgsql;
 
 namespace Daybook.Cli.Importing;
@@ -106,7 +107,7 @@ internal static class ImportCommand
             await File.WriteAllLinesAsync(report, lines.Select(l => Line(l.Key, l.Marten, l.Book)).Prepend(Headline)).ConfigureAwait(false);
         var different = lines.FindAll(l => l.Marten != l.Book);
         foreach (var (stream, marten, copy) in different.Take(MostDifferences))
-            await output.WriteLineAsync($"differs: {Line(stream, marten, copy)}").ConfigureAwait(false);
+            await LineWriter.KeepingLayout(output).WriteLineAsync($"differs: {Line(stream, marten, copy)}").ConfigureAwait(false);
         await output.WriteLineAsync(different.Count == 0
             ? string.Create(CultureInfo.InvariantCulture,
                 $"All {lines.Count:N0} streams have the same events on both sides, by count and checksum.")

@@ -8,6 +8,12 @@ namespace Daybook.Cli.Importing;
 /// <summary><c>daybook import jsonl</c> reads what <c>daybook export</c> writes.</summary>
 internal static class JsonLinesCommand
 {
+    private const string NoShapes = "Warning: The file has no shapes, which an export of 0.3.0 or later has on its first line. " +
+        "Open the book first with the release of your application that wrote the events, so that later releases are checked.";
+
+    private const string MixedShapes = "Warning: The book had events and shapes of its own, and the file's shapes count as newer. " +
+        "A release that would misread the imported events may only log a warning when it opens the book.";
+
     public static Command Create()
     {
         var from = new Option<string>("--from") { HelpName = "FILE", Required = true, Description = "The file from 'daybook export'." };
@@ -17,25 +23,45 @@ internal static class JsonLinesCommand
         };
         var partitions = new Option<int?>("--partitions")
         {
-            HelpName = "N", Description = "The partition count of a new book. Default: inferred from the file.",
+            HelpName = "N", Description = "The partition count of a new book. Default: that of the exported book.",
+        };
+        var partial = new Option<bool>("--allow-partial")
+        {
+            Description = "Import transactions of which the file has only some events. Readers will take them for whole ones.",
         };
         var cluster = new ClusterOptions();
-        var command = new Command("jsonl", "Import an export into a closed book. Run it again to resume.") { from, to, partitions };
+        var command = new Command("jsonl", "Import an export into a closed book. Run it again to resume.")
+        {
+            from, to, partitions, partial,
+        };
         cluster.AddTo(command);
         command.SetAction(async (words, token) =>
         {
             var address = cluster.Find(words, words.GetRequiredValue(to));
-            using var file = ExportFile.Open(words.GetRequiredValue(from));
-            var contents = ExportContents.Of(file, token);
-            await using var book = await TargetBook.OpenAsync(address, words.GetValue(partitions) ?? contents.Partitions)
-                .ConfigureAwait(false);
-            contents.CheckPartitions(book.Book);
-            var appended = await ProgressBar.RunAsync(words, "events", () => Task.FromResult(contents.Events),
-                meter => new JsonLinesImport(file, contents.Tags.WithCopies, book).RunAsync(meter, token)).ConfigureAwait(false);
-            await words.InvocationConfiguration.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-                $"The file has {contents.Events:N0} events in {contents.Streams:N0} streams. Imported {appended:N0}; the book already " +
-                $"had {contents.Events - appended:N0}. It has {book.Book.Partitions.Count} partitions.")).ConfigureAwait(false);
+            using var file = new ExportFile(LineFile.Open(words.GetRequiredValue(from)));
+            var contents = await ExportContents.ReadAsync(file, words.GetValue(partial), token).ConfigureAwait(false);
+            await RunAsync(file, contents, address, words.GetValue(partitions) ?? contents.Partitions, words, token).ConfigureAwait(false);
         });
         return command;
+    }
+
+    private static async Task RunAsync(
+        ExportFile file, ExportContents contents, BookAddress.Stored address, int partitionsIfNew, ParseResult words,
+        CancellationToken cancellationToken)
+    {
+        var existing = await TargetBook.ReadPartitionsAsync(address).ConfigureAwait(false);
+        var (partitions, console) = (existing ?? partitionsIfNew, words.InvocationConfiguration);
+        var builder = address.Choose().Configure(options => options.Partitions = partitions);
+        builder.Setup.Options.Validate();
+        contents.CheckPartitions(partitions);
+        await using var book = await builder.Setup.OpenForImportAsync(cancellationToken).ConfigureAwait(false);
+        var (appended, hasMixedShapes) = await ProgressBar.RunAsync(words, "events", () => Task.FromResult(contents.Events),
+            meter => new JsonLinesImport(file, contents, book, partitions).RunAsync(isNew: existing is null, meter, cancellationToken))
+            .ConfigureAwait(false);
+        if (hasMixedShapes || (appended > 0 && contents.Records.Count == 0))
+            await console.Error.WriteLineAsync(hasMixedShapes ? MixedShapes : NoShapes).ConfigureAwait(false);
+        await console.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
+            $"The file has {contents.Events:N0} events in {contents.Streams:N0} streams. Imported {appended:N0}; the book already " +
+            $"had {contents.Events - appended:N0}. It has {partitions} partitions.")).ConfigureAwait(false);
     }
 }

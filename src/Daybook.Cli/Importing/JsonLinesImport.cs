@@ -1,52 +1,44 @@
+using System.Globalization;
 using Daybook.Cli.Progress;
+using Daybook.Core.Log;
+using Daybook.Core.Operations;
 
 namespace Daybook.Cli.Importing;
 
-/// <summary>
-/// Appends the events of an export that a book does not have yet. The book's streams are the only record of progress. Only appends with
-/// the same time are in flight together.
-/// </summary>
-/// <param name="file">The export; <see cref="ExportContents"/> has checked it.</param>
-/// <param name="withCopies">Its streams that hold copies of tagged events.</param>
-/// <param name="book">The book.</param>
-internal sealed class JsonLinesImport(ExportFile file, IReadOnlySet<StreamId> withCopies, TargetBook book)
+/// <summary>Appends the commands of an export that a book does not have yet. The book's streams are the only record of progress.</summary>
+/// <param name="file">The export.</param>
+/// <param name="contents">What it holds.</param>
+/// <param name="book">The book, opened for an import.</param>
+/// <param name="partitions">The number of its partitions.</param>
+internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, StoredBook book, int partitions)
 {
-    private const int MaxInFlight = 1000;
+    private long _appended;
 
-    private readonly Dictionary<StreamId, Task> _inFlight = [];
+    /// <summary>The line of the command that is being appended; 0 at other times.</summary>
+    private long _line;
 
-    /// <returns>How many events were appended.</returns>
-    /// <exception cref="DaybookException">The book has other events in a stream, or does not accept a line.</exception>
-    public async Task<long> RunAsync(Meter meter, CancellationToken cancellationToken)
+    /// <returns>How many events were appended, and whether the file's shapes were added after different ones of the book.</returns>
+    /// <exception cref="DaybookException">The book has other events in a stream, or does not accept a command.</exception>
+    public async Task<(long Appended, bool HasMixedShapes)> RunAsync(bool isNew, Meter meter, CancellationToken cancellationToken)
     {
-        var present = await CompareAsync(cancellationToken).ConfigureAwait(false);
-        var (appended, previous, time) = (0L, default(CommandId), default(DateTimeOffset));
-        foreach (var append in ExportedAppend.Group(file.Read(cancellationToken).Where(IsMissing)))
+        var present = isNew ? [] : await CompareAsync(cancellationToken).ConfigureAwait(false);
+        try
         {
-            // An append that is retried under another id falls behind those in flight. The end of a timer must not overtake its start.
-            var isAlone = append.Metadata.CommandId == previous || ExportContents.IsOwnStream(append.Stream);
-            if (isAlone || append.Metadata.Time != time || _inFlight.ContainsKey(append.Stream)
-                || _inFlight.Count == MaxInFlight)
-                await FlushAsync().ConfigureAwait(false);
-            time = append.Metadata.Time;
-            _inFlight[append.Stream] = AppendAsync(append);
-            if (isAlone)
-                await FlushAsync().ConfigureAwait(false);
-            (appended, previous) = (appended + append.Lines.Count, append.Metadata.CommandId);
+            var hasMixedShapes = await book.ImportAsync(
+                contents.Records.Select(each => each.Records), Missing(present, meter, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
+            return (_appended, hasMixedShapes);
         }
-        await FlushAsync().ConfigureAwait(false);
-        return appended;
-
-        bool IsMissing(ExportLine line)
+        catch (DaybookException error) when (_line > 0)
         {
-            meter.Add();
-            return line.Event.Version.Value > present.GetValueOrDefault(line.Event.Stream).Events;
+            var advice = error.Code is ErrorCode.TooLarge or ErrorCode.VersionMismatch ? "" : " Run the same command again to resume.";
+            throw file.ErrorAt(_line, error.Message + advice, error.Code, error);
         }
     }
 
-    /// <summary>Ids and headers are left out, because the import may change them.</summary>
+    /// <summary>Leaves out what an import by 0.2.0 changed: ids, headers, and the whitespace and escapes of JSON.</summary>
     private static StreamTally Count(Dictionary<StreamId, StreamTally> tallies, RecordedEvent e) =>
-        tallies[e.Stream] = tallies.GetValueOrDefault(e.Stream).With(e.Type, e.Data.Span, new CommandOptions
+        tallies[e.Stream] = tallies.GetValueOrDefault(e.Stream).With(e.Type, EventJson.Printed(e.Data.Span), new CommandOptions
         {
             CausationId = e.Metadata.CausationId, CorrelationId = e.Metadata.CorrelationId, Tenant = e.Metadata.Tenant,
         });
@@ -55,22 +47,20 @@ internal sealed class JsonLinesImport(ExportFile file, IReadOnlySet<StreamId> wi
     /// <returns>The streams of the book.</returns>
     private async Task<Dictionary<StreamId, StreamTally>> CompareAsync(CancellationToken cancellationToken)
     {
+        await book.ImportAsync([], [], cancellationToken).ConfigureAwait(false); // resolves what an interrupted import left in doubt
         Dictionary<StreamId, StreamTally> inBook = [], inFile = [];
-        var stored = book.ReadAsync().Where(e => !withCopies.Contains(e.Stream))
-            .Concat(withCopies.ToAsyncEnumerable().SelectMany(each => IBookHost.Of(book.Book).ReadStoredAsync(each, cancellationToken)));
-        await foreach (var recorded in stored.WithCancellation(cancellationToken).ConfigureAwait(false))
+        var stored = BookOperations.Of(book, keys: null, explainMissingLedger: _ => default).OpenEventsWithCopiesAsync(cancellationToken);
+        await foreach (var recorded in (await stored.ConfigureAwait(false)).ConfigureAwait(false))
             Count(inBook, recorded);
-        if (inBook.Count == 0)
-            return inBook;
         var unmatched = new Dictionary<StreamId, long>();
-        foreach (var (number, e) in file.Read(cancellationToken))
+        foreach (var (range, e, _) in inBook.Count == 0 ? [] : file.Read(null, cancellationToken))
         {
             if (!inBook.TryGetValue(e.Stream, out var present) || e.Version.Value > present.Events)
                 continue;
             if (Count(inFile, e) == present)
                 unmatched.Remove(e.Stream);
             else
-                unmatched.TryAdd(e.Stream, number);
+                unmatched.TryAdd(e.Stream, range.Number);
         }
         if (unmatched.Count == 0)
             return inBook;
@@ -79,21 +69,31 @@ internal sealed class JsonLinesImport(ExportFile file, IReadOnlySet<StreamId> wi
             ErrorCode.VersionMismatch);
     }
 
-    private async Task AppendAsync(ExportedAppend append)
+    private IEnumerable<(IReadOnlyList<RecordedEvent>, PartitionId?)> Missing(
+        Dictionary<StreamId, StreamTally> present, Meter meter, CancellationToken cancellationToken)
     {
-        try
+        foreach (var parts in contents.Commands)
         {
-            await append.AppendToAsync(book.Book).ConfigureAwait(false);
-        }
-        catch (DaybookException error)
-        {
-            throw file.ErrorAt(append.Lines[0].Number, error.Message, error.Code, error);
+            var (events, transaction) = (new List<RecordedEvent>(), default(string));
+            foreach (var (_, e, json) in parts.SelectMany(part => file.Read(part, cancellationToken)))
+            {
+                meter.Add();
+                transaction = json.Transaction;
+                if (e.Version.Value > present.GetValueOrDefault(e.Stream).Events) // the lines share their metadata, which may be large
+                    events.Add(events is [.., var last] && last.Position == e.Position ? e with { Metadata = last.Metadata } : e);
+            }
+            if (events.Count == 0)
+                continue;
+            _line = parts[0].Number;
+            yield return (events, CoordinatorOf(transaction));
+            (_line, _appended) = (0, _appended + events.Count);
         }
     }
 
-    private async Task FlushAsync()
-    {
-        await Task.WhenAll(_inFlight.Values).ConfigureAwait(false);
-        _inFlight.Clear();
-    }
+    /// <summary>The id of a transaction across partitions begins with the partition that retries of its command are sent to.</summary>
+    private PartitionId? CoordinatorOf(string? transaction) =>
+        partitions == contents.Partitions && transaction?.Split('.') is [var first, _, _]
+        && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var coordinator) && coordinator < partitions
+        ? new PartitionId(coordinator)
+        : null;
 }

@@ -17,10 +17,12 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook 
     public const string UserHeader = "marten-user";
 
     private const int InFlight = 1000;
+    private const int BytesInFlight = 8 << 20;
     private const int ReportEvery = 10_000;
 
     private readonly Dictionary<string, CopiedStream> _streams = [];
     private readonly Queue<(MartenEvent Event, Task<Outcome> Append)> _appending = new();
+    private long _appendingBytes;
 
     /// <summary>What was read from Marten, by the names of the streams in the book.</summary>
     public IReadOnlyDictionary<string, CopiedStream> Streams => _streams;
@@ -37,9 +39,10 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook 
             if (Take(e, there) is { } append)
             {
                 _appending.Enqueue((e, append));
+                _appendingBytes += SizeOf(e);
                 appended++;
             }
-            if (_appending.Count == InFlight)
+            while (_appending.Count == InFlight || _appendingBytes > BytesInFlight)
                 await CheckOldestAsync().ConfigureAwait(false);
             meter.Add();
             if (++read % ReportEvery == 0)
@@ -94,6 +97,7 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook 
     private async Task CheckOldestAsync()
     {
         var (e, append) = _appending.Dequeue();
+        _appendingBytes -= SizeOf(e);
         try
         {
             if (await append.ConfigureAwait(false) is not Outcome.Accepted and var other)
@@ -106,6 +110,8 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook 
         }
     }
 
+    private static int SizeOf(MartenEvent e) => e.Json.Length + (e.Headers?.Length ?? 0);
+
     private static CommandOptions MetadataOf(MartenEvent e)
     {
         var headers = new Dictionary<string, string> { [TimeHeader] = e.Time.ToString("O", CultureInfo.InvariantCulture) };
@@ -113,7 +119,7 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook 
             headers[UserHeader] = e.User;
         if (e.Headers is not (null or "null"))
         {
-            using var json = JsonDocument.Parse(e.Headers);
+            using var json = JsonDocument.Parse(e.Headers, new JsonDocumentOptions { MaxDepth = e.Headers.Length });
             foreach (var header in json.RootElement.EnumerateObject())
                 headers[header.Name] = header.Value.ValueKind == JsonValueKind.String ? header.Value.GetString()!
                     : header.Value.GetRawText();

@@ -16,12 +16,14 @@ internal sealed class TargetBook : IAsyncDisposable
     /// <exception cref="DaybookException">It is open elsewhere, or damaged.</exception>
     public static async Task<TargetBook> OpenAsync(BookAddress.Stored address, int partitions)
     {
-        var existing = address is BookAddress.InFolder { Folder: var folder }
-            ? await BookFolder.ReadPartitionsAsync(folder).ConfigureAwait(false)
-            : await PartitionsOfUnusedAsync(address).ConfigureAwait(false);
-        var builder = address.Choose().Configure(o => o.Partitions = existing ?? partitions);
-        return new(await builder.OpenAsync().ConfigureAwait(false));
+        var existing = await ReadPartitionsAsync(address).ConfigureAwait(false);
+        return new(await address.Choose().Configure(o => o.Partitions = existing ?? partitions).OpenAsync().ConfigureAwait(false));
     }
+
+    /// <returns>Null if there is no book yet.</returns>
+    /// <exception cref="DaybookException">It is open elsewhere, or damaged.</exception>
+    public static Task<int?> ReadPartitionsAsync(BookAddress.Stored address) =>
+        address is BookAddress.InFolder { Folder: var folder } ? BookFolder.ReadPartitionsAsync(folder) : PartitionsOfUnusedAsync(address);
 
     /// <summary>All stored events, those of the engine included, partition by partition.</summary>
     public IAsyncEnumerable<RecordedEvent> ReadAsync() => Book.Partitions.ToAsyncEnumerable()

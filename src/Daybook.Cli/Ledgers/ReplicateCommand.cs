@@ -29,13 +29,24 @@ internal static class ReplicateCommand
             var options = new ReplicationOptions { RecoverOpenLedgers = words.GetValue(recover) };
             BookieId? named = words.GetValue(bookie) is { } name ? new BookieId(name) : null;
             var (lines, isComplete) = named is { } lost && !client.Bookies.Any(each => each.Id == lost)
-                ? Describe(await client.ReplicateAsync(lost, options, token).ConfigureAwait(false))
+                ? Describe(await ReplaceAsync(client, lost, options, token).ConfigureAwait(false))
                 : Describe(await client.RepairAsync(named, options, token).ConfigureAwait(false));
             foreach (var line in lines)
                 await words.InvocationConfiguration.Output.WriteLineAsync(line).ConfigureAwait(false);
             return isComplete ? 0 : 1;
         });
         return command;
+    }
+
+    /// <summary>A bookie that was replaced already still has its cookie, so repeating the command succeeds.</summary>
+    private static async Task<ReplicationReport> ReplaceAsync(
+        BookKeeperClient client, BookieId lost, ReplicationOptions options, CancellationToken cancellationToken)
+    {
+        var done = await client.ReplicateAsync(lost, options, cancellationToken).ConfigureAwait(false);
+        return done is not { Ledgers: 0, IsComplete: true } || await client.HasCookieAsync(lost, cancellationToken).ConfigureAwait(false)
+            ? done
+            : throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The cluster has no bookie '{lost}', and no ledger names it. 'daybook ledgers list' shows the bookies.");
     }
 
     private static (string[] Lines, bool IsComplete) Describe(ReplicationReport done) => (

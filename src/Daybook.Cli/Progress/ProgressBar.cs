@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using Daybook.Cli.Reports;
 using Daybook.Scheduling;
-using Daybook.Terminals;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 
@@ -17,7 +17,7 @@ internal static class ProgressBar
 
     /// <summary>Whether the command has a terminal for it.</summary>
     public static bool IsShown(ParseResult words) =>
-        TerminalText.Unwrap(words.InvocationConfiguration.Error) == Console.Error && !Console.IsErrorRedirected;
+        LineWriter.Unwrap(words.InvocationConfiguration.Error) == Console.Error && !Console.IsErrorRedirected;
 
     /// <summary>Runs a command under a bar.</summary>
     /// <param name="words">The command line.</param>

@@ -30,5 +30,5 @@ internal sealed class RunReport
     public Task WriteAsync(ParseResult words, IReadOnlyList<WatchedRun> runs, string ifEmpty) =>
         runs.Count == 0 || words.GetValue(_details) || _partitions.IsJson(words)
             ? _partitions.WriteAsync(words, [.. runs.Select(each => each.Run)], ifEmpty)
-            : words.InvocationConfiguration.Output.WriteLineAsync(RunSummary.Of(runs));
+            : LineWriter.WriteLinesAsync(words.InvocationConfiguration.Output, RunSummary.Of(runs));
 }

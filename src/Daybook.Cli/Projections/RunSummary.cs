@@ -1,12 +1,11 @@
 using Daybook.Cli.Reports;
-using Daybook.Terminals;
 
 namespace Daybook.Cli.Projections;
 
 /// <summary>Formats runs as one row for each name and build, followed by the partitions that are in trouble.</summary>
 internal static class RunSummary
 {
-    public static string Of(IReadOnlyList<WatchedRun> runs)
+    public static IEnumerable<string> Of(IReadOnlyList<WatchedRun> runs)
     {
         var builds = runs.GroupBy(each => (each.Run.Name, each.Run.Version, each.Run.Build))
             .OrderBy(build => build.Key.Name, StringComparer.Ordinal).ThenBy(build => (build.Key.Version, build.Key.Build))
@@ -18,7 +17,7 @@ internal static class RunSummary
             ("skipped", build => build.Sum(each => each.Run.Skipped)), ("state", StateOf));
         var problems = builds.SelectMany(build => build.Where(each => each.IsInTrouble)
             .GroupBy(each => (each.State, each.Run.Error, HasEvent: each.FailsAt is not null)));
-        return string.Join(Environment.NewLine, problems.SelectMany(same => Describe([.. same])).Prepend(table));
+        return table.Concat(problems.SelectMany(same => Describe([.. same])));
     }
 
     private static string StateOf(WatchedRun[] build)
@@ -32,13 +31,13 @@ internal static class RunSummary
     private static IEnumerable<string> Describe(WatchedRun[] same)
     {
         var (first, run) = (same[0], same[0].Run);
-        var (name, build) = (TerminalText.Escape(run.Name), run.IsCurrent ? "" : $" v{run.Version} build {run.Build}");
+        var (name, build) = (run.Name, run.IsCurrent ? "" : $" v{run.Version} build {run.Build}");
         var partitions = $"{(same.Length == 1 ? "partition" : "partitions")} {string.Join(", ", same.Select(each => each.Run.Partition))}";
         var events = first.FailsAt is null ? "" : $" at {string.Join(", ", same.Select(each => each.FailsAt))}";
         yield return "";
         yield return $"{name}{build}, {partitions}: {first.State}{events}";
         if (run.Error is not null)
-            yield return $"  {TerminalText.Escape(run.Error.ReplaceLineEndings(" "))}";
+            yield return $"  {run.Error.ReplaceLineEndings(" ")}";
         if (first.IsParked)
             yield return $"  After you fix the cause: daybook projections unpark {name}";
         if (first.FailsAt is not null)

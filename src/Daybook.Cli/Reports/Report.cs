@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace Daybook.Cli.Reports;
 
 /// <summary>What a command finds, as text for people or as an array of JSON objects for programs (<c>--json</c>).</summary>
-/// <param name="text">Makes the text.</param>
-internal sealed class Report<T>(Func<IReadOnlyList<T>, string> text)
+/// <param name="text">Makes the lines of the text.</param>
+internal sealed class Report<T>(Func<IReadOnlyList<T>, IEnumerable<string>> text)
 {
     private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
@@ -13,7 +13,7 @@ internal sealed class Report<T>(Func<IReadOnlyList<T>, string> text)
 
     /// <summary>With a line of text for each.</summary>
     public Report(Func<T, string> line)
-        : this(rows => string.Join(Environment.NewLine, rows.Select(line)))
+        : this(rows => rows.Select(line))
     {
     }
 
@@ -31,8 +31,14 @@ internal sealed class Report<T>(Func<IReadOnlyList<T>, string> text)
     /// <param name="words">The command line.</param>
     /// <param name="rows">What was found.</param>
     /// <param name="ifEmpty">Replaces the text if there are no rows. It goes to standard error, so that a pipe gets only rows.</param>
-    public Task WriteAsync(ParseResult words, IReadOnlyList<T> rows, string? ifEmpty = null) =>
-        IsJson(words) ? words.InvocationConfiguration.Output.WriteLineAsync(JsonSerializer.Serialize(rows, s_json))
-        : rows.Count == 0 && ifEmpty is not null ? words.InvocationConfiguration.Error.WriteLineAsync(ifEmpty)
-        : words.InvocationConfiguration.Output.WriteLineAsync(text(rows));
+    public async Task WriteAsync(ParseResult words, IReadOnlyList<T> rows, string? ifEmpty = null)
+    {
+        var console = words.InvocationConfiguration;
+        if (IsJson(words))
+            await LineWriter.KeepingLayout(console.Output).WriteLineAsync(JsonSerializer.Serialize(rows, s_json)).ConfigureAwait(false);
+        else if (rows.Count == 0 && ifEmpty is not null)
+            await console.Error.WriteLineAsync(ifEmpty).ConfigureAwait(false);
+        else
+            await LineWriter.WriteLinesAsync(console.Output, text(rows)).ConfigureAwait(false);
+    }
 }

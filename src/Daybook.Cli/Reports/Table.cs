@@ -8,14 +8,14 @@ internal static class Table
 {
     /// <param name="rows">The rows.</param>
     /// <param name="columns">The titles and their values. Numbers are aligned to the right.</param>
-    public static string Of<T>(IEnumerable<T> rows, params (string Title, Func<T, object?> Value)[] columns)
+    public static IEnumerable<string> Of<T>(IEnumerable<T> rows, params (string Title, Func<T, object?> Value)[] columns)
     {
         var cells = rows.Select(row => Array.ConvertAll(columns, column => column.Value(row))).ToArray();
         var lines = cells.Select(row => Array.ConvertAll(row, Text)).Prepend(Array.ConvertAll(columns, column => column.Title)).ToArray();
         var widths = columns.Select((_, i) => lines.Max(line => line[i].Length)).ToArray();
         var right = columns.Select((_, i) => cells.Any(row => row[i] is int or long)).ToArray();
-        return string.Join(Environment.NewLine, lines.Select(line =>
-            string.Join("  ", line.Select((cell, i) => right[i] ? cell.PadLeft(widths[i]) : cell.PadRight(widths[i]))).TrimEnd()));
+        return lines.Select(line =>
+            string.Join("  ", line.Select((cell, i) => right[i] ? cell.PadLeft(widths[i]) : cell.PadRight(widths[i]))).TrimEnd());
     }
 
     private static string Text(object? value) => value switch
@@ -23,6 +23,6 @@ internal static class Table
         null => "-",
         int or long => string.Create(CultureInfo.InvariantCulture, $"{value:N0}"),
         DateTimeOffset time => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture),
-        _ => TerminalText.Escape(value.ToString()!),
+        _ => TerminalText.Escape(value.ToString()!), // here, because escapes count towards the width
     };
 }

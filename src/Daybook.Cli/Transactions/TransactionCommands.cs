@@ -85,7 +85,13 @@ internal sealed class TransactionCommands
     /// <param name="cancellationToken">Stops waiting.</param>
     private static async Task<TransactionsReport> FindAsync(BookOperations book, string? id, CancellationToken cancellationToken)
     {
+        if (id is not null && !IsId(id))
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"'{id}' is not a transaction id. Give one such as 2.7.41, as 'daybook transactions list' shows it.");
         var all = await book.QueryAsync<TransactionsReport>(cancellationToken).ConfigureAwait(false);
         return all with { Transactions = [.. all.Transactions.Where(each => id is null || each.Transaction == id)] };
     }
+
+    private static bool IsId(string text) =>
+        text.Split('.') is { Length: 3 } numbers && numbers.All(number => number.Length > 0 && number.All(char.IsAsciiDigit));
 }

@@ -53,6 +53,18 @@ internal abstract class BookOperations : IAsyncDisposable
         throw new DaybookException(ErrorCode.InvalidArgument,
             "A node does not serve the copies of tagged events. Stop the application, and pass the book's folder or store as --book.");
 
+    /// <summary>Opens the lines of an export: all matching events that the book has at this moment, partition by partition.</summary>
+    /// <param name="withCopies">See <see cref="OpenEventsWithCopiesAsync"/>.</param>
+    /// <param name="matches">Selects the events.</param>
+    /// <param name="warn">Receives what the lines lack.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async Task<IAsyncEnumerable<string>> OpenExportAsync(
+        bool withCopies, Func<RecordedEvent, bool> matches, Action<string> warn, CancellationToken cancellationToken)
+    {
+        var opening = withCopies ? OpenEventsWithCopiesAsync(cancellationToken) : OpenEventsAsync(cancellationToken);
+        return new BookExport(this, withCopies).LinesAsync(await opening.ConfigureAwait(false), matches, warn, cancellationToken);
+    }
+
     /// <summary>The last matching events, oldest first, and if it <paramref name="follows"/>, all later ones.</summary>
     public async Task<IAsyncEnumerable<RecordedEvent>> TailAsync(
         int count, Func<RecordedEvent, bool> matches, bool follows, CancellationToken cancellationToken)

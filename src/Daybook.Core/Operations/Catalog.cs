@@ -25,6 +25,8 @@ internal static class Catalog
         StreamQueries.State,
         RecordPage.OfStream,
         RecordPage.OfPartition,
+        ExportedBook.Describe,
+        SharePage.OfPartition,
         OutcomeReport.OfCommand,
         TrailSearch.Trail,
         RejectedReport.OfPartition,

@@ -108,7 +108,15 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
         string user, string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken)
     {
         await RecordAsync(ActionOnLetter(user, "replay", reaction, stream, version), cancellationToken).ConfigureAwait(false);
-        return await _book.DeadLetters.ReplayAsync(reaction, stream, version, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return await _book.DeadLetters.ReplayAsync(reaction, stream, version, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument)
+        {
+            await LetterQueries.RequireReactionAsync(_book, reaction, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
     }
 
     /// <summary>Deletes a dead letter, and tells whether there was one.</summary>
@@ -116,7 +124,10 @@ internal sealed class HostedOperations(IServiceProvider services, string? key, F
         string user, string reaction, StreamId stream, StreamVersion version, CancellationToken cancellationToken)
     {
         await RecordAsync(ActionOnLetter(user, "drop", reaction, stream, version), cancellationToken).ConfigureAwait(false);
-        return await _book.DeadLetters.DropAsync(reaction, stream, version, cancellationToken).ConfigureAwait(false);
+        if (await _book.DeadLetters.DropAsync(reaction, stream, version, cancellationToken).ConfigureAwait(false))
+            return true;
+        await LetterQueries.RequireReactionAsync(_book, reaction, cancellationToken).ConfigureAwait(false);
+        return false;
     }
 
     /// <inheritdoc cref="BookAdmin.FinalizeUpgradeAsync"/>

@@ -16,8 +16,10 @@ internal static class RunLines
         {
             RunRow[] same = [.. fault];
             yield return same.Length == 1
-                ? $"  partition {same[0].Partition}: {At(same[0])}{Rest(build, same, isReplaced)}"
-                : $"  partitions {string.Join(", ", same.Select(r => r.Partition))}: {same[0].State}{Rest(build, same, isReplaced)}";
+                ? $"  partition {same[0].Partition}: {At(same[0])}{Rest(same)}"
+                : $"  partitions {string.Join(", ", same.Select(r => r.Partition))}: {same[0].State}{Rest(same)}";
+            foreach (var line in Trouble(build, same, isReplaced))
+                yield return $"    {line}";
         }
         if (isReplaced)
             yield return $"    Version {shown!.Value.Projection.Version} has replaced it. To remove it: projections drop " +
@@ -31,7 +33,7 @@ internal static class RunLines
     private static string At(RunRow run) =>
         string.Create(CultureInfo.InvariantCulture, $"{run.State ?? "not started"} at {run.Checkpoint:N0} of {run.Head:N0}");
 
-    private static string Rest(BuildKey build, RunRow[] same, bool isReplaced)
+    private static string Rest(RunRow[] same)
     {
         var (run, text) = (same[0], "");
         if (run.IsSilent)
@@ -39,11 +41,20 @@ internal static class RunLines
                 : string.Create(CultureInfo.InvariantCulture, $"; {run.Node}, which ran it, last reported {run.Age:F0} s ago");
         if (same.Sum(r => r.Skipped) is > 0 and var skipped)
             text += $"; {skipped} events skipped";
+        return text;
+    }
+
+    private static IEnumerable<string> Trouble(BuildKey build, RunRow[] same, bool isReplaced)
+    {
+        var run = same[0];
         if (run.Error is not null)
-            text += $"\n    {run.Error.ReplaceLineEndings("\n    ")}";
-        if (run is { IsRetrying: true, ParkedAt: not null })
-            return $"{text}\n    Event: {run.ParkedEvent}\n    To skip it: projections skip {build.Projection.Name} {run.Position}";
-        return run.IsParked && !isReplaced ? $"{text}\n    {Advice(build, same)}" : text;
+            yield return run.Error.ReplaceLineEndings(" ");
+        var isRetrying = run is { IsRetrying: true, ParkedAt: not null };
+        if (!isRetrying && (!run.IsParked || isReplaced))
+            yield break;
+        if (run.ParkedAt is not null)
+            yield return $"Event: {run.ParkedEvent}";
+        yield return isRetrying ? $"To skip it: projections skip {build.Projection.Name} {run.Position}" : Advice(build, same);
     }
 
     private static string Advice(BuildKey build, RunRow[] same)
@@ -53,7 +64,6 @@ internal static class RunLines
             : $"projections unpark {build.Projection.Name}";
         return run.ParkedAt is null
             ? $"Cure the cause, then: {retry}"
-            : $"Event: {run.ParkedEvent}\n    Fix the cause, then run: {retry}; or skip the event: projections skip " +
-                $"{build.Projection.Name} {run.Position}{which}";
+            : $"Fix the cause, then run: {retry}; or skip the event: projections skip {build.Projection.Name} {run.Position}{which}";
     }
 }

@@ -86,15 +86,18 @@ internal static class Verification
                 .ConfigureAwait(false);
             return true;
         }
-        await output.WriteLineAsync(
-            $"""
-            Projection {build.Key} is not what its events make, at {where}. The first row that differs, by key:
-              key:     {first.Key}
-              stored:  {first.Stored ?? "no row"}
-              folded:  {first.Folded ?? "no row"}
-              event:   {by ?? (build.Kind == ProjectionKind.Schema ? "not known for this kind of projection" : "no event has changed this row")}
-            To have all of it made again: projections rebuild {build.Key.Projection.Name}
-            """).ConfigureAwait(false);
+        string[] lines =
+        [
+            $"Projection {build.Key} is not what its events make, at {where}. The first row that differs, by key:",
+            $"  key:     {first.Key}",
+            $"  stored:  {first.Stored ?? "no row"}",
+            $"  folded:  {first.Folded ?? "no row"}",
+            "  event:   " +
+                (by ?? (build.Kind == ProjectionKind.Schema ? "not known for this kind of projection" : "no event has changed this row")),
+            $"To have all of it made again: projections rebuild {build.Key.Projection.Name}",
+        ];
+        foreach (var line in lines)
+            await output.WriteLineAsync(line).ConfigureAwait(false);
         return false;
     }
 

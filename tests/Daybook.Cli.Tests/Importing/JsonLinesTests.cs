@@ -37,6 +37,13 @@ public sealed class JsonLinesTests : IDisposable
     [InlineData("{", "{\"tags\":[\"a/1\",\"a/1\"],", "\"tags\" must be distinct stream names")]
     [InlineData("{", "{\"tags\":[\"a/1\",null],", "\"tags\" must be distinct stream names")]
     [InlineData("{", "{\"tags\":[\"a/1\",\"b\\n\"],", "A tag must have at most")]
+    [InlineData("{", "{\"data\":1,", "Invalid JSON in \"data\"")]
+    [InlineData("{", "{\"contentType\":\"\",", "The content type of an event must have 1 to 200 characters")]
+    [InlineData("{", "{\"transaction\":\"0.1.1\",", "\"transactionEvents\" is missing")]
+    [InlineData("{", "{\"transaction\":\"0.1.1\",\"transactionEvents\":2,", "The file lacks other events of this command")]
+    [InlineData("{", "{\"lacksEvents\":true,", "Other events of this command may have expired")]
+    [InlineData("{", "{\"bookPartitions\":0,", "A book has 1 to 4096 partitions")]
+    [InlineData("{", "{\"bookRecords\":{\"book/id\":\"\"},", "\"bookRecords\" cannot be read")]
     [InlineData("a/1", "", "A stream name must not be empty")]
     [InlineData(":2,", ":1,", "Stream 'a/1' continues with version 1, but 2 was expected. Remove the repeated lines")]
     [InlineData(":2,", ":3,", "Stream 'a/1' continues with version 3, but 2 was expected. Export without filters")]
@@ -91,6 +98,54 @@ public sealed class JsonLinesTests : IDisposable
         await ExpectAsync(2, problem, Utf8(other, First));
 
         Assert.Equal(1, (await ToolAsync("streams", "read", "b/1", "--book", _folder["book"])).Code);
+    }
+
+    [Fact]
+    public async Task Line_that_is_too_long_is_named()
+    {
+        await ExpectAsync(2, $"Line 2 of '{_folder["file"]}': It is longer than 32 MiB", Utf8(First, new string('x', 33 << 20)));
+        await ExpectAsync(2, "The body has more than 16 MiB", Utf8(Replace(First, "é", new string('x', 17 << 20))));
+        Assert.False(Directory.Exists(_folder["book"]));
+        await ExpectAsync(2, "but this store takes at most", Utf8(Replace(First, "é", new string('x', 9 << 20))));
+    }
+
+    [Theory]
+    [InlineData(63)]
+    [InlineData(64)]
+    [InlineData(65)]
+    [InlineData(100_000)]
+    public async Task Body_of_any_depth_is_kept(int depth)
+    {
+        var nested = new string('[', depth) + new string(']', depth);
+        await ExpectAsync(0, "Imported 1;", Utf8(Replace(First, "\"é\"", $"{nested},\"unknown\":{nested}")));
+
+        Assert.Equal([nested], await BodiesAsync());
+        Assert.Equal(0, (await ToolAsync("events", "find", "--text", "[]", "--json", "--book", _folder["book"])).Code);
+    }
+
+    [Theory]
+    [InlineData("\"é\",\"escaped\":true", "\"\\u00E9\"")]
+    [InlineData("[1,2],\"raw\":\"WzEsIDJd\"", "[1, 2]")]
+    [InlineData("[1,3],\"raw\":\"WzEsIDJd\"", "[1,3]")]
+    public async Task Stored_bytes_are_restored_unless_the_body_was_edited(string members, string stored)
+    {
+        await ExpectAsync(0, "Imported 1;", Utf8(Replace(First, "\"é\"", members)));
+        Assert.Equal([stored], await BodiesAsync());
+    }
+
+    [Fact]
+    public async Task Id_that_an_old_file_has_before_and_after_another_command_is_not_one_transaction()
+    {
+        await ExpectAsync(0, "Imported 3;", Utf8(First, Replace(s_second, "0b9f", "1111"), Replace(s_second, ":2,", ":3,")));
+
+        await using var book = await new DaybookBuilder().UseEmbedded(_folder["book"]).OpenAsync();
+        Assert.Equal([1, 1, 1], await book.Streams.ReadTransactionsAsync().Select(each => each.Events.Count).ToListAsync());
+    }
+
+    private async Task<List<string>> BodiesAsync()
+    {
+        await using var book = await new DaybookBuilder().UseEmbedded(_folder["book"]).OpenAsync();
+        return await book.Streams.ReadAsync(new StreamId("a/1")).Select(e => Encoding.UTF8.GetString(e.Data.Span)).ToListAsync();
     }
 
     private static string Replace(string line, string part, string replacement) =>

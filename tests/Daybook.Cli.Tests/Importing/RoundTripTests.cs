@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Daybook.BookKeeper;
-using Daybook.Cli.Importing;
 using Daybook.Embedded;
 using Daybook.Postgres;
 using Daybook.Servers;
@@ -52,17 +51,11 @@ public sealed partial class RoundTripTests(RoundTripTests.ExportedHall hall) : I
     }
 
     [Fact]
-    public async Task Interrupted_import_resumes_and_doubles_nothing()
+    public async Task Import_adds_only_what_the_book_lacks()
     {
-        // Only the book rejects such a long correlation id, so the import stops there.
         var lines = File.ReadAllLines(hall.File);
-        var stop = Array.FindIndex(lines, lines.Length / 2, line => line.Contains("hall.noted", StringComparison.Ordinal));
-        var broken = JsonNode.Parse(lines[stop])!;
-        broken["correlationId"] = new string('x', 201);
-        File.WriteAllLines(_folder["broken"], [.. lines[..stop], broken.ToJsonString(), .. lines[(stop + 1)..]]);
-        var (code, output) = await ToolAsync("import", "jsonl", "--from", _folder["broken"], "--book", _folder["book"]);
-        Assert.Equal(2, code);
-        Assert.Contains($"Line {stop + 1} of", output, StringComparison.Ordinal);
+        File.WriteAllLines(_folder["begun"], lines.Where(line => line.Contains("\"stream\":\"file/", StringComparison.Ordinal)).Take(10));
+        await ImportAsync(_folder["begun"], _folder["book"], "--partitions", "3");
 
         Assert.DoesNotContain("already had 0.", await ImportAsync(hall.File, _folder["book"]), StringComparison.Ordinal);
         Assert.Contains($"Imported 0; the book already had {lines.Length}.", await ImportAsync(hall.File, _folder["book"]),
@@ -78,33 +71,27 @@ public sealed partial class RoundTripTests(RoundTripTests.ExportedHall hall) : I
 
         Assert.Equal(2, code);
         Assert.Contains("this book has 4 partitions", output, StringComparison.Ordinal);
-        Assert.Equal("No events found.", (await ToolAsync("export", "--book", _folder["book"])).Output.Trim());
+        Assert.False(Directory.Exists(_folder["book"]));
     }
 
-    private static async Task<string> ImportAsync(string file, string book)
+    private static async Task<string> ImportAsync(string file, string book, params string[] more)
     {
-        var (code, output) = await ToolAsync("import", "jsonl", "--from", file, "--book", book);
+        var (code, output) = await ToolAsync(["import", "jsonl", "--from", file, "--book", book, .. more]);
         Assert.True(code == 0, output);
         return output;
     }
 
-    /// <summary>The events without their offsets, and with the metadata that an import keeps in headers put back.</summary>
-    private static string[] Essence(string file) => [.. File.ReadLines(file).Select(line =>
-    {
-        var e = JsonNode.Parse(line)!.AsObject();
-        var headers = e["headers"]?.AsObject() ?? [];
-        var (id, trace) = (headers[ExportedAppend.CommandIdHeader] ?? e["commandId"], headers[ExportedAppend.TraceParentHeader]);
-        return string.Join(' ', e.Where(member => member.Key is not ("offset" or "commandId" or "traceParent" or "headers"))
-            .Concat(headers.Where(header => !header.Key.StartsWith("imported-", StringComparison.Ordinal)))
-            .Select(member => $"{member.Key}={member.Value?.ToJsonString()}").Append($"{id} {trace ?? e["traceParent"]}"));
-    }).Order(StringComparer.Ordinal)];
+    /// <summary>The lines without what depends on positions.</summary>
+    private static string[] Essence(string file) => [.. File.ReadLines(file)
+        .Select(line => string.Join(' ', JsonNode.Parse(line)!.AsObject()
+            .Where(member => member.Key is not ("offset" or "transaction" or "bookPartitions" or "bookRecords"))
+            .Select(member => $"{member.Key}={member.Value?.ToJsonString()}")))
+        .Order(StringComparer.Ordinal)];
 
     private async Task ExpectSameAsync(string place, DaybookBuilder builder, bool withCopies = false)
     {
         await ToolAsync("export", "--book", place, "--to", _folder["again"], $"--copies={withCopies}");
         Assert.Equal(Essence(withCopies ? hall.WithCopies : hall.File), Essence(_folder["again"]));
-        Assert.Contains(ExportedAppend.CommandIdHeader, File.ReadAllText(_folder["again"]), StringComparison.Ordinal);
-        Assert.Contains(ExportedAppend.TraceParentHeader, File.ReadAllText(_folder["again"]), StringComparison.Ordinal);
 
         await using var book = await Register(builder).UseSubjectKeys(hall.Keys).OpenAsync(time: new Tomorrow());
         await Wait.UntilAsync(async () => (await SeatAsync("pending")).Notes.EndsWith("expired", StringComparison.Ordinal),
@@ -122,7 +109,7 @@ public sealed partial class RoundTripTests(RoundTripTests.ExportedHall hall) : I
 
     private sealed class Tomorrow : TimeProvider
     {
-        public override DateTimeOffset GetUtcNow() => System.GetUtcNow().AddDays(1);
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddDays(1);
     }
 
     /// <summary>The export of a book whose timers have fired, were cancelled or are pending.</summary>

@@ -39,7 +39,8 @@ internal static class School
 
     internal static class SchoolHandlers
     {
-        public static Decision Handle(Enroll c, Pupil? pupil) => Decision.Emit(new Enrolled(c.Email));
+        public static Decision Handle(Enroll c, Pupil? pupil) =>
+            pupil is null ? Decision.Emit(new Enrolled(c.Email)) : Decision.Reject("enrolled");
 
         public static Decision Handle(Attend c, Pupil pupil, Lesson? lesson) => Decision.Emit(new Attended(c.Lesson, c.Pupil));
 

@@ -78,6 +78,7 @@ public sealed class DocumentedCommandTests(DocumentedCommandTests.Shop shop) : I
         (_, "10.0.0.7:3181") => await (await shop.RunningAsync()).LoseBookieAsync(),
         ("balances", "2@57") => await (await shop.RunningAsync()).ParkAsync(),
         ("balances", "2") => (await (await shop.RunningAsync()).ParkAsync()).Split('@')[0],
+        ("replay" or "drop", "payments") => "thanks",
         ("--app", _) => typeof(Order).Assembly.Location,
         var (_, word) when word.StartsWith("http", StringComparison.Ordinal) => (await shop.RunningAsync()).Node,
         var (_, word) when word.StartsWith("Host=db;", StringComparison.Ordinal) => (await shop.RunningAsync()).Postgres,

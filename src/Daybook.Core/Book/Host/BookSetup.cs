@@ -68,6 +68,12 @@ internal sealed class BookSetup(DaybookBuilder builder)
         token => DaybookBuilder.Chosen(builder.Ledgers, "ledgers")(token),
         token => DaybookBuilder.Chosen(builder.Coordinator, "coordinator")(token), cancellationToken);
 
+    /// <summary>Opens the book in the chosen stores for an import, or creates it. No partition is owned yet.</summary>
+    public ValueTask<StoredBook> OpenForImportAsync(CancellationToken cancellationToken) => StoredBook.OpenAsync(
+        token => DaybookBuilder.Chosen(builder.Ledgers, "ledgers")(token),
+        token => DaybookBuilder.Chosen(builder.Coordinator, "coordinator")(token), tiers: null, check: static _ => { },
+        builder.Options.Partitions, choice: null, builder.Scheduler.NewRandom(), cancellationToken);
+
     public void UseTiers(TierFactory tiers) => Tiers = tiers;
 
     /// <summary>Undoes tiers and the joining of a cluster, with the services that those add.</summary>

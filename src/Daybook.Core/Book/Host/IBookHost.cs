@@ -38,12 +38,4 @@ internal interface IBookHost
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host is not running. <see cref="ErrorCode.Unavailable"/>:
     /// no silo has responded yet.</exception>
     ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken);
-
-    /// <inheritdoc cref="ImportedStreams.AppendAsync"/>
-    ValueTask<Outcome> ImportAsync(IReadOnlyList<RecordedEvent> events, CommandId id, CommandOptions options) =>
-        ImportedStreams.AppendAsync(Local!.Client.Partitions, events, id, options);
-
-    /// <summary>Reads a stream of the opened book, including the engine's events.</summary>
-    IAsyncEnumerable<RecordedEvent> ReadStoredAsync(StreamId stream, CancellationToken cancellationToken) =>
-        Local!.Client.Partitions.ReadEventsAsync(stream, null, ReadDirection.Forwards, cancellationToken);
 }

@@ -71,9 +71,11 @@ internal static class BookKeys
 
         // After the progress of reactions: a letter is written before the progress passes its event.
         (DeadLetters, true, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
-        (Naming, false, CopyKind.Backup | CopyKind.Promotion), // again after the cut, for its level; re-partitioning rebuilds it
-        (Shapes, true, CopyKind.AfterCut | CopyKind.Promotion | CopyKind.Repartition),
-        (SideEffectsOff, false, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition),
+
+        // A backup reads it again after the cut, for its level. Re-partitioning rebuilds it.
+        (Naming, false, CopyKind.Backup | CopyKind.Promotion | CopyKind.Export),
+        (Shapes, true, CopyKind.AfterCut | CopyKind.Promotion | CopyKind.Repartition | CopyKind.Export),
+        (SideEffectsOff, false, CopyKind.BeforeCut | CopyKind.Promotion | CopyKind.Repartition | CopyKind.Export),
         (Plugins, false, CopyKind.Promotion | CopyKind.Repartition),
         (Incomplete, true, CopyKind.Promotion), // every other copy builds its read models again
         (Journals, true, CopyKind.Rebuilt),
@@ -146,4 +148,7 @@ internal enum CopyKind
     Backup = BeforeCut | AfterCut,
     Promotion = 4,
     Repartition = 8,
+
+    /// <summary>An export to JSON lines, and its import.</summary>
+    Export = 16,
 }

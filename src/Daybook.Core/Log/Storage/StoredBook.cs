@@ -13,7 +13,7 @@ namespace Daybook.Core.Log;
 /// </summary>
 /// <param name="Ledgers">Where the ledgers are, offloaded ones included if it was opened with tiers.</param>
 /// <param name="Coordinator">Where the records and leases are.</param>
-internal sealed record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator) : IAsyncDisposable
+internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coordinator) : IAsyncDisposable
 {
     public Guid Id { get; init; }
 

@@ -11,6 +11,12 @@ internal sealed record StoredJournal(PartitionId Partition, JournalReader Reader
     /// <summary>The first offset that has not been truncated.</summary>
     public JournalOffset Start => Reader.Manifest.Start;
 
+    /// <summary>False until its first takeover has ended.</summary>
+    public bool HasLedgers => Reader.Manifest.Recent.Count > 0;
+
+    /// <inheritdoc cref="JournalExtent.MayLackRecords"/>
+    public bool MayLackRecords => Start.Value > 0 || Reader.Manifest.BeganWithoutEvents;
+
     public RecoveryPoint? RecoveryPoint => Reader.Manifest.RecoveryPoint;
 
     /// <inheritdoc cref="JournalManifest.WritesAt"/>

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Reactions;
 
@@ -7,6 +8,9 @@ namespace Daybook.Core.Operations;
 /// <see cref="StoredSource"/> replays their journals.</summary>
 internal interface IBookSource
 {
+    /// <summary>The ledgers and records; null where they are out of reach.</summary>
+    StoredBook? Stored { get; }
+
     /// <returns>Null if no partition remembers the command.</returns>
     Task<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken);
 
@@ -18,6 +22,9 @@ internal interface IBookSource
 
     /// <inheritdoc cref="IDeadLetters.ListAsync"/>
     Task<IReadOnlyList<DeadLetter>> DeadLettersAsync(string? reaction, CancellationToken cancellationToken);
+
+    /// <summary>The reactions that run or have recorded progress, named with their prefix; null if the book cannot tell.</summary>
+    Task<IEnumerable<string>?> ReactionsAsync(CancellationToken cancellationToken);
 
     /// <inheritdoc cref="BookAdmin.GetUpgradeStatusAsync"/>
     Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken);

@@ -110,6 +110,14 @@ internal sealed class RunningBook : IBookSource, IDisposable
     public Task<IReadOnlyList<DeadLetter>> DeadLettersAsync(string? reaction, CancellationToken cancellationToken) =>
         DeadLetters.ListAsync(reaction, cancellationToken).AsTask();
 
+    public async Task<IEnumerable<string>?> ReactionsAsync(CancellationToken cancellationToken)
+    {
+        var running = (await Watch.LookNowAsync(cancellationToken).ConfigureAwait(false)).Report.Projections;
+        var recorded = Stored is { } stored ? await stored.Progress.ListAsync(cancellationToken).ConfigureAwait(false) : [];
+        return running.Select(status => status.Projection.Name).Concat(recorded.Select(each => each.Reaction))
+            .Where(name => name.StartsWith(ProjectionId.ReactionPrefix, StringComparison.Ordinal));
+    }
+
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) => Admin.AreSideEffectsOffAsync(cancellationToken);
 
     public Task<UpgradeStatus> UpgradeStatusAsync(CancellationToken cancellationToken) =>

@@ -13,6 +13,8 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
     /// <summary>A partition may be both a participant and a coordinator; it is replayed once.</summary>
     private readonly ConcurrentDictionary<PartitionId, InDoubtReport> _transactions = new();
 
+    public StoredBook Stored => book;
+
     /// <summary>The partitions that ever had an owner, one at a time.</summary>
     public async IAsyncEnumerable<StoredPartition> ReplayAllAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -59,6 +61,10 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
         await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false); // a wrong address must not look like an empty list
         return await new LetterStore(book.Coordinator).ReadPendingAsync(reaction, cancellationToken).ConfigureAwait(false);
     }
+
+    public async Task<IEnumerable<string>?> ReactionsAsync(CancellationToken cancellationToken) =>
+        await book.PredatesProgressAsync(cancellationToken).ConfigureAwait(false) ? null
+            : (await book.Progress.ListAsync(cancellationToken).ConfigureAwait(false)).Select(each => each.Reaction);
 
     public ValueTask<bool> AreSideEffectsOffAsync(CancellationToken cancellationToken) => book.AreSideEffectsOffAsync(cancellationToken);
 

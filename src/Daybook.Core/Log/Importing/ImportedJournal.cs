@@ -1,0 +1,120 @@
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Log;
+
+/// <summary>A journal that a <see cref="JournalImport"/> has taken over. Records wait in its open entry until that is sent.</summary>
+internal sealed class ImportedJournal(PartitionId partition, Journal journal, PartitionState state) : IAsyncDisposable
+{
+    /// <summary>An open entry of this size takes no more records.</summary>
+    private const int EntryBytes = 32 * 1024;
+
+    private EntryBuilder _entry = new(journal.Ledger, 0, journal.RecoveredNext, new RecordEncoder());
+
+    public PartitionId Partition => partition;
+
+    public Epoch Epoch => journal.Epoch;
+
+    /// <summary>What the takeover found. Only the streams are kept up to date.</summary>
+    public PartitionState State => state;
+
+    public bool IsFull => _entry.Encoder.Length >= EntryBytes;
+
+    /// <summary>The bytes that were sent to its present ledger.</summary>
+    public long LedgerBytes { get; private set; }
+
+    /// <summary>The largest record that fits into an entry. The margin covers the small records that may precede it.</summary>
+    private int MaxRecordBytes => journal.MaxEntryBytes - (2 * EntryBytes);
+
+    /// <summary>Records a command whose events are all here.</summary>
+    public void Accept(ImportedBranch branch) => Advance(branch, Write(RecordKind.Events, encoder => WriteCommand(encoder, branch)));
+
+    /// <summary>Records only the id of a command, so that a retry which is sent to this partition does not run it again.</summary>
+    public void Remember(ImportedBranch branch) =>
+        Write(RecordKind.Events, encoder => EventsRecord.Write(encoder, branch.Header, branch.Version, groups: 0));
+
+    public PreparedTransaction Prepare(TransactionId id, ImportedBranch branch)
+    {
+        var at = Write(RecordKind.Prepared, encoder =>
+        {
+            RecordBodies.WritePrepared(encoder, id, branch.Header with { Fingerprint = 0 }, branch.Streams.Count);
+            branch.WriteGroups(encoder, state.Streams);
+        });
+        return new(id, at, [.. branch.Streams.Select(events => StreamWrite.Recorded(events[0].Stream, events[^1].Version.Value))]);
+    }
+
+    public void Decide(TransactionId id, PartitionId[] participants, ImportedBranch branch) =>
+        Advance(branch, Write(RecordKind.Decision, encoder =>
+        {
+            RecordBodies.BeginDecision(encoder, id, participants);
+            WriteCommand(encoder, branch);
+        }));
+
+    public void Resolve(PreparedTransaction prepared, bool isCommitted)
+    {
+        var heads = Array.ConvertAll(isCommitted ? prepared.Writes : [], write => state.Streams.GetOrAdd(write.Stream.Value));
+        var at = Write(RecordKind.Resolved, encoder =>
+        {
+            RecordBodies.WriteResolved(encoder, prepared.Id, isCommitted, prepared.At);
+            foreach (var head in prepared.IsFollower ? heads : [])
+                RecordBodies.WritePrevious(encoder, head.Last);
+        });
+        foreach (var (index, head) in heads.Index())
+            head.Advance(prepared.Writes[index].LastVersion, at);
+    }
+
+    public void End(TransactionId id) => Write(RecordKind.End, encoder => RecordBodies.WriteEnd(encoder, id));
+
+    /// <summary>Appends the open entry.</summary>
+    /// <returns>The append and its size; null if the entry was empty.</returns>
+    public (Task Durable, int Bytes)? Send()
+    {
+        if (_entry.Count == 0)
+            return null;
+        using var sent = _entry;
+        sent.Seal(journal.Epoch, journal.Manifest.WritesAt);
+        var bytes = sent.Bytes.ToArray();
+        _entry = new EntryBuilder(sent.Ledger, sent.Entry + 1, sent.Next, new RecordEncoder());
+        LedgerBytes += bytes.Length;
+        return (journal.AppendAsync(bytes), bytes.Length);
+    }
+
+    /// <summary>Continues in a new ledger. All records must be durable.</summary>
+    public async ValueTask RollAsync(CancellationToken cancellationToken)
+    {
+        await journal.RollAsync(_entry.Next, cancellationToken).ConfigureAwait(false);
+        _entry.Begin(journal.Ledger, 0, _entry.Next);
+        LedgerBytes = 0;
+    }
+
+    public ValueTask CloseAsync(CancellationToken cancellationToken) => journal.CloseAsync(cancellationToken);
+
+    public ValueTask DisposeAsync()
+    {
+        _entry.Dispose();
+        return journal.DisposeAsync();
+    }
+
+    private void WriteCommand(RecordEncoder encoder, ImportedBranch branch)
+    {
+        EventsRecord.Write(encoder, branch.Header, branch.Version, branch.Streams.Count);
+        branch.WriteGroups(encoder, state.Streams);
+    }
+
+    private void Advance(ImportedBranch branch, Location at)
+    {
+        foreach (var events in branch.Streams)
+            state.Streams.GetOrAdd(events[0].Stream.Value).Advance(events[^1].Version.Value, at);
+    }
+
+    private Location Write(RecordKind kind, Action<RecordEncoder> body)
+    {
+        var at = _entry.Begin(kind);
+        body(_entry.Encoder);
+        if (_entry.RecordBytes > MaxRecordBytes)
+            throw new DaybookException(ErrorCode.TooLarge,
+                $"The command has {_entry.RecordBytes} bytes of events in partition {partition}, but this store takes at most " +
+                $"{MaxRecordBytes}. Import into another kind of store or into more partitions, or use 'daybook backup' and 'restore'.");
+        _entry.Complete();
+        return at;
+    }
+}

@@ -1,0 +1,169 @@
+using Daybook.Coordination;
+using Daybook.Core.Common;
+using Daybook.Scheduling;
+
+namespace Daybook.Core.Log;
+
+/// <summary>
+/// Appends the commands of another book with their ids, times and versions. It owns all partitions, and writes the records of a two-phase
+/// commit in the order in which owners would. So wherever it is interrupted, each command is there as a whole or not at all.
+/// </summary>
+/// <param name="book">The book, opened for writing.</param>
+/// <param name="ledgerBytes">See <see cref="DaybookOptions.LedgerBytes"/>.</param>
+/// <param name="time">Gives the records their time of writing.</param>
+internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvider time) : IAsyncDisposable
+{
+    private const int MostBytesInFlight = 8 << 20;
+    private const int MostEntriesInFlight = 1000;
+    private const int MostUnended = 1000;
+
+    private readonly OwnedParts _parts = new();
+    private readonly List<ImportedJournal> _journals = [];
+    private readonly Queue<(Task Durable, int Bytes)> _inFlight = [];
+    private readonly List<TransactionId> _unended = [];
+    private PartitionMap _map = new(1);
+    private long _bytesInFlight;
+    private long _number;
+
+    /// <summary>Whether the book has no stream.</summary>
+    public bool IsEmpty => _journals.TrueForAll(journal => !journal.State.Streams.All.Any(head => head.Version > 0));
+
+    /// <summary>Takes every journal over, and resolves the transactions that earlier owners left in doubt.</summary>
+    public async ValueTask TakeOverAsync(bool hasPreviewNames, Scheduler scheduler, CancellationToken cancellationToken)
+    {
+        _map = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false));
+        for (var partition = new PartitionId(0); partition.Value < _map.Count; partition = new PartitionId(partition.Value + 1))
+        {
+            var lease = _parts.Own(await book.AcquireLeaseAsync(partition, cancellationToken).ConfigureAwait(false));
+            var identity = new JournalIdentity(book.Id, _map.Count, partition)
+            {
+                PreviewNames = hasPreviewNames, Level = book.Level > BookLevels.V02 ? book.Level : null,
+            };
+            var journal = _parts.Own(await new JournalTakeover(book.Ledgers, book.Coordinator, identity, scheduler)
+                .RunAsync(lease, cancellationToken).ConfigureAwait(false));
+            var state = await new PartitionRecovery(commandWindow: 1024, warn: static _ => { })
+                .RunAsync(journal.Reader, journal.RecoveredNext, cancellationToken).ConfigureAwait(false);
+            journal.Reader.Replayed.Clear();
+            _journals.Add(_parts.Own(new ImportedJournal(partition, journal, state)));
+        }
+        await SettleAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Appends one command.</summary>
+    /// <param name="events">All its events, those of each stream in order.</param>
+    /// <param name="coordinator">The partition that decided it; null if that is not known.</param>
+    /// <param name="cancellationToken">Stops it between commands.</param>
+    public async ValueTask AppendAsync(IReadOnlyList<RecordedEvent> events, PartitionId? coordinator, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var branches = ImportedBranch.Of(events, coordinator, _map, time.GetUtcNow());
+        if (branches is [var only])
+            JournalOf(only).Accept(only);
+        else
+            await CommitAsync(branches[0], branches[1..]).ConfigureAwait(false);
+        foreach (var journal in branches.Select(JournalOf))
+        {
+            await SendIfFullAsync(journal).ConfigureAwait(false);
+            if (journal.LedgerBytes < ledgerBytes)
+                continue;
+            await FlushAsync().ConfigureAwait(false);
+            await journal.RollAsync(cancellationToken).ConfigureAwait(false);
+        }
+        if (_unended.Count >= MostUnended)
+            await EndTransactionsAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Makes everything durable, and closes the ledgers.</summary>
+    public async ValueTask CompleteAsync()
+    {
+        await EndTransactionsAsync().ConfigureAwait(false);
+        await FlushAsync().ConfigureAwait(false);
+        foreach (var journal in _journals)
+            await journal.CloseAsync(CancellationToken.None).ConfigureAwait(false);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_inFlight.Select(each => each.Durable)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _parts.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private ImportedJournal JournalOf(ImportedBranch branch) => _journals[branch.Partition.Value];
+
+    /// <summary>No owner is left that could decide a transaction, so those without a decision are aborted (invariant T4).</summary>
+    private async ValueTask SettleAsync()
+    {
+        foreach (var journal in _journals)
+        {
+            foreach (var prepared in journal.State.Prepared.Values)
+            {
+                journal.Resolve(prepared, _journals[prepared.Id.Coordinator.Value].State.Decided.ContainsKey(prepared.Id));
+                await SendIfFullAsync(journal).ConfigureAwait(false);
+            }
+            _unended.AddRange(journal.State.Decided.Keys);
+        }
+    }
+
+    private async ValueTask CommitAsync(ImportedBranch decided, List<ImportedBranch> participants)
+    {
+        var (coordinator, prepared) = (JournalOf(decided), new List<PreparedTransaction>());
+        var id = new TransactionId(coordinator.Partition, coordinator.Epoch, ++_number);
+        foreach (var branch in participants)
+        {
+            JournalOf(branch).Remember(branch);
+            await SendIfFullAsync(JournalOf(branch)).ConfigureAwait(false);
+            prepared.Add(JournalOf(branch).Prepare(id, branch));
+            await SendAsync(JournalOf(branch)).ConfigureAwait(false);
+        }
+        await KeepOrderAsync().ConfigureAwait(false);
+        coordinator.Decide(id, [.. participants.Select(branch => branch.Partition)], decided);
+        await SendAsync(coordinator).ConfigureAwait(false);
+        await KeepOrderAsync().ConfigureAwait(false);
+        foreach (var (branch, transaction) in participants.Zip(prepared))
+            JournalOf(branch).Resolve(transaction, isCommitted: true);
+        _unended.Add(id);
+    }
+
+    /// <summary>A coordinator may forget a transaction only once its participants' commits are durable.</summary>
+    private async ValueTask EndTransactionsAsync()
+    {
+        await FlushAsync().ConfigureAwait(false);
+        foreach (var id in _unended)
+        {
+            _journals[id.Coordinator.Value].End(id);
+            await SendIfFullAsync(_journals[id.Coordinator.Value]).ConfigureAwait(false);
+        }
+        _unended.Clear();
+    }
+
+    /// <summary>Ensures that what is sent next cannot become durable without what was sent so far.</summary>
+    private ValueTask KeepOrderAsync() => book.Ledgers.OrdersAcrossLedgers ? default : WaitAsync(entries: 0);
+
+    private async ValueTask FlushAsync()
+    {
+        foreach (var journal in _journals)
+            await SendAsync(journal).ConfigureAwait(false);
+        await WaitAsync(entries: 0).ConfigureAwait(false);
+    }
+
+    private ValueTask SendIfFullAsync(ImportedJournal journal) => journal.IsFull ? SendAsync(journal) : default;
+
+    private ValueTask SendAsync(ImportedJournal journal)
+    {
+        if (journal.Send() is not { } sent)
+            return default;
+        _inFlight.Enqueue(sent);
+        _bytesInFlight += sent.Bytes;
+        return WaitAsync(sent.Durable.IsFaulted ? 0 : MostEntriesInFlight); // an append that failed at once has no place in the order
+    }
+
+    private async ValueTask WaitAsync(int entries)
+    {
+        while (_inFlight.Count > entries || _bytesInFlight > MostBytesInFlight)
+        {
+            var (durable, bytes) = _inFlight.Dequeue();
+            _bytesInFlight -= bytes;
+            await durable.ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>
+/// Makes the lines of an export. Every line is an event, which scripts rely on. So each names its transaction and that transaction's size,
+/// and the first also carries what belongs to the whole book.
+/// </summary>
+/// <param name="book">The book.</param>
+/// <param name="withCopies">Whether the events include copies and claims.</param>
+internal sealed class BookExport(BookOperations book, bool withCopies)
+{
+    private readonly TransactionCensus _census = new(withCopies);
+    private (PartitionId Partition, SharePage Page, Dictionary<long, RecordShare> Shares)? _current;
+
+    /// <param name="events">All events, partition by partition. Their ends must have been measured already.</param>
+    /// <param name="matches">Selects the events.</param>
+    /// <param name="warn">Receives what the lines lack.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async IAsyncEnumerable<string> LinesAsync(
+        IAsyncEnumerable<RecordedEvent> events, Func<RecordedEvent, bool> matches, Action<string> warn,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var (exported, isFirst) = (await DescribeAsync(warn, cancellationToken).ConfigureAwait(false), true);
+        for (var partition = 0; partition < exported?.Partitions; partition++)
+            await CountAsync(new PartitionId(partition), cancellationToken).ConfigureAwait(false);
+        await foreach (var record in ByRecordAsync(events).ConfigureAwait(false))
+        {
+            foreach (var recorded in record.Where(matches))
+            {
+                var line = EventJson.Of(recorded);
+                if (exported is not null)
+                    line = await WithTransactionAsync(line, recorded.Position, record.Count, cancellationToken).ConfigureAwait(false);
+                yield return (isFirst ? line with { BookPartitions = exported?.Partitions, BookRecords = exported?.Records } : line)
+                    .ToLine();
+                isFirst = false;
+            }
+        }
+    }
+
+    private static async IAsyncEnumerable<List<RecordedEvent>> ByRecordAsync(IAsyncEnumerable<RecordedEvent> events)
+    {
+        List<RecordedEvent> record = [];
+        await foreach (var recorded in events.ConfigureAwait(false))
+        {
+            if (record is [var first, ..] && first.Position != recorded.Position)
+            {
+                yield return record;
+                record = [];
+            }
+            record.Add(recorded);
+        }
+        yield return record;
+    }
+
+    /// <returns>Null for a node of an earlier release, and for a client of silos.</returns>
+    private async Task<ExportedBook?> DescribeAsync(Action<string> warn, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await book.QueryAsync<ExportedBook>(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.InvalidArgument && book is NodeOperations)
+        {
+            warn("This node does not serve the book's shapes and transactions, so the export lacks them. For an import, pass the book's " +
+                "folder or store as --book.");
+            return null;
+        }
+    }
+
+    private async Task CountAsync(PartitionId partition, CancellationToken cancellationToken)
+    {
+        for (SharePage? page = null; page is not { IsLast: true };)
+            _census.Add(page = await PageAsync(partition, page?.Next, cancellationToken).ConfigureAwait(false));
+    }
+
+    private async ValueTask<EventJson> WithTransactionAsync(EventJson line, Position at, int inRecord, CancellationToken cancellationToken)
+    {
+        if (_current is not { } current || current.Partition != at.Partition || current.Page.Next <= at.Offset.Value)
+        {
+            var page = await PageAsync(at.Partition, at.Offset.Value, cancellationToken).ConfigureAwait(false);
+            _current = current = (at.Partition, page, page.Shares.ToDictionary(each => each.Offset));
+        }
+        if (current.Page.Next <= at.Offset.Value)
+            return line; // the owner has served a record that the ledgers do not show yet
+        var share = current.Shares.GetValueOrDefault(at.Offset.Value);
+        if (share?.Coordinator is not { } coordinator)
+            return line with { Transaction = at.ToString(), TransactionEvents = inRecord, LacksEvents = share is not null };
+        var (events, lacksEvents) = _census.Of(share);
+        var id = new TransactionId(new PartitionId(coordinator), new Epoch(share.Epoch), share.Number);
+        return line with { Transaction = id.ToString(), TransactionEvents = Math.Max(events, inRecord), LacksEvents = lacksEvents };
+    }
+
+    private Task<SharePage> PageAsync(PartitionId partition, long? from, CancellationToken cancellationToken) => book.QueryAsync<SharePage>(
+        cancellationToken, ("partition", partition.ToString()), ("from", from?.ToString(CultureInfo.InvariantCulture)));
+}

@@ -1,0 +1,45 @@
+using System.Runtime.InteropServices;
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Operations;
+
+/// <summary>Counts the events of each transaction across partitions. Owners number their transactions, so neighbors share a block.
+/// </summary>
+/// <param name="withCopies">Whether copies of tagged events and claims count.</param>
+internal sealed class TransactionCensus(bool withCopies)
+{
+    private const int BlockBits = 4;
+
+    private readonly Dictionary<(int? Coordinator, long Epoch, long Block), Tally[]> _blocks = [];
+    private bool _mayLackRecords;
+
+    public void Add(SharePage page)
+    {
+        _mayLackRecords |= page.MayLackRecords;
+        foreach (var share in page.Shares.Where(share => share.Coordinator is not null))
+        {
+            ref var tally = ref TallyOf(share);
+            tally.Events += share.Events + (withCopies ? share.Copies : 0);
+            tally.Unseen += share.IsPrepared ? -1 : share.Participants ?? 0;
+            tally.IsDecided |= share.Participants is not null;
+            tally.LacksEvents |= share.LacksEvents;
+        }
+    }
+
+    /// <summary>How many events the transaction of a share has left, and whether others may have expired or been truncated.</summary>
+    public (int Events, bool LacksEvents) Of(RecordShare share)
+    {
+        var tally = TallyOf(share);
+        return (tally.Events, tally.LacksEvents || (_mayLackRecords && (!tally.IsDecided || tally.Unseen != 0)));
+    }
+
+    private ref Tally TallyOf(RecordShare share)
+    {
+        var key = (share.Coordinator, share.Epoch, share.Number >> BlockBits);
+        var block = CollectionsMarshal.GetValueRefOrAddDefault(_blocks, key, out _) ??= new Tally[1 << BlockBits];
+        return ref block[share.Number & ((1 << BlockBits) - 1)];
+    }
+
+    /// <summary><c>Unseen</c> counts the participants whose prepared records were not found.</summary>
+    private record struct Tally(int Events, int Unseen, bool IsDecided, bool LacksEvents);
+}

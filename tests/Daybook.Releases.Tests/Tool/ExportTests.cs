@@ -1,0 +1,85 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Daybook.Embedded;
+using Daybook.Releases.Tests.Support;
+
+namespace Daybook.Releases.Tests.Tool;
+
+/// <summary>The books of releases survive an export and an import, and the export of 0.2.0 stays readable and keeps its members.</summary>
+public sealed class ExportTests
+{
+    public static TheoryData<string, string> Books => Fixture.Of("accounts", "features", "keys", "batches", "repartitioned", "tenants");
+
+    public static TheoryData<string, string> ExportedBy020 => new() { { "0.2.0", "tenants" }, { "0.1.0", "accounts" } };
+
+    [Theory]
+    [MemberData(nameof(Books))]
+    public async Task Book_keeps_its_transactions_shapes_and_naming(string release, string name)
+    {
+        using var fixture = new Fixture(release, name);
+        var before = await ExportAsync(fixture.Sample.BookFolder, fixture["before"]);
+
+        await InProcessTool.RunAsync(["import", "jsonl", "--from", fixture["before"], "--book", fixture["book"]]);
+
+        var after = await ExportAsync(fixture["book"], fixture["after"]);
+        Assert.Equal(RecordsOf(before[0]), RecordsOf(after[0]));
+        var partitions = (int)before[0]["bookPartitions"]!;
+        Assert.Equal(await TransactionsAsync(fixture.Sample.BookFolder, partitions), await TransactionsAsync(fixture["book"], partitions));
+    }
+
+    [Theory]
+    [MemberData(nameof(ExportedBy020))]
+    public async Task Export_has_the_lines_and_members_that_020_wrote(string release, string name)
+    {
+        using var fixture = new Fixture(release, name);
+        var (old, now) = (Read(GoldenFile(release, name)), await ExportAsync(fixture.Sample.BookFolder, fixture["file"]));
+
+        Assert.Equal(old.Select(line => line.ToJsonString()), now.Select((line, number) =>
+            new JsonObject(line.Take(old[number].Count).Select(each => KeyValuePair.Create(each.Key, each.Value?.DeepClone())))
+                .ToJsonString()));
+    }
+
+    [Theory]
+    [MemberData(nameof(ExportedBy020))]
+    public async Task File_of_020_is_imported_with_whole_transactions(string release, string name)
+    {
+        using var fixture = new Fixture(release, name);
+        var partitions = (int)(await ExportAsync(fixture.Sample.BookFolder, fixture["file"]))[0]["bookPartitions"]!;
+        string[] into = ["--book", fixture["book"], $"--partitions={partitions}"];
+
+        var output = await InProcessTool.RunAsync(["import", "jsonl", "--from", GoldenFile(release, name), .. into]);
+
+        Assert.Contains("The file has no shapes", output, StringComparison.Ordinal);
+        Assert.Equal(await TransactionsAsync(fixture.Sample.BookFolder, partitions, withBytes: false),
+            await TransactionsAsync(fixture["book"], partitions, withBytes: false));
+        Assert.Contains("Imported 0;", await InProcessTool.RunAsync(["import", "jsonl", "--from", fixture["file"], .. into]),
+            StringComparison.Ordinal);
+    }
+
+    private static string GoldenFile(string release, string name) =>
+        Checkout.PathOf("tests", "Releases", "0.2.0", "exports", $"{name}-{release}.jsonl");
+
+    private static List<JsonObject> Read(string file) => [.. File.ReadLines(file).Select(line => JsonNode.Parse(line)!.AsObject())];
+
+    private static async Task<List<JsonObject>> ExportAsync(string book, string file)
+    {
+        await InProcessTool.RunAsync(["export", "--copies", "--book", book, "--to", file]);
+        return Read(file);
+    }
+
+    /// <summary>The naming shares its record with the level, which an import raises.</summary>
+    private static IEnumerable<string> RecordsOf(JsonObject line) => line["bookRecords"]!.AsObject().Select(record =>
+        record.Key == "book/naming" && JsonNode.Parse(Convert.FromBase64String((string)record.Value!)) is { } naming
+            ? $"{naming["naming"]} {naming["mixed"]}"
+            : $"{record.Key} {record.Value}");
+
+    private static async Task<List<string>> TransactionsAsync(string folder, int partitions, bool withBytes = true)
+    {
+        await using var book = await new DaybookBuilder().UseEmbedded(folder).Configure(o => o.Partitions = partitions).OpenAsync();
+        var all = book.Streams.ReadTransactionsAsync();
+        return await all.Select(each => $"{each.IsComplete} {string.Join(' ', each.Events.Select(e => Text(e.Recorded)).Order())}")
+            .Order().ToListAsync();
+
+        string Text(RecordedEvent e) => JsonSerializer.Serialize(e with { Position = default, Data = withBytes ? e.Data : default });
+    }
+}
