@@ -106,7 +106,8 @@ internal sealed class ExportContents
         {
             if (!_withTimerEnds.Contains(partition))
                 throw _file.ErrorAt(number, "The event sets a timer, but the file does not record which timers have fired, so they " +
-                    "would all fire again. Export the whole book, without filters.");
+                    "would all fire again. Export the whole book, without filters. If 0.1.0 wrote it, first start the " +
+                    "application on it once with this release.");
         }
         _commands.Complete(allowsPartial);
         Streams = _streams.Count;

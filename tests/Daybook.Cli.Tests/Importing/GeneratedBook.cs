@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text;
 using Daybook.Embedded;
-using Daybook.Servers;
 
 namespace Daybook.Cli.Tests.Importing;
 
@@ -33,7 +32,12 @@ internal static class GeneratedBook
     public static async Task FillAsync(Book book, int seed)
     {
         await Task.WhenAll(Enumerable.Range(0, 4).Select(client => SendAsync(book, new Random((seed * 4) + client))));
-        await Wait.UntilAsync(() => Task.FromResult(book.Partitions.All(each => each.InDoubtFor == TimeSpan.Zero)), "all is committed");
+        string[] prefixes = ["jug/f", "jug/t", "pupil/", "lesson/"];
+        foreach (var scope in Tenants.Select(tenant => ScopeOf(book, tenant)))
+        {
+            foreach (var stream in prefixes.SelectMany(prefix => "abcdef".Select(key => new StreamId(prefix + key))))
+                await scope.Streams.ReadAsync(stream).CountAsync(); // waits until its partition has committed the last transaction
+        }
     }
 
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);

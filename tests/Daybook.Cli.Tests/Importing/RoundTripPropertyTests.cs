@@ -106,8 +106,13 @@ public sealed class RoundTripPropertyTests : IDisposable
 
     private async Task WriteAsync(int seed, int partitions)
     {
-        await using var book = await Register(At(_folder["old"], partitions)).OpenAsync();
-        await FillAsync(book, seed);
+        await using (var book = await Register(At(_folder["old"], partitions)).OpenAsync())
+            await FillAsync(book, seed);
+        await Wait.UntilAsync(async () =>
+        {
+            await (await Register(At(_folder["old"], partitions)).OpenAsync()).DisposeAsync();
+            return (await ToolAsync("transactions", "list", "--book", _folder["old"])).Code == 0;
+        }, "no claim is in doubt");
     }
 
     private async Task<List<string>> DescribeAsync(string name, int partitions, bool withPartitions)

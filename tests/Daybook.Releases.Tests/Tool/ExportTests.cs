@@ -17,6 +17,8 @@ public sealed class ExportTests
     public async Task Book_keeps_its_transactions_shapes_and_naming(string release, string name)
     {
         using var fixture = new Fixture(release, name);
+        if ((release, name) is ("0.1.0", "features"))
+            await MarkTimersAsync(fixture);
         var before = await ExportAsync(fixture.Sample.BookFolder, fixture["before"]);
 
         await InProcessTool.RunAsync(["import", "jsonl", "--from", fixture["before"], "--book", fixture["book"]]);
@@ -24,7 +26,9 @@ public sealed class ExportTests
         var after = await ExportAsync(fixture["book"], fixture["after"]);
         Assert.Equal(RecordsOf(before[0]), RecordsOf(after[0]));
         var partitions = (int)before[0]["bookPartitions"]!;
-        Assert.Equal(await TransactionsAsync(fixture.Sample.BookFolder, partitions), await TransactionsAsync(fixture["book"], partitions));
+        var withTimes = (release, name) is not ("0.1.0", "repartitioned"); // parts with different times share a partition there
+        Assert.Equal(await TransactionsAsync(fixture.Sample.BookFolder, partitions, withTimes: withTimes),
+            await TransactionsAsync(fixture["book"], partitions, withTimes: withTimes));
     }
 
     [Theory]
@@ -56,6 +60,14 @@ public sealed class ExportTests
             StringComparison.Ordinal);
     }
 
+    /// <summary>0.1.0 did not record that a partition's timers had started, so its export looks like a filtered one.</summary>
+    private static async Task MarkTimersAsync(Fixture fixture)
+    {
+        await using var book = await fixture.Sample.OpenAsync();
+        await Wait.UntilAsync(async () => await book.Streams.ReadAllAsync(filter: new() { Category = "daybook.timers" })
+            .Select(e => e.Recorded.Stream).Distinct().CountAsync() == book.Partitions.Count, "every partition has marked its timers");
+    }
+
     private static string GoldenFile(string release, string name) =>
         Checkout.PathOf("tests", "Releases", "0.2.0", "exports", $"{name}-{release}.jsonl");
 
@@ -73,13 +85,16 @@ public sealed class ExportTests
             ? $"{naming["naming"]} {naming["mixed"]}"
             : $"{record.Key} {record.Value}");
 
-    private static async Task<List<string>> TransactionsAsync(string folder, int partitions, bool withBytes = true)
+    private static async Task<List<string>> TransactionsAsync(string folder, int partitions, bool withBytes = true, bool withTimes = true)
     {
         await using var book = await new DaybookBuilder().UseEmbedded(folder).Configure(o => o.Partitions = partitions).OpenAsync();
         var all = book.Streams.ReadTransactionsAsync();
         return await all.Select(each => $"{each.IsComplete} {string.Join(' ', each.Events.Select(e => Text(e.Recorded)).Order())}")
             .Order().ToListAsync();
 
-        string Text(RecordedEvent e) => JsonSerializer.Serialize(e with { Position = default, Data = withBytes ? e.Data : default });
+        string Text(RecordedEvent e) => JsonSerializer.Serialize(e with
+        {
+            Position = default, Data = withBytes ? e.Data : default, Metadata = withTimes ? e.Metadata : e.Metadata with { Time = default },
+        });
     }
 }

@@ -1,5 +1,4 @@
 using Daybook.Coordination;
-using Daybook.Core.Common;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;

@@ -30,7 +30,7 @@ internal sealed class TransactionCensus(bool withCopies)
     public (int Events, bool LacksEvents) Of(RecordShare share)
     {
         var tally = TallyOf(share);
-        return (tally.Events, tally.LacksEvents || (_mayLackRecords && (!tally.IsDecided || tally.Unseen != 0)));
+        return (tally.Events, tally.LacksEvents || !tally.IsDecided || (_mayLackRecords && tally.Unseen != 0));
     }
 
     private ref Tally TallyOf(RecordShare share)
