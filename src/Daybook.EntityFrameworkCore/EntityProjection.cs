@@ -61,6 +61,19 @@ public abstract class EntityProjection<TContext>(DbContextOptions<TContext> opti
             $"{typeof(TContext).Name} has no public constructor that takes only DbContextOptions<{typeof(TContext).Name}>; override " +
             $"{nameof(CreateContext)} in {GetType().Name}.");
 
+    void IRelationalProjection.Check(DbConnection connection)
+    {
+        try
+        {
+            Open(connection, new DirectWrites()).Dispose();
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The projection {GetType().Name} cannot use {typeof(TContext).Name}: {e.Message}", e);
+        }
+    }
+
     async ValueTask IRelationalProjection.CreateAsync(DbConnection connection, CancellationToken cancellationToken)
     {
         await using var context = Open(connection, new DirectWrites());

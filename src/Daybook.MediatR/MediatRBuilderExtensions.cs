@@ -40,8 +40,16 @@ public static class MediatRBuilderExtensions
         services.TryAddTransient(scope => new CommandSender(scope.GetRequiredService<IDaybook>(), book.Scheduler, scope));
         services.TryAddScoped<ReactionContext>(scope => Delivery.Of(scope)?.Context
             ?? throw new InvalidOperationException("A ReactionContext is available only while a committed event is being delivered."));
+        book.Setup.DeclareHandledEvents(typeof(NotificationReaction), () => NotificationsIn(services));
         return book.AddReaction<NotificationReaction>();
     }
+
+    private static HashSet<Type> NotificationsIn(IServiceCollection services) =>
+    [
+        .. services.Select(service => service.ServiceType)
+            .Where(type => type.IsConstructedGenericType && type.GetGenericTypeDefinition() == typeof(INotificationHandler<>))
+            .Select(type => type.GenericTypeArguments[0]),
+    ];
 
     /// <summary>MediatR 10 moved its marker interfaces to another assembly without the type forwarders that later versions have.</summary>
     private static void RequireSupportedVersion()

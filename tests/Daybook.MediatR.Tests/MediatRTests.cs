@@ -23,6 +23,16 @@ public sealed class MediatRTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Notification_handler_that_an_upcast_leaves_without_events_fails_the_start()
+    {
+        using var host = Build(book => book.AddUpcast<Greeted, Moved>(_ => new(0)));
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => host.StartAsync());
+
+        Assert.Contains($"handles '{typeof(Greeted)}', but would never get", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Result_of_a_decision_comes_back_with_it()
     {
         await SendAsync(new Open("gina", 100));
@@ -115,7 +125,7 @@ public sealed class MediatRTests : IAsyncLifetime
         return await scope.ServiceProvider.GetRequiredService<IMediator>().Send(command);
     }
 
-    private static IHost Build()
+    private static IHost Build(Action<DaybookBuilder>? more = null)
     {
         var host = Host.CreateApplicationBuilder(new HostApplicationBuilderSettings { EnvironmentName = Environments.Development });
         host.Services.AddSingleton<Notified>();
@@ -124,7 +134,11 @@ public sealed class MediatRTests : IAsyncLifetime
             configuration.TypeEvaluator = type => type != typeof(Forwarder);
             configuration.RegisterServicesFromAssemblyContaining<Open>().AddOpenBehavior(typeof(Guard<,>));
         });
-        host.AddDaybook(book => book.UseMemory().AddMediatR(host.Services));
+        host.AddDaybook(book =>
+        {
+            book.UseMemory().AddMediatR(host.Services);
+            more?.Invoke(book);
+        });
         return host.Build();
     }
 }
@@ -162,4 +176,12 @@ public sealed class WelcomeGift(IMediator mediator, ReactionContext delivery, No
         await mediator.Send(new Welcome("rich"), cancellationToken);
         notified.Source(stream).TrySetResult();
     }
+}
+
+[EventType("greeted.v1", ChangesState = false)]
+public sealed record Greeted : INotification;
+
+public sealed class GreetedHandler : INotificationHandler<Greeted>
+{
+    public Task Handle(Greeted notification, CancellationToken cancellationToken) => Task.CompletedTask;
 }

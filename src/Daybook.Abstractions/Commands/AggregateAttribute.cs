@@ -7,4 +7,10 @@ public sealed class AggregateAttribute(string category) : Attribute
 {
     /// <summary>The first part of the stream names.</summary>
     public string Category { get; } = category;
+
+    /// <summary>
+    /// Raise it to have the states rebuilt from their events after a change that Daybook cannot detect: one in configuration, in code that
+    /// is called through reflection, or in a trimmed or native program. At least 1. Default 1.
+    /// </summary>
+    public int Version { get; set; } = 1;
 }

@@ -17,15 +17,22 @@ internal sealed class SqlitePositions(ProjectionId projection, SqliteDatabase da
     internal static long ChecksumOf(string projection, long version, string position) =>
         SqliteChecksum.Of(SqliteSchema.TableOf(projection, version), Encoding.UTF8.GetBytes(position));
 
-    /// <summary>Records that a new version is atomic. Call it before each claim.</summary>
+    /// <summary>Compares the code with a version that has started.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the version was written in the other way.</exception>
-    internal void Admit(SqliteSession session, bool isAtomic, bool hasStarted)
+    internal void Check(SqliteSession session, bool isAtomic)
     {
         var wasAtomic = HasTable(session) && Read(session) is not null;
-        if (hasStarted && wasAtomic != isAtomic)
+        if (wasAtomic != isAtomic)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"The read model of projection {projection} in '{database.Path}' was written with Atomic = " +
                 $"{(wasAtomic ? "true" : "false")}. Raise the version in its [Projection] attribute to rebuild it, or revert the change.");
+    }
+
+    /// <summary>Records that a new version is atomic, and checks any other. Call it before each claim.</summary>
+    internal void Admit(SqliteSession session, bool isAtomic, bool hasStarted)
+    {
+        if (hasStarted)
+            Check(session, isAtomic);
         if (hasStarted || !isAtomic)
             return;
         session.Execute(

@@ -50,6 +50,12 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
             },
             cancellationToken);
 
+    protected override void Compare(SqliteSession session)
+    {
+        base.Compare(session);
+        Documents.Shapes.Check(session);
+    }
+
     private void Apply(SqliteTransactionScope scope, ProjectionBatch batch, AtomicBatch? atomic)
     {
         if (!IsNew(scope.Session, batch, atomic, out var next))

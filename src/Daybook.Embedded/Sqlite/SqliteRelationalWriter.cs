@@ -1,4 +1,5 @@
 using Daybook.Projections;
+using Microsoft.Data.Sqlite;
 
 namespace Daybook.Embedded.Sqlite;
 
@@ -16,6 +17,12 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
                 return Claim(session, partition, epoch);
             },
             cancellationToken);
+
+    public override void CheckCode()
+    {
+        using var closed = new SqliteConnection();
+        code.Check(closed);
+    }
 
     protected override async ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken)
     {

@@ -3,7 +3,7 @@ using Daybook.Projections;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>What writers of documents and of other tables have in common: their checkpoints.</summary>
-internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId projection, bool isAtomic) : IAtomicWriter
+internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId projection, bool isAtomic) : IAtomicWriter, ICheckedWriter
 {
     public ProjectionId Projection => projection;
 
@@ -42,6 +42,18 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
         database.Writes.RunAsync(scope => Checkpoints.Skipped(scope.Session, partition), cancellationToken);
 
     public ValueTask FlushAsync(CancellationToken cancellationToken = default) => database.FlushAsync();
+
+    public virtual void CheckCode()
+    {
+    }
+
+    public ValueTask<DaybookException?> CompareAsync(CancellationToken cancellationToken) => !File.Exists(database.Path)
+        ? default
+        : database.Writes.RunAsync(scope => FindChange(scope.Session), cancellationToken);
+
+    /// <summary>Compares the code with a version that has started.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it needs a new version.</exception>
+    protected virtual void Compare(SqliteSession session) => Positions.Check(session, isAtomic);
 
     /// <summary>Writes a batch in one transaction, between <see cref="IsNew"/> and <see cref="Advance"/>.</summary>
     /// <param name="batch">The events.</param>
@@ -92,5 +104,19 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
             .RunAsync(scope => Checkpoints.Claimed(scope.Session, batch.Partition, batch.Epoch).CaughtUp, CancellationToken.None)
             .ConfigureAwait(false);
         await database.ScrubAsync(hasForgotten, rewrites: isLive).ConfigureAwait(false);
+    }
+
+    private DaybookException? FindChange(SqliteSession session)
+    {
+        try
+        {
+            if (Checkpoints.HasStarted(session))
+                Compare(session);
+            return null;
+        }
+        catch (DaybookException refusal) when (refusal.Code == ErrorCode.InvalidArgument)
+        {
+            return refusal;
+        }
     }
 }

@@ -14,7 +14,7 @@ internal readonly record struct LogPlace(long Version, long ClearedAt, Guid Comm
 
 /// <summary>The stored form of a snapshot.</summary>
 /// <param name="At">The last event in it.</param>
-/// <param name="Layout">Identifies the types in the state and the <see cref="GrainStreamOptions.SnapshotGeneration"/>.</param>
+/// <param name="Layout">Identifies the state's types, the fold, and the <see cref="GrainStreamOptions.SnapshotGeneration"/>.</param>
 /// <param name="State">Null for a snapshot that only tells where the log was cleared.</param>
 internal sealed record LogSnapshot(LogPlace At, string Layout, [property: JsonConverter(typeof(EmbeddedJsonConverter))] byte[]? State)
 {
@@ -22,12 +22,14 @@ internal sealed record LogSnapshot(LogPlace At, string Layout, [property: JsonCo
 }
 
 /// <summary>The snapshots of one activation's grain, in a separate stream. They are a cache: one that cannot be used is ignored.</summary>
-internal sealed class LogSnapshots<TState>(GrainBook book, CheckedSerializer serializer, ILogConsistencyProtocolServices grain)
+internal sealed class LogSnapshots<TState>(
+    GrainBook book, CheckedSerializer serializer, ILogConsistencyProtocolServices grain, Type grainClass)
     where TState : class, new()
 {
     private readonly StreamId _stream = GrainStreams.SnapshotsOf(grain.GrainId);
     private (long Events, long Bytes) _since;
     private (long Bytes, long ClearedAt) _last;
+    private uint _fold;
     private bool _storesStates = book.Limits.SnapshotEvery > 0;
 
     /// <summary>The write in flight. It never fails.</summary>
@@ -36,6 +38,7 @@ internal sealed class LogSnapshots<TState>(GrainBook book, CheckedSerializer ser
     /// <summary>Where an activation can start to read a log, and the state there.</summary>
     public async Task<(LogPlace At, TState State)> LoadAsync(StreamId log)
     {
+        _fold = GrainFolds.Of(await book.CatalogAsync(CancellationToken.None), grainClass, typeof(TState));
         if (await LastAsync() is not { } recorded || Try(() => Parse(recorded)) is not { } snapshot)
             return (default, new TState());
 
@@ -81,7 +84,7 @@ internal sealed class LogSnapshots<TState>(GrainBook book, CheckedSerializer ser
     private TState? Read(byte[] data, string layout) =>
         serializer.Read<TState>(data) is { } state && LayoutOf(state) == layout ? state : null;
 
-    private string LayoutOf(TState state) => $"{TypeLayout.HashOf(state)}.{book.Options.SnapshotGeneration}";
+    private string LayoutOf(TState state) => $"{TypeLayout.HashOf(state)}.{book.Options.SnapshotGeneration}.{_fold:x8}";
 
     private static LogSnapshot? Parse(RecordedEvent recorded) =>
         recorded.Type != LogSnapshot.EventType ? null

@@ -41,7 +41,7 @@ internal sealed class LogWorker<TState, TEvent>
         GrainBook book, CheckedSerializer serializer, ILogViewAdaptorHost<TState, TEvent> host, TState initial,
         ILogConsistencyProtocolServices grain)
     {
-        (_book, _host, _grain, _snapshots) = (book, host, grain, new(book, serializer, grain));
+        (_book, _host, _grain, _snapshots) = (book, host, grain, new(book, serializer, grain, host.GetType()));
         (Log, _cycles) = (new(book, _snapshots, host, grain) { State = initial }, new BatchWorkerFromDelegate(WorkAsync));
     }
 

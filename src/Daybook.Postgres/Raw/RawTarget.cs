@@ -19,6 +19,12 @@ internal sealed class RawTarget(BuildKey build, IRelationalProjection code, Type
 
     public string? Table => null;
 
+    public void CheckCode()
+    {
+        using var closed = new NpgsqlConnection();
+        code.Check(closed);
+    }
+
     public ValueTask CreateAsync(NpgsqlConnection connection, CancellationToken cancellationToken) =>
         code.CreateAsync(connection, cancellationToken);
 

@@ -62,6 +62,11 @@ internal interface IProjectionTarget
     /// keeps.</summary>
     string? Table { get; }
 
+    /// <inheritdoc cref="ICheckedWriter.CheckCode"/>
+    void CheckCode()
+    {
+    }
+
     /// <summary>Creates the table and its views, indexes and shadow table.</summary>
     ValueTask CreateAsync(NpgsqlConnection connection, CancellationToken cancellationToken);
 

@@ -6,7 +6,7 @@ using Npgsql;
 namespace Daybook.Postgres.Writing;
 
 /// <summary>Writes one build of a projection of any kind: its claims, its batches, and its tables.</summary>
-internal sealed class PostgresProjectionWriter : IAtomicWriter
+internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter
 {
     private readonly PostgresDatabase _database;
     private readonly IProjectionTarget _target;
@@ -34,6 +34,15 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter
     public bool IsAtomic { get; }
 
     internal IProjectionTarget Target => _target;
+
+    public void CheckCode() => _target.CheckCode();
+
+    public async ValueTask<DaybookException?> CompareAsync(CancellationToken cancellationToken)
+    {
+        using var guard = new GuardedToken(cancellationToken);
+        return await _database.InTransactionAsync(
+            isDurable: false, connection => _versions.CompareAsync(connection, _target, guard.Token), guard.Token).ConfigureAwait(false);
+    }
 
     /// <summary>Creates the build's tables if they do not exist.</summary>
     /// <exception cref="DaybookException">As for <see cref="ProjectionVersions.EnsureAsync"/>.</exception>

@@ -39,6 +39,22 @@ internal sealed class ProjectionVersions(PostgresDatabase database)
         }
     }
 
+    /// <inheritdoc cref="ICheckedWriter.CompareAsync"/>
+    internal async Task<DaybookException?> CompareAsync(
+        NpgsqlConnection connection, IProjectionTarget target, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!await HasVersionAsync(connection, target, cancellationToken).ConfigureAwait(false))
+                await RequireApartAsync(connection, target.Build.Projection, cancellationToken).ConfigureAwait(false);
+            return null;
+        }
+        catch (DaybookException refusal) when (refusal.Code == ErrorCode.InvalidArgument)
+        {
+            return refusal;
+        }
+    }
+
     private async ValueTask MakeAsync(NpgsqlConnection connection, IProjectionTarget target, bool isNew,
         CancellationToken cancellationToken)
     {
@@ -100,16 +116,23 @@ internal sealed class ProjectionVersions(PostgresDatabase database)
             await BuildViews.ShowAsync(connection, _schema, build, cancellationToken).ConfigureAwait(false);
     }
 
-    private async ValueTask<Found> CheckAsync(NpgsqlConnection connection, IProjectionTarget target, CancellationToken cancellationToken)
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: other code has folded the version.</exception>
+    private async ValueTask<bool> HasVersionAsync(
+        NpgsqlConnection connection, IProjectionTarget target, CancellationToken cancellationToken)
     {
         var stored = await connection.ScalarAsync(
             $"select kind || ': ' || shape from {_schema}.projections where name = $1 and version = $2",
             cancellationToken, target.Build.Projection.Name, target.Build.Projection.Version).ConfigureAwait(false);
         if (stored is not string code)
-            return target.Build.Number == 1 ? Found.Nothing : throw PostgresErrors.Dropped(database, target.Build);
+            return false;
         var now = $"{target.Kind}: {target.Shape}";
-        if (code != now)
-            throw PostgresErrors.CodeChanged(target.Build.Projection, code, now);
+        return code == now ? true : throw PostgresErrors.CodeChanged(target.Build.Projection, code, now);
+    }
+
+    private async ValueTask<Found> CheckAsync(NpgsqlConnection connection, IProjectionTarget target, CancellationToken cancellationToken)
+    {
+        if (!await HasVersionAsync(connection, target, cancellationToken).ConfigureAwait(false))
+            return target.Build.Number == 1 ? Found.Nothing : throw PostgresErrors.Dropped(database, target.Build);
         var made = await connection.ScalarAsync(
             $"select made from {_schema}.builds where projection = $1 and version = $2 and build = $3", cancellationToken,
             Key(target.Build)).ConfigureAwait(false);

@@ -45,7 +45,9 @@ public sealed class OldSnapshotTests
             builder.AddHandlers(typeof(PreviewModelTests.Handlers<Team>)).Configure(o => o.Partitions = 1));
         var preview = released.Builder().UseSerializer(new OtherProcess());
         var team = preview.BuildModel().Aggregate(typeof(Team));
-        typeof(AggregateModel).GetField($"<{nameof(team.Fingerprint)}>k__BackingField", BindingFlags.NonPublic | BindingFlags.Instance)!
+        team.Fold = FoldIdentity.Unknown;
+        typeof(AggregateModel)
+            .GetField($"<{nameof(team.ShapeFingerprint)}>k__BackingField", BindingFlags.NonPublic | BindingFlags.Instance)!
             .SetValue(team, team.PreviewFingerprint);
         await using (var old = await preview.OpenAsync())
         {

@@ -19,6 +19,17 @@ public sealed class SqliteShapeTests
     }
 
     [Fact]
+    public async Task Renamed_member_fails_the_start_of_a_book()
+    {
+        await using var books = await FilledAsync();
+        var next = new DaybookBuilder().UseMemory().UseProjectionSink(_ => new(books.Open())).AddProjection<Changed<Renamed>, Renamed>();
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await next.OpenAsync());
+
+        Assert.Contains("does not match its stored documents", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Optional_member_is_added_and_rolled_back()
     {
         await using var books = await FilledAsync();

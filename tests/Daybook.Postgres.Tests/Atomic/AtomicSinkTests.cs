@@ -137,8 +137,7 @@ public sealed class AtomicSinkTests(SharedPostgres postgres) : IDisposable
     private async Task ExpectRefusalAsync<TProjection>(string sink)
         where TProjection : JarLevels
     {
-        await using var book = await OpenAsync<TProjection>(sink);
-        var error = (await book.BecomesAsync(ProjectionState.Parked)).Error;
+        var error = (await Assert.ThrowsAsync<DaybookException>(() => OpenAsync<TProjection>(sink))).Message;
         Assert.Contains("atomic", error, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("Raise the version", error, StringComparison.Ordinal);
     }

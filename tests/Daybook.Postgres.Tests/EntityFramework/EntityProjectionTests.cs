@@ -88,6 +88,18 @@ public abstract class EntityProjectionTests
         Assert.Contains("Shop opens its own connection", refused.Message, StringComparison.Ordinal);
     }
 
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Context_that_cannot_work_fails_the_start()
+    {
+        var (sink, options) = await OpenAsync();
+        var builder = new DaybookBuilder().UseMemory().AddProjectionWriter<Unused>(
+            (_, _) => sink.Writer(new Till(options) { Create = _ => new Shop(options) }));
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await builder.OpenAsync());
+
+        Assert.Contains("Shop opens its own connection", refused.Message, StringComparison.Ordinal);
+    }
+
     private static Shop Configured(DbContextOptions<Shop> options, QueryTrackingBehavior tracking, bool detects, bool inOptions)
     {
         var shop = new Shop(inOptions ? new DbContextOptionsBuilder<Shop>(options).UseQueryTrackingBehavior(tracking).Options : options);
@@ -96,4 +108,7 @@ public abstract class EntityProjectionTests
         shop.ChangeTracker.AutoDetectChangesEnabled = detects;
         return shop;
     }
+
+    [Projection("unused")]
+    private sealed class Unused;
 }

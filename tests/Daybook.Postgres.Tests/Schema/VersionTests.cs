@@ -1,3 +1,4 @@
+using Daybook.Memory;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Tests.Support;
 using Daybook.Projections;
@@ -27,6 +28,23 @@ public sealed class VersionTests(SharedPostgres postgres)
         Assert.Equal("1", await Sql.QueryAsync(database, "select epoch from daybook.checkpoints"));
         await sinks.Open(database).Writer(new MoreEvents2()).StartAsync(default, new Epoch(2));
         await sinks.Open(database).Writer(new Before()).StartAsync(default, new Epoch(2));
+    }
+
+    [SkippableFact(typeof(MissingToolException)), Integration]
+    public async Task Release_that_follows_an_upcast_without_a_new_version_fails_its_start_while_the_old_one_owns_the_book()
+    {
+        var database = await postgres.DatabaseAsync();
+        var (ledgers, records) = (new MemoryLedgerStore(), new MemoryCoordinator());
+        await using var owner = await Builder().AddProjection<Before, Money>().OpenAsync();
+
+        await using var next = Builder().AddUpcast<Paid, Refunded>(old => new(-old.Amount)).AddProjection<MoreEvents, Money>().Start();
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await next.ReadyAsync());
+        Assert.Contains("Raise the version", refused.Message, StringComparison.Ordinal);
+        Assert.All(owner.Partitions, partition => Assert.True(partition.IsOwned));
+
+        DaybookBuilder Builder() => new DaybookBuilder().UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(records))
+            .UsePostgresProjections(database).Configure(o => o.Partitions = 1);
     }
 
     [SkippableFact(typeof(MissingToolException)), Integration]

@@ -23,7 +23,7 @@ public sealed class GrainTests : IDisposable
         string[] continued;
         await using (var silo = await sample.StartSiloAsync(_ports.Take()))
         {
-            Assert.Equal(1, await silo.Cart(GrainsSample.Snapshotted).AppliedAsync());
+            Assert.Equal(6, await silo.Cart(GrainsSample.Snapshotted).AppliedAsync()); // its snapshot does not name its fold
             SampleAssert.Same(sample.RecordedGrains, await GrainsSample.DescribeGrainsAsync(silo));
             await ContinueAsync(silo);
             continued = await GrainsSample.DescribeGrainsAsync(silo);

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -64,6 +65,10 @@ internal sealed class BookCatalog
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: it is not registered.</exception>
     public AggregateInfo Aggregate(Type state) => new(_model.Aggregate(state));
+
+    /// <summary>Identifies the code with which methods outside the model fold the book's events; 0 if it cannot be read.</summary>
+    public uint FoldOf(IEnumerable<MethodInfo> methods) => FoldIdentity.IdOf(
+        TypeReflection.IsSupported ? FoldCode.Describe(methods, _model.Codec.Registered) : "", version: 1);
 
     /// <summary>The stored form of an event.</summary>
     public EventData Encode(object @event) => _model.Codec.Encode(@event);

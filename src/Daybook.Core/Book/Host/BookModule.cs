@@ -106,6 +106,20 @@ internal abstract class BookModule : IAsyncDisposable
         _projections = book.NewProjections(plan(_registrations.Projections, Services));
     });
 
+    /// <summary>Checks its projections and reactions, once it is prepared, so that a version that cannot run replaces none.</summary>
+    /// <exception cref="DaybookException">One of them could never run.</exception>
+    public async ValueTask CheckAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await (_projections?.Models.CheckAsync(cancellationToken) ?? ValueTask.CompletedTask).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
+        {
+            throw Refusal(Describe(e), e);
+        }
+    }
+
     /// <summary>Starts its projections and reactions.</summary>
     public void Start(Book book)
     {

@@ -100,6 +100,9 @@ internal sealed class BookSetup(DaybookBuilder builder)
     /// <summary>Lets a check reject a truncation, by throwing for a stream that belongs to no aggregate.</summary>
     public void CheckTruncation(Action<StreamId> check) => Adjust(seams => seams with { CheckTruncation = check });
 
+    /// <summary>Names the event types of a reaction that finds its handlers at run time, for the checks at the start.</summary>
+    public void DeclareHandledEvents(Type reaction, Func<HashSet<Type>> types) => builder.Projections.HandledEvents[reaction] = types;
+
     /// <summary>Adds services to the container of the host that the book is added to.</summary>
     /// <param name="add">Gets the services and the key of the book, if it has one.</param>
     public void AddServices(Action<IServiceCollection, string?> add) => _services.Add(add);

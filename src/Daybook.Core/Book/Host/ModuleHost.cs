@@ -160,8 +160,12 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
         {
             Validate(next);
             var model = _composer.Compose(next);
+            Book.Running.Check(model.Codec.Registered);
             foreach (var module in added)
+            {
                 _composer.Prepare(module, Book, model);
+                await module.CheckAsync(cancellationToken).ConfigureAwait(false);
+            }
             await Book.Storage.TriedAsync(cancellationToken).ConfigureAwait(false);
             if (Book.Storage.Value is { } storage) // otherwise the model is checked when the store opens
             {
@@ -169,7 +173,10 @@ internal abstract class ModuleHost<TModule>(DaybookBuilder builder) : IBookExten
                 {
                     IsWriting = true, SendsCommands = !Book.Beginning.IsWhole, Snapshots = new(storage, model),
                 };
-                await check.AdmitAsync(Logging.CreateLogger<Book>(), recordsShapes, cancellationToken).ConfigureAwait(false);
+                var logger = Logging.CreateLogger<Book>();
+                await check.AdmitAsync(logger, recordsShapes, cancellationToken).ConfigureAwait(false);
+                if (recordsShapes)
+                    await FoldChanges.AdmitAsync(storage, model, check.Earlier, logger, cancellationToken).ConfigureAwait(false);
             }
             return model;
         }

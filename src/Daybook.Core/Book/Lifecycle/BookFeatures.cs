@@ -48,11 +48,16 @@ internal static class BookFeatures
     public static void Started(Book book) => book.Expiry?.Start();
 
     /// <summary>The stores are open, and no partition is owned yet. An exception closes them again.</summary>
-    public static async ValueTask AdmitAsync(StoredBook storage, BookPlan plan, CancellationToken cancellationToken) =>
-        await new ShapeCheck(storage, plan.Models.Now.Shapes)
+    public static async ValueTask AdmitAsync(StoredBook storage, BookPlan plan, CancellationToken cancellationToken)
+    {
+        var model = plan.Models.Now;
+        var check = new ShapeCheck(storage, model.Shapes)
         {
-            SendsCommands = plan.Seams.Network is not null, Snapshots = new(storage, plan.Models.Now),
-        }.AdmitAsync(plan.Logger, records: true, cancellationToken).ConfigureAwait(false);
+            SendsCommands = plan.Seams.Network is not null, Snapshots = new(storage, model),
+        };
+        await check.AdmitAsync(plan.Logger, records: true, cancellationToken).ConfigureAwait(false);
+        await FoldChanges.AdmitAsync(storage, model, check.Earlier, plan.Logger, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>A silo has joined its cluster by then, so it can reach the other partitions.</summary>
     private static async Task FirstOwnedAsync(Book book, CancellationToken cancellationToken)

@@ -36,8 +36,9 @@ internal sealed class BookStart(
         sink.Start();
         if (isWhole)
             router.Start();
-        Ready = BecomeReadyAsync(book, partitions);
-        StandingBy = Task.WhenAll(readiness.StandingBy, sink.TriedAsync().AsTask());
+        var consumersChecked = projections.CheckedAsync(readiness);
+        Ready = BecomeReadyAsync(book, partitions, consumersChecked);
+        StandingBy = Task.WhenAll(readiness.StandingBy, consumersChecked);
         _ = Ready.ContinueWith(static ready => ready.Exception, CancellationToken.None,
             TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
@@ -87,12 +88,15 @@ internal sealed class BookStart(
             (missing?.Error ?? projections.Error ?? "Its projections have not started."));
     }
 
-    private async Task BecomeReadyAsync(IReactingBook book, int partitions)
+    private async Task BecomeReadyAsync(IReactingBook book, int partitions, Task consumersChecked)
     {
         try
         {
             var opened = await sink.OpenedAsync().ConfigureAwait(false);
             opened.Bind(book);
+            await Task.WhenAny(consumersChecked).ConfigureAwait(false); // a task that several await directly leaves the scheduler
+            if (readiness.Refusal is { } refusal)
+                throw refusal;
             await storage.OpenedAsync().ConfigureAwait(false);
             if (!isWhole)
             {

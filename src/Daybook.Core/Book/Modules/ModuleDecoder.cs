@@ -8,6 +8,8 @@ internal sealed class ModuleDecoder(EventCodec codec) : IEventDecoder
 {
     IReadOnlyList<string>? IEventDecoder.AllowedPrefixes => codec.Reserved.AllowedPrefixes;
 
+    RegisteredEvents IEventDecoder.Registered => codec.Registered;
+
     public object Decode(RecordedEvent recorded) => codec.IsKnown(recorded.Type) ? codec.Read(recorded.Type, recorded.Data.Span) : recorded;
 
     public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) =>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Daybook.Core.Features;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
@@ -128,6 +129,23 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
                 set.Attach(owner.Feed);
         }
     }
+
+    /// <summary>Waits for the first attempt to open each sink, which checks the consumers of the program and of its first
+    /// plugins.</summary>
+    /// <param name="readiness">Learns of a consumer that can never run.</param>
+    public async Task CheckedAsync(BookReadiness readiness)
+    {
+        foreach (var models in _sets.Select(set => set.Models))
+        {
+            await models.Opening.TriedAsync().ConfigureAwait(false);
+            if (models.Refusal is { } refusal)
+                readiness.NoteRefusal(refusal);
+        }
+    }
+
+    /// <summary>Checks the program's own consumers against the upcasts of a model that plugins are about to bring.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one would miss its events.</exception>
+    public void Check(RegisteredEvents events) => ConsumerChecks.RequireEvents(own.Models.Opening.Value?.Projections ?? [], events);
 
     /// <summary>Waits until the program's projections run on every partition that is owned now.</summary>
     public Task AttachedAsync() => own.AttachedAsync();

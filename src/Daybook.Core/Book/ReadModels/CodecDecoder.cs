@@ -8,6 +8,8 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedact
 {
     IReadOnlyList<string>? IEventDecoder.AllowedPrefixes => models.Now.Codec.Reserved.AllowedPrefixes;
 
+    RegisteredEvents IEventDecoder.Registered => models.Now.Codec.Registered;
+
     public object? Decode(RecordedEvent recorded)
     {
         var codec = models.Now.Codec;

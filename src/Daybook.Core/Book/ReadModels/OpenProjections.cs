@@ -87,7 +87,7 @@ internal sealed record OpenProjections(
         try
         {
             var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
-            var projections = plan.Projections(sink, time);
+            var projections = await ConsumerChecks.MakeAsync(plan, sink, readiness, time, cancellationToken).ConfigureAwait(false);
             foreach (var reaction in projections.Select(p => p.Writer).OfType<SideEffectWriter>())
                 reaction.Logger = logging.CreateLogger<ProjectionHost>();
             var audiences = projections.DistinctBy(p => p.Writer.Projection.Name)

@@ -30,6 +30,9 @@ internal sealed partial class ProjectionRegistrations
     /// <summary>Register the read models in a container, given the key of the book.</summary>
     internal List<Action<IServiceCollection, string?>> Services { get; } = [];
 
+    /// <summary>The event types of reactions whose code does not show them, because they find their handlers at run time.</summary>
+    internal Dictionary<Type, Func<HashSet<Type>>> HandledEvents { get; } = [];
+
     /// <summary>What implements those that read the application's events.</summary>
     internal IReadOnlyList<Type> Classes =>
         [.. _all.Select(r => r.Class).Except([typeof(TimerTable), typeof(FailedTimers), typeof(TimerWriter)])];
@@ -125,8 +128,9 @@ internal sealed partial class ProjectionRegistrations
 
     internal IEnumerable<OpenProjection> Open(IProjectionSink sink, ProjectionParts parts) => _all.Select(r => r.Open(sink, parts));
 
-    private static EventAudience AudienceOf(Type reader) =>
-        reader == typeof(TimerTable) || reader == typeof(FailedTimers) ? EventAudience.Timers : EventAudience.Of(reader);
+    private EventAudience AudienceOf(Type reader) => reader == typeof(TimerTable) || reader == typeof(FailedTimers) ? EventAudience.Timers
+        : HandledEvents.TryGetValue(reader, out var handled) ? EventAudience.Of(reader) with { Uses = () => EventUses.Of(handled()) }
+        : EventAudience.Of(reader);
 
     private static IProjectionWriter Checked(IProjectionWriter writer, object projection, IProjectionSink sink) =>
         !ProjectionAttribute.IsAtomic(projection.GetType()) || writer is IAtomicWriter { IsAtomic: true }

@@ -26,6 +26,9 @@ internal sealed record ReadModelPlan
     /// <summary>Whether the commands of timers are sent.</summary>
     public bool SendsTimers { get; init; }
 
+    /// <summary>Whether this process may come to run them. A client of silos only reads their documents.</summary>
+    public bool MayRun { get; init; } = true;
+
     /// <summary>Reads events for them.</summary>
     public required IEventDecoder Decoder { get; init; }
 
@@ -46,6 +49,9 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
 
     /// <inheritdoc cref="ReadModelPlan.Reactions"/>
     public IReadOnlyDictionary<string, ReactionStart> Reactions => plan.Reactions;
+
+    /// <inheritdoc cref="BookReadiness.Refusal"/>
+    public DaybookException? Refusal => readiness.Refusal;
 
     /// <summary>Builds them anew while they are read; null where nothing can, and while their store is not open.</summary>
     public ISupervisedSink? Builds => Opening.Value?.Sink as ISupervisedSink;
@@ -74,6 +80,26 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
         closing.Check();
         return Opening.Value
             ?? throw new DaybookException(ErrorCode.Unavailable, $"The read models are not open: {Opening.Why?.Message}", Opening.Why);
+    }
+
+    /// <summary>Runs the <see cref="ConsumerChecks"/> on a sink of its own, and starts nothing.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one of them could never run.</exception>
+    public async ValueTask CheckAsync(CancellationToken cancellationToken)
+    {
+        var parts = new OwnedParts();
+        try
+        {
+            var sink = parts.Own(await plan.Sink(cancellationToken).ConfigureAwait(false));
+            await ConsumerChecks.MakeAsync(plan, sink, readiness, time, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException) when (readiness.Refusal is null)
+        {
+            // The sink is not there now. Opening it waits for that, and checks again.
+        }
+        finally
+        {
+            await parts.DisposeAsync().ConfigureAwait(false);
+        }
     }
 
     public ValueTask DisposeAsync() => Opening.DisposeAsync();

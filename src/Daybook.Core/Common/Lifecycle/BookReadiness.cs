@@ -9,6 +9,7 @@ internal sealed class BookReadiness(Scheduler scheduler)
     private readonly Promise<DaybookException> _standingBy = new(scheduler);
     private readonly Promise<DaybookException> _failed = new(scheduler);
     private volatile DaybookException? _conflict;
+    private volatile DaybookException? _refusal;
     private volatile bool _isOriginal;
     private volatile bool _hasCheckpoints;
 
@@ -25,6 +26,9 @@ internal sealed class BookReadiness(Scheduler scheduler)
     /// <summary>The error that showed that the read models belong to another book; null if none did.</summary>
     public DaybookException? Conflict => _conflict;
 
+    /// <summary>Why a consumer of this program can never run; null if none is known. The process then owns no partition.</summary>
+    public DaybookException? Refusal => _refusal;
+
     /// <summary>Whether a <see cref="Conflict"/> would show that this is the second of two unrelated books: it is no copy, and has no
     /// checkpoint in the database that they share.</summary>
     public bool IsNewcomer => _isOriginal && !_hasCheckpoints;
@@ -37,6 +41,9 @@ internal sealed class BookReadiness(Scheduler scheduler)
 
     /// <summary>Sets <see cref="Conflict"/> until the book is closed.</summary>
     public void NoteConflict(DaybookException conflict) => _conflict ??= conflict;
+
+    /// <summary>Fails the start, and sets <see cref="Refusal"/> until the book is closed.</summary>
+    public void NoteRefusal(DaybookException refusal) => Note(_refusal ??= refusal);
 
     /// <summary>Whether a failure may end while the process waits, by itself or by an operator's command.</summary>
     public static bool MayPass(DaybookException why) => why.IsTransient || BookStop.AwaitsOperator(why);

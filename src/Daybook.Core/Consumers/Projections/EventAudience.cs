@@ -22,13 +22,22 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>Whether it gets only the events that it names, as the engine's own readers do.</summary>
     public bool GetsNamedOnly { get; init; }
 
+    /// <summary>Finds the types that its code uses; null if that cannot be read.</summary>
+    public Func<EventUses?> Uses { get; init; } = static () => null;
+
     /// <summary>The application's events, and the public events of the engine that the code of a class mentions.</summary>
     public static EventAudience Of(Type reader) =>
-        new(new Lazy<IReadOnlySet<string>>(() => TypeReflection.IsSupported ? MentionedEvents.In(reader) : Default.Named.Value));
+        new(new Lazy<IReadOnlySet<string>>(() => TypeReflection.IsSupported ? MentionedEvents.In(reader) : Default.Named.Value))
+        {
+            Uses = () => TypeReflection.IsSupported ? MentionedEvents.UsesOf(reader) : null,
+        };
 
     /// <summary>The same for the code of a method.</summary>
     public static EventAudience Of(MethodInfo reader) =>
-        new(new Lazy<IReadOnlySet<string>>(() => TypeReflection.IsSupported ? MentionedEvents.In(reader) : Default.Named.Value));
+        new(new Lazy<IReadOnlySet<string>>(() => TypeReflection.IsSupported ? MentionedEvents.In(reader) : Default.Named.Value))
+        {
+            Uses = () => TypeReflection.IsSupported ? MentionedEvents.UsesOf(reader) : null,
+        };
 
     public bool Gets(RecordedEvent recorded) =>
         (!GetsNamedOnly && (GetsEngineEvents || !EngineEvents.Has(recorded.Type))) || Named.Value.Contains(recorded.Type);

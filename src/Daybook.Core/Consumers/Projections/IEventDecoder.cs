@@ -1,3 +1,5 @@
+using Daybook.Core.Model;
+
 namespace Daybook.Projections;
 
 /// <summary>Turns stored events into the objects that projections see: type registry, serializer and upcasters in one.</summary>
@@ -17,6 +19,9 @@ public interface IEventDecoder
 
     /// <inheritdoc cref="ProjectedEvent.AllowedPrefixes"/>
     internal IReadOnlyList<string>? AllowedPrefixes => null;
+
+    /// <inheritdoc cref="EventCodec.Registered"/>
+    internal RegisteredEvents Registered => RegisteredEvents.None;
 
     /// <summary>Whether an event has no registered type and belongs to no aggregate, such as a raw event of another program.</summary>
     internal bool IsForeign(RecordedEvent recorded) => false;

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Daybook.Projections;
 
@@ -9,6 +10,14 @@ namespace Daybook.Projections;
 /// </summary>
 public interface IRelationalProjection
 {
+    /// <summary>Checks its configuration when a process starts, whether or not it will run there. Default: does nothing.</summary>
+    /// <param name="connection">A connection of the sink's driver. It is not open, and must stay closed.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it can never run, so the start fails.</exception>
+    [Experimental("DAYBOOK900")]
+    void Check(DbConnection connection)
+    {
+    }
+
     /// <summary>Creates the tables of this version on its first start, in the transaction that records the version.</summary>
     /// <param name="connection">The open connection, in a transaction that is not to be ended here.</param>
     /// <param name="cancellationToken">Cancels the operation.</param>

@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Reflection.Emit;
+using System.Reflection.Metadata;
 using System.Runtime.CompilerServices;
 using Daybook.Core.Model;
 
@@ -19,13 +21,19 @@ internal sealed class MentionedEvents(Type? reader)
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);
+    private readonly HashSet<Type> _mentioned = [];
+    private readonly HashSet<Type> _tested = [];
     private readonly HashSet<MethodBase> _seen = [];
     private readonly Queue<(MethodBase Method, int Depth)> _open = [];
     private readonly Dictionary<Assembly, Type[]> _types = [];
 
-    public static IReadOnlySet<string> In(MethodInfo reader) => new MentionedEvents(reader.DeclaringType).Find([reader]);
+    public static IReadOnlySet<string> In(MethodInfo reader) => UsesOf(reader).Names;
 
-    public static IReadOnlySet<string> In(Type reader)
+    public static IReadOnlySet<string> In(Type reader) => UsesOf(reader).Names;
+
+    public static EventUses UsesOf(MethodInfo reader) => new MentionedEvents(reader.DeclaringType).Find([reader]);
+
+    public static EventUses UsesOf(Type reader)
     {
         var methods = new List<MethodBase>();
         for (var type = reader; type is not null && type != typeof(object); type = type.BaseType)
@@ -33,7 +41,7 @@ internal sealed class MentionedEvents(Type? reader)
         return new MentionedEvents(reader).Find(methods);
     }
 
-    private HashSet<string> Find(IEnumerable<MethodBase> methods)
+    private EventUses Find(IEnumerable<MethodBase> methods)
     {
         foreach (var method in methods)
             Follow(method, 0);
@@ -49,7 +57,7 @@ internal sealed class MentionedEvents(Type? reader)
                 // It needs an assembly that is not there, or was made at run time and shows no code.
             }
         }
-        return _names;
+        return new(_names, _mentioned, _tested);
     }
 
     private void Read(MethodBase method, int depth)
@@ -58,6 +66,7 @@ internal sealed class MentionedEvents(Type? reader)
             Follow(step, depth);
         foreach (var parameter in method.GetParameters()) // an overload that is found at run time need not use its event
             Note(parameter.ParameterType);
+        _tested.UnionWith(TestedBy(method, isReader: depth == 0));
         _names.UnionWith(CodeReader.TextsOf(method).Where(EngineEvents.Has));
         foreach (var member in CodeReader.MembersOf(method, withTypes: true))
         {
@@ -67,6 +76,29 @@ internal sealed class MentionedEvents(Type? reader)
             foreach (var reached in depth < Depth ? ReachedBy(member) : [])
                 Follow(reached, depth + 1);
         }
+    }
+
+    /// <summary>The types that a method expects events to have: in patterns, casts, <c>OfType</c>, calls like <c>On&lt;T&gt;</c>, and the
+    /// reader's own overloads. Creating or deserializing an event is no such use.</summary>
+    private IEnumerable<Type> TestedBy(MethodBase method, bool isReader) => CodeReader.Read(method)
+        .SelectMany(each => each switch
+        {
+            { Code: ILOpCode.Isinst or ILOpCode.Castclass or ILOpCode.Unbox_any } => [(Type)CodeReader.Resolve(method, each)],
+            { Kind: OperandType.InlineMethod } when CodeReader.Resolve(method, each) is MethodInfo { IsGenericMethod: true } called
+                && (called.Name == nameof(Enumerable.OfType) || (TypesOf(called.Module.Assembly).Length > 0 && TestsItsArgument(called)))
+                => called.GetGenericArguments(),
+            _ => Type.EmptyTypes,
+        })
+        .Concat(isReader ? method.GetParameters().Select(parameter => parameter.ParameterType) : []);
+
+    /// <summary>Whether a generic method takes a callback for its type argument, or tests for that type itself.</summary>
+    private static bool TestsItsArgument(MethodInfo called)
+    {
+        var open = called.GetGenericMethodDefinition();
+        return open.GetParameters().Any(each => each.ParameterType.IsAssignableTo(typeof(Delegate))
+                && each.ParameterType.GenericTypeArguments.Any(argument => argument.IsGenericMethodParameter))
+            || CodeReader.Read(open).Any(each => each.Code == ILOpCode.Isinst
+                && CodeReader.Resolve(open, each) is Type { IsGenericMethodParameter: true });
     }
 
     /// <summary>The application's code that may run when a member is used.</summary>
@@ -113,6 +145,8 @@ internal sealed class MentionedEvents(Type? reader)
 
     private void Note(Type? type)
     {
+        if (type is not null)
+            _mentioned.Add(type);
         if (type?.GetCustomAttribute<EventTypeAttribute>() is { } attribute)
             _names.Add(attribute.Name);
         foreach (var argument in type?.GenericTypeArguments ?? [])

@@ -18,13 +18,16 @@ internal sealed partial class ShapeCheck(StoredBook storage, ModelShapes model)
     /// <summary>Checks the states that have changed against the snapshots; null to skip that.</summary>
     public SnapshotCheck? Snapshots { get; init; }
 
+    /// <summary>What the book had recorded at the last comparison, oldest first.</summary>
+    public IReadOnlyList<RecordedShape> Earlier { get; private set; } = [];
+
     /// <summary>Compares, and writes nothing.</summary>
     /// <exception cref="DaybookException">The records cannot be read.</exception>
     public async ValueTask<(ShapePlan Plan, ShapeRecords Records)> CompareAsync(CancellationToken cancellationToken)
     {
         var records = model.Types.Count == 0 ? new([], 0)
             : await ShapeRecords.ReadAsync(storage.Coordinator, cancellationToken).ConfigureAwait(false);
-        model.Known.Learn(records.Shapes);
+        model.Known.Learn(Earlier = records.Shapes);
         model.Known.Categories = records.Categories;
         var plan = new ShapePlan(model, records.Shapes, SendsCommands);
         if (plan.Mismatches.Count > 0 && !IsWriting)

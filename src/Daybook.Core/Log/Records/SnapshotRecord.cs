@@ -10,7 +10,7 @@ internal readonly ref struct SnapshotRecord(ReadOnlySpan<byte> stream, long vers
 
     public long Version { get; } = version;
 
-    /// <summary>The shape of the state type that was written; another shape is not read.</summary>
+    /// <summary>The shape of the state that was written, and the fold that made it.</summary>
     public long Fingerprint { get; } = fingerprint;
 
     public ReadOnlySpan<byte> State { get; } = state;

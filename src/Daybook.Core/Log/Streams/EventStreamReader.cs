@@ -6,6 +6,9 @@ namespace Daybook.Core.Log;
 /// <summary>Reads and folds single streams out of a partition's journal.</summary>
 internal sealed class EventStreamReader(PartitionId partition, JournalReader journal)
 {
+    /// <summary>Is told of snapshots that other code has made; null if nobody needs to know.</summary>
+    public IOutdatedSnapshots? Outdated { get; init; }
+
     /// <summary>The events of a stream from a version down to the first.</summary>
     public async IAsyncEnumerable<RecordedEvent> BackwardsAsync(
         string stream, StreamView view, long from, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -38,28 +41,39 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
 
     /// <summary>
     /// The state after <paramref name="version"/> events, in the form in which states are kept; from the snapshot if it helps. A snapshot
-    /// of another shape of the state, one of 0.1.0-preview, and one that cannot be read are passed over while the events are there.
+    /// of another shape or fold, one of an unknown fold, and one that cannot be read are passed over while the events are there.
     /// </summary>
     /// <exception cref="DaybookException">An event cannot be read or folded; the message names it.</exception>
     public async ValueTask<object?> FoldAsync(
         string stream, StreamView view, AggregateModel model, long version, CancellationToken cancellationToken, FoldWatch? watch = null)
     {
         var snapshot = await SnapshotAsync(view, version, cancellationToken).ConfigureAwait(false);
-        if (snapshot is { } trusted && trusted.Fingerprint == model.Fingerprint && model.Dependency is null
-            && model.Form.IsStored && Read(stream, model, trusted, watch) is { } state)
-            return await FoldAsync(stream, view, model, state, view.SnapshotVersion, version, watch,
-                cancellationToken).ConfigureAwait(false);
+        if (snapshot is not { } stored)
+            return await FoldAsync(stream, view, model, null, 0, version, watch, cancellationToken).ConfigureAwait(false);
+        var (isTrusted, usesSnapshots) = (model.Trusts(stored.Fingerprint), model.Dependency is null && model.Form.IsStored);
+        if (isTrusted && usesSnapshots && Read(stream, model, stored, watch) is { } state)
+            return await FoldFromSnapshotAsync(state).ConfigureAwait(false);
         try
         {
-            return await FoldAsync(stream, view, model, null, 0, version, watch, cancellationToken).ConfigureAwait(false);
+            var refolded = await FoldAsync(stream, view, model, null, 0, version, watch, cancellationToken).ConfigureAwait(false);
+            if (!isTrusted && usesSnapshots && version == view.Version)
+                Outdated?.Refolded(stream, view, model, stored.Fingerprint);
+            return refolded;
         }
-        catch (DaybookException e) when (e.Code is ErrorCode.Truncated && snapshot is not null)
+        // An earlier release served this aggregate from its snapshot, so events before it that no longer fold must not break it now.
+        catch (DaybookException e) when (e.Code is ErrorCode.Truncated
+            || (!e.IsTransient && !isTrusted && usesSnapshots && stored.Fingerprint == model.ShapeFingerprint))
         {
-            if (ReadFaithful(stream, model, snapshot.Value, watch) is not { } only)
-                throw Unreadable(stream, view, model, snapshot.Value.Fingerprint, e);
-            return await FoldAsync(stream, view, model, only, view.SnapshotVersion, version, watch,
-                cancellationToken).ConfigureAwait(false);
+            var only = ReadFaithful(stream, model, stored, watch)
+                ?? throw (e.Code is ErrorCode.Truncated ? Unreadable(stream, view, model, stored.Fingerprint, e) : e);
+            var continued = await FoldFromSnapshotAsync(only).ConfigureAwait(false);
+            if (!isTrusted)
+                Outdated?.Kept(stream, model, stored.Fingerprint, e);
+            return continued;
         }
+
+        ValueTask<object?> FoldFromSnapshotAsync(object start) =>
+            FoldAsync(stream, view, model, start, view.SnapshotVersion, version, watch, cancellationToken);
     }
 
     /// <summary>The error of a fold if the stream has lost its first event and its snapshot cannot replace it. Folds nothing.</summary>
@@ -67,7 +81,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         string stream, StreamView view, AggregateModel model, CancellationToken cancellationToken)
     {
         if (await SnapshotAsync(view, view.Version, cancellationToken).ConfigureAwait(false) is not { } snapshot
-            || snapshot.Fingerprint == model.Fingerprint || ReadFaithful(stream, model, snapshot, null) is not null)
+            || model.FoldOf(snapshot.Fingerprint) is not null || ReadFaithful(stream, model, snapshot, null) is not null)
             return null;
         try
         {
@@ -152,8 +166,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         watch?.Enter(stream);
         try
         {
-            if (!model.Form.IsStored
-                || !model.Form.CanReplaceEvents(snapshot.State, snapshot.Fingerprint, snapshot.Fingerprint == model.PreviewFingerprint))
+            if (!model.CanReplaceEvents(snapshot.State, snapshot.Fingerprint))
                 return null;
         }
         finally

@@ -132,6 +132,6 @@ internal sealed class RecordReader(JournalReader journal)
 }
 
 /// <summary>A snapshot as it is stored.</summary>
-/// <param name="Fingerprint">The shape of the state that was written.</param>
+/// <param name="Fingerprint">The shape of the state that was written, and the fold that made it.</param>
 /// <param name="State">The state's stored form.</param>
 internal readonly record struct StoredSnapshot(long Fingerprint, ReadOnlyMemory<byte> State);

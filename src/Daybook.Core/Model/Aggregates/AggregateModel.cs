@@ -55,8 +55,14 @@ internal sealed class AggregateModel
     /// <summary>The default naming of the book that uses it; exact until that book is open.</summary>
     public KeyNaming Naming { get; private set; }
 
-    /// <summary>Distinguishes snapshots of this shape of the state from those of others.</summary>
-    public long Fingerprint => field != 0 ? field : field = StateFingerprint.Of(StateType);
+    /// <summary>Identifies the code that makes its states. It does not change once the book serves the model.</summary>
+    public FoldIdentity Fold { get; set; } = FoldIdentity.Unknown;
+
+    /// <summary>Is stored with a state. The upper half identifies the shape, and the lower half also the fold.</summary>
+    public long Fingerprint => ShapeFingerprint ^ Fold.Written;
+
+    /// <summary>Identifies the shape alone. 0.1.0 and 0.2.0 wrote it into snapshots, so their fold is 0.</summary>
+    public long ShapeFingerprint => field != 0 ? field : field = StateFingerprint.Of(StateType);
 
     /// <summary>The fingerprint that 0.1.0-preview wrote into snapshots of this shape.</summary>
     public long PreviewFingerprint => field != 0 ? field : field = StateFingerprint.OfPreview(StateType);
@@ -71,8 +77,18 @@ internal sealed class AggregateModel
     public void FollowPreview() => (Naming, Form) = (KeyNaming.Preview, Form.KeepingComparers());
 
     /// <summary>Whether an aggregate of another model makes the same states of the same events.</summary>
-    public bool FoldsLike(AggregateModel other) =>
-        StateType == other.StateType && Codec.ReadsLike(other.Codec, type => Parameters.Any(parameter => parameter.IsAssignableFrom(type)));
+    public bool FoldsLike(AggregateModel other) => StateType == other.StateType && other.Trusts(Fingerprint)
+        && Codec.ReadsLike(other.Codec, type => Parameters.Any(parameter => parameter.IsAssignableFrom(type)));
+
+    /// <summary>The fold that made a stored state; null if the state has another shape.</summary>
+    public uint? FoldOf(long fingerprint) => (fingerprint ^ ShapeFingerprint) is var fold && fold >>> 32 == 0 ? (uint)fold : null;
+
+    /// <summary>Whether a stored state is the one that this model would make of the events. Ask before using any stored state.</summary>
+    public bool Trusts(long fingerprint) => FoldOf(fingerprint) is { } fold && Fold.Matches(fold);
+
+    /// <summary>Whether a stored state that is not trusted can be used all the same, because its events are gone.</summary>
+    public bool CanReplaceEvents(ReadOnlyMemory<byte> state, long fingerprint) => Form.IsStored
+        && (FoldOf(fingerprint) is not null || Form.CanReplaceEvents(state, fingerprint, fingerprint == PreviewFingerprint));
 
     /// <summary>Whether the state has a method for an event type.</summary>
     public bool Knows(Type eventType) => Creates(eventType) || Applies(eventType);

@@ -23,12 +23,13 @@ internal static class CodeReader
         var il = method.GetMethodBody()?.GetILAsByteArray() ?? [];
         for (var at = 0; at < il.Length;)
         {
+            var offset = at;
             var code = (ILOpCode)(il[at] == TwoByteCode ? (il[at++] << 8) | il[at++] : il[at++]);
             var kind = s_operands[code];
             var size = SizeOf(kind, il.AsSpan(at));
             var operand = size == 1 ? il[at] : size == 4 ? BinaryPrimitives.ReadInt32LittleEndian(il.AsSpan(at)) : 0;
             if (code != ILOpCode.Nop)
-                yield return new(code, kind, operand);
+                yield return new(code, kind, operand) { Offset = offset, End = at + size, Bytes = il.AsMemory(at, size) };
             at += size;
         }
     }
@@ -65,4 +66,14 @@ internal static class CodeReader
 /// <param name="Code">Its opcode.</param>
 /// <param name="Kind">What its operand is.</param>
 /// <param name="Operand">An operand of one or four bytes, such as an index or a token; 0 for the others.</param>
-internal readonly record struct Instruction(ILOpCode Code, OperandType Kind, int Operand);
+internal readonly record struct Instruction(ILOpCode Code, OperandType Kind, int Operand)
+{
+    /// <summary>Where it starts in the method's IL.</summary>
+    public int Offset { get; init; }
+
+    /// <summary>Where the next one starts. Branches count from there.</summary>
+    public int End { get; init; }
+
+    /// <summary>Its whole operand.</summary>
+    public ReadOnlyMemory<byte> Bytes { get; init; }
+}

@@ -18,6 +18,7 @@ internal sealed class BookModelBuilder
     private readonly HashSet<Type> _unchanging = [];
     private readonly Dictionary<Type, Func<object, object>> _upcasts = [];
     private readonly Dictionary<Type, Type> _upcastTypes = [];
+    private readonly List<EventUpcast> _declaredUpcasts = [];
     private readonly List<IJsonTypeInfoResolver> _json = [];
     private readonly List<InjectedClass> _behaviors = [];
     private readonly Preparations _preparations = new();
@@ -193,15 +194,16 @@ internal sealed class BookModelBuilder
     {
         ArgumentNullException.ThrowIfNull(upcast);
         Func<object, object> untyped = old => upcast((TOld)old);
-        return model => model.AddUpcast(typeof(TOld), typeof(TNew), untyped);
+        return model => model.AddUpcast(typeof(TOld), typeof(TNew), untyped, upcast);
     }
 
-    private void AddUpcast(Type from, Type to, Func<object, object> upcast)
+    private void AddUpcast(Type from, Type to, Func<object, object> upcast, Delegate code)
     {
         AddEvent(from);
         if (!_upcasts.TryAdd(from, upcast))
             throw new DaybookException(ErrorCode.InvalidArgument, $"Two upcasts start at '{from}'.");
         _upcastTypes.Add(from, to);
+        _declaredUpcasts.Add(new(from, to, code));
     }
 
     /// <exception cref="DaybookException">What was registered does not fit together; the message names type, member or method.</exception>
@@ -226,6 +228,8 @@ internal sealed class BookModelBuilder
             feature.Compile(this, codec);
         foreach (var aggregate in _aggregates.Values.Concat(_engineAggregates))
             aggregate.Complete(forms.OfState(aggregate.StateType), codec);
+        foreach (var aggregate in _aggregates.Values)
+            aggregate.Fold = FoldIdentity.Of(aggregate, codec.Registered);
         foreach (var result in results)
             result.Complete(forms.OfState(result.Type));
         foreach (var command in _commands.Values)
@@ -245,6 +249,7 @@ internal sealed class BookModelBuilder
         return new EventCodec(Serializer!, [.. types], _upcasts, _ignored)
         {
             Versions = EventVersions.Of(_upcastTypes), Reserved = Reserved,
+            Registered = new(new Dictionary<string, Type>(_events), [.. _declaredUpcasts], [.. _ignored]),
         };
     }
 

@@ -31,6 +31,9 @@ internal sealed class EventCodec(
     /// <summary>Which stored names are versions of one event.</summary>
     public EventVersions Versions { get; init; } = EventVersions.None;
 
+    /// <summary>What it was made of, for checks of the code that reads events.</summary>
+    public RegisteredEvents Registered { get; init; } = RegisteredEvents.None;
+
     /// <summary>Which keys belong to tenants. It is here because everything that writes or reads events needs it.</summary>
     public ReservedKeys Reserved { get; init; }
 

@@ -44,10 +44,11 @@ internal sealed class ApplicationModel(string path, BookModel code)
                 $"'{path}' has no aggregate for the stream '{stream}'. Specify the assembly that contains its handlers.");
         if (partition?.ViewOf(stream) is not { } view)
             throw StateHistory.NoStream(stream);
-        var shapes = await CompareAsync(book, model, cancellationToken).ConfigureAwait(false);
+        var (shapes, records) = await CompareAsync(book, model, cancellationToken).ConfigureAwait(false);
         if (shapes.Refusal is { } refusal)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"{refusal} The tool does not run the builder, so give --app a release that has opened this book.");
+        var otherFold = FollowRecordedFold(model, records.Shapes);
         return new StateHistory(stream, view.Version, async version =>
         {
             var kept = await partition.Reader.FoldAsync(stream.Value, view, model, version, cancellationToken).ConfigureAwait(false);
@@ -56,16 +57,31 @@ internal sealed class ApplicationModel(string path, BookModel code)
             return JsonElement.Parse(json.WrittenSpan);
         })
         {
-            Warnings = shapes.Rollbacks.ConvertAll(found => $"The state may be wrong. {found.Message}"),
+            Warnings = [.. shapes.Rollbacks.Select(found => found.Message).Concat(otherFold)
+                .Select(why => $"The state may be wrong. {why}")],
         };
     }
 
+    /// <summary>The tool lacks the upcasts of the builder. If no release had its fold, the snapshots of the last one know better.</summary>
+    /// <returns>A warning, if there is a reason for one.</returns>
+    private string[] FollowRecordedFold(AggregateModel aggregate, IReadOnlyList<RecordedShape> recorded)
+    {
+        var fingerprints = FoldChanges.FingerprintsOf(aggregate, recorded);
+        if (fingerprints.Count == 0 || fingerprints.Exists(aggregate.Trusts) || aggregate.FoldOf(fingerprints[^1]) is not { } last)
+            return [];
+        aggregate.Fold = new FoldIdentity(last);
+        return last == 0 ? []
+            : [$"No release that has opened the book folds '{aggregate.Category}' as '{path}' does by itself: it is another build, or " +
+                "the application has upcasts, which the tool does not run. The application's snapshots are used."];
+    }
+
     /// <summary>Compares shapes as a start does, but only those of the events that the aggregate folds.</summary>
-    private async Task<ShapePlan> CompareAsync(StoredBook book, AggregateModel aggregate, CancellationToken cancellationToken)
+    private async Task<(ShapePlan Plan, ShapeRecords Records)> CompareAsync(
+        StoredBook book, AggregateModel aggregate, CancellationToken cancellationToken)
     {
         var folded = code.Shapes.Types.Where(shape => shape.Kind == StoredKind.Event
             && aggregate.Knows(code.Codec.TypeOf(new EventData(shape.Name, default))!));
         var check = new ShapeCheck(book, code.Shapes with { Types = [.. folded] });
-        return (await check.CompareAsync(cancellationToken).ConfigureAwait(false)).Plan;
+        return await check.CompareAsync(cancellationToken).ConfigureAwait(false);
     }
 }

@@ -76,6 +76,11 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
 
     private bool TryWriteSnapshot(SnapshotRequest request, StreamHead head)
     {
+        if (request.Replaces is { } outdated && head.Snapshot != outdated)
+        {
+            context.Outbox.ReplyWhenDurable(request, head.Snapshot);
+            return true;
+        }
         if (!StateCache.TryGet(head, request.Model, out var state))
             return Load(request, head, request.Model);
         try

@@ -25,6 +25,9 @@ internal sealed class SnapshotRequest(StreamId stream, AggregateModel model) : R
 
     public AggregateModel Model { get; } = model;
 
+    /// <summary>The outdated snapshot to replace, so that nothing is written if that has happened already; null to write anyway.</summary>
+    public Location? Replaces { get; init; }
+
     /// <summary>The error when its state cannot be written.</summary>
     public DaybookException Unsafe(DaybookException why) =>
         new(why.Code, $"No snapshot of stream '{Stream}' can be written, so its events cannot be deleted: {why.Message}", why);

@@ -5,23 +5,38 @@ namespace Daybook.Core.Partition;
 
 /// <summary>
 /// A state on its way to another process, in its stored form. While handlers are being replaced, the two may have different versions of its
-/// type; the fingerprint of its shape shows that, so that no member is taken for empty that the sender did not have.
+/// type; the fingerprint of its shape shows that, so that no member is taken for empty that the sender did not have. A state
+/// in a transaction must come from the same fold too, because its receiver decides on it and may store it.
 /// </summary>
 internal static class SentState
 {
-    public static void Write(RecordEncoder encoder, AggregateModel? aggregate, object? kept)
+    /// <summary>Writes a state for a transaction.</summary>
+    public static void Write(RecordEncoder encoder, AggregateModel? aggregate, object? kept) =>
+        Write(encoder, aggregate, kept, aggregate?.Fingerprint ?? 0);
+
+    /// <summary>Writes the response to a read. The owner's fold counts there: a client may not even have the upcasts.</summary>
+    public static void WriteResponse(RecordEncoder encoder, AggregateModel aggregate, object? kept) =>
+        Write(encoder, aggregate, kept, aggregate.ShapeFingerprint);
+
+    /// <returns>The state in the form in which it is kept, or a <see cref="ForeignState"/>; null for an aggregate without one.</returns>
+    public static object? Read(ref RecordDecoder decoder, AggregateModel? aggregate) => Read(ref decoder, aggregate, isResponse: false);
+
+    /// <inheritdoc cref="Read(ref RecordDecoder, AggregateModel?)"/>
+    public static object? ReadResponse(ref RecordDecoder decoder, AggregateModel aggregate) =>
+        Read(ref decoder, aggregate, isResponse: true);
+
+    private static void Write(RecordEncoder encoder, AggregateModel? aggregate, object? kept, long fingerprint)
     {
         encoder.WriteByte(kept is null ? (byte)0 : (byte)1);
         if (kept is null)
             return;
-        encoder.WriteInt64(aggregate!.Fingerprint);
+        encoder.WriteInt64(fingerprint);
         var place = encoder.BeginLength();
-        aggregate.Form.Write(kept, encoder);
+        aggregate!.Form.Write(kept, encoder);
         encoder.EndLength(place);
     }
 
-    /// <returns>The state in the form in which it is kept, or a <see cref="ForeignState"/>; null for an aggregate without one.</returns>
-    public static object? Read(ref RecordDecoder decoder, AggregateModel? aggregate)
+    private static object? Read(ref RecordDecoder decoder, AggregateModel? aggregate, bool isResponse)
     {
         if (decoder.ReadByte() == 0)
             return null;
@@ -29,7 +44,9 @@ internal static class SentState
         var bytes = decoder.ReadRaw(decoder.ReadInt32()).ToArray();
         try
         {
-            return aggregate?.Fingerprint == fingerprint ? aggregate.Form.ReadKept(bytes) : new ForeignState(bytes, fingerprint);
+            return aggregate is not null && (isResponse ? fingerprint == aggregate.ShapeFingerprint : aggregate.Trusts(fingerprint))
+                ? aggregate.Form.ReadKept(bytes)
+                : new ForeignState(bytes, fingerprint);
         }
         catch (Exception e) when (e is not OutOfMemoryException)
         {
@@ -38,7 +55,7 @@ internal static class SentState
     }
 }
 
-/// <summary>A state that this process cannot use, because its sender has another shape of the type. Fold the events instead.</summary>
+/// <summary>A state that this process cannot use, because its sender has another shape or fold. Fold the events instead.</summary>
 /// <param name="Bytes">The sender's stored form.</param>
 /// <param name="Fingerprint">The fingerprint of the sender's type.</param>
 internal sealed record ForeignState(ReadOnlyMemory<byte> Bytes, long Fingerprint);

@@ -8,11 +8,13 @@ namespace Daybook.Core.Partition;
 /// <param name="journal">Its journal.</param>
 /// <param name="runs">Its command index.</param>
 /// <param name="services">What the partitions share.</param>
+/// <param name="post">Gives the owner a request.</param>
 /// <param name="ended">Cancelled with the ownership.</param>
-internal sealed class OwnerReads(PartitionId partition, Journal journal, OpenRuns runs, PartitionServices services, CancellationToken ended)
+internal sealed class OwnerReads(
+    PartitionId partition, Journal journal, OpenRuns runs, PartitionServices services, Action<Request> post, CancellationToken ended)
 {
     /// <summary>The events of single streams.</summary>
-    public EventStreamReader Streams { get; } = new(partition, journal.Reader);
+    public EventStreamReader Streams { get; } = new(partition, journal.Reader) { Outdated = new OutdatedSnapshots(services, post) };
 
     /// <summary>The state of a stream after a number of events, in the form in which states are kept.</summary>
     /// <exception cref="DaybookException">An event cannot be read or folded, or the code for that does not return; the message names

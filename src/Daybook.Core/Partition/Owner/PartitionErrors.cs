@@ -91,4 +91,8 @@ internal static class PartitionErrors
     /// <summary>The cause as a sentence. A write of unknown outcome was somebody else's; what is known about it is why it failed.</summary>
     private static string Cause(DaybookException why) =>
         $"{(why is InDoubtException ? why.InnerException?.Message ?? "A write to its journal failed" : why.Message).TrimEnd('.')}.";
+
+    /// <summary>For a process whose consumers cannot run. It is transient, because another process may own the partition.</summary>
+    public static DaybookException Unfit(DaybookException refusal) =>
+        new(ErrorCode.NotOwner, $"This process owns no partition, because its start has failed. {refusal.Message}", refusal);
 }

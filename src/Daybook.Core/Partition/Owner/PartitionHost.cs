@@ -125,6 +125,7 @@ internal sealed partial class PartitionHost(
         {
             try
             {
+                ThrowIfRefused();
                 var acquiring = services.Ownership.AcquireAsync(stopping);
                 if (!acquiring.IsCompleted)
                     // the process that has the book now may wait for this partition
@@ -138,6 +139,7 @@ internal sealed partial class PartitionHost(
                 lease ??= await standby.AwaitAsync(book.AcquireLeaseAsync(id, stopping), services.Scheduler, services.Time)
                     .ConfigureAwait(false);
                 taking?.AddEvent(new("leased"));
+                ThrowIfRefused();
                 _former.Leased(lease);
                 await OwnAsync(book, lease, standby, taking, stopping).ConfigureAwait(false);
                 retries = 0;
@@ -155,11 +157,26 @@ internal sealed partial class PartitionHost(
                 await services.Ownership.OvertakenAsync(id).ConfigureAwait(false);
             if (isOvertaken || !services.Ownership.IsHeld) // lost, though nobody has noticed yet: with it the partition would be taken back
                 lease = await ReleaseAsync(lease).ConfigureAwait(false);
+            if (services.Readiness.Refusal is not null)
+                lease = await YieldAsync(lease).ConfigureAwait(false);
             var pause = new Backoff(TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(2)).After(1 + retries);
             await services.Scheduler.DelayAsync(pause, services.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         _firstOwner.TrySetException(new OperationCanceledException());
         await ReleaseAsync(lease).ConfigureAwait(false);
+    }
+
+    /// <summary>A host that learns late that its consumers cannot run stays up, so it must leave the book to the others.</summary>
+    private void ThrowIfRefused()
+    {
+        if (services.Readiness.Refusal is { } refusal)
+            throw PartitionErrors.Unfit(refusal);
+    }
+
+    private async ValueTask<ILease?> YieldAsync(ILease? lease)
+    {
+        await services.Ownership.DisposeAsync().ConfigureAwait(false);
+        return await ReleaseAsync(lease).ConfigureAwait(false);
     }
 
     private static async ValueTask<ILease?> ReleaseAsync(ILease? lease)
@@ -246,6 +263,8 @@ internal sealed partial class PartitionHost(
 
     private void Watch(PartitionOwner owner)
     {
+        if (services.Readiness.Refusal is { } refusal)
+            owner.Stop(PartitionErrors.Unfit(refusal));
         owner.EndIfStuck();
         owner.Index.Tick();
         owner.Journal.Reader.Replayed.Clear();

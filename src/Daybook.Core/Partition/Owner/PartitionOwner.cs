@@ -44,7 +44,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         var next = journal.RecoveredNext;
         (Id, Journal, Index, _window, _services, _failed) = (id, journal, index, state.Commands, services, failed);
         (_sender, _gauges) = (new OutputSender(id, lease, services, send), new OwnerGauges(services.Time));
-        Reads = new OwnerReads(id, journal, index.Runs, services, _ended.Token);
+        Reads = new OwnerReads(id, journal, index.Runs, services, Post, _ended.Token);
         Feed = new PartitionFeed(id, journal, next, services.Scheduler) { Fenced = Stop };
         if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
             OwnStreamAtTakeover = new StreamView(own.Version, own.Last, own.Snapshot, own.SnapshotVersion, null);

@@ -27,6 +27,6 @@ internal static class KeptState
     private static async ValueTask<bool> IsReadableAsync(PartitionOwner owner, AggregateModel model, Location snapshot)
     {
         var found = await new RecordReader(owner.Journal.Reader).ReadSnapshotAsync(snapshot, CancellationToken.None).ConfigureAwait(false);
-        return found.Fingerprint == model.Fingerprint && model.Form.IsFaithful(found.State);
+        return model.Trusts(found.Fingerprint) && model.Form.IsFaithful(found.State);
     }
 }

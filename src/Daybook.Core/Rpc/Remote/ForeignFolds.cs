@@ -9,7 +9,7 @@ namespace Daybook.Core.Rpc;
 
 /// <summary>
 /// Replaces a <see cref="ForeignState"/> by folding the stream's events with the code of this process, as an owner does with a snapshot of
-/// another shape. The states of long streams are cached, so that each of their events is fetched once.
+/// another shape or fold. The states of long streams are cached, so that each of their events is fetched once.
 /// </summary>
 /// <param name="owners">Has the events.</param>
 /// <param name="handlerTimeout">How long the user's code may take for one event.</param>
@@ -37,7 +37,7 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
         }
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated)
         {
-            return model.Form.IsStored && model.Form.CanReplaceEvents(sent.Bytes, sent.Fingerprint, hasSameProperties: false)
+            return model.CanReplaceEvents(sent.Bytes, sent.Fingerprint)
                 ? model.Form.ReadKept(sent.Bytes)
                 : throw new DaybookException(ErrorCode.Truncated,
                     $"The owner of stream '{stream}' has another shape of '{model.StateType}', and the state cannot be folded here " +

@@ -39,7 +39,7 @@ internal sealed class KnownShapes
         {
             _byId[shape.Id] = shape;
             if (shape.Fingerprint is { } fingerprint)
-                _idByFingerprint[fingerprint] = shape.Id;
+                _idByFingerprint[fingerprint >> 32] = shape.Id; // the lower half differs between folds
             if (shape.HasNamesake)
                 _withNamesake[shape.Name] = true;
             if (shape.Kind != StoredKind.Command)
@@ -68,14 +68,14 @@ internal sealed class KnownShapes
     /// <summary>The same for a snapshot.</summary>
     public ValueChanges? ChangesSince(long fingerprint, TypeShape code) =>
         IsAccepted(code) ? ValueChanges.None
-        : _idByFingerprint.TryGetValue(fingerprint, out var id) ? _changes.GetOrAdd((id, fingerprint, code), _compare ??= Compare)
+        : _idByFingerprint.TryGetValue(fingerprint >> 32, out var id) ? _changes.GetOrAdd((id, fingerprint, code), _compare ??= Compare)
         : null;
 
     /// <summary>Details count only in the records of the same type, because unrelated types can have the same text.</summary>
     private ValueChanges Compare((string Id, long? Fingerprint, TypeShape Code) key)
     {
         var (id, fingerprint, code) = key;
-        bool Wrote(RecordedShape shape) => shape.Id == id && (fingerprint is null || shape.Fingerprint == fingerprint);
+        bool Wrote(RecordedShape shape) => shape.Id == id && (fingerprint is null || shape.Fingerprint >> 32 == fingerprint >> 32);
         List<RecordedShape> history = [.. _recorded.Where(shape => shape.Kind == code.Kind
             && (shape.Name == code.Name || (shape.Kind == StoredKind.Command && !code.HasNamesake && !shape.HasNamesake
                 && ClassOf(shape.Name) == ClassOf(code.Name))))];

@@ -21,7 +21,7 @@ internal sealed class ValueChanges(ShapeChange[] all, Shape[] shapes)
         bool Counts(ShapeChange change, RecordedShape writer) => wrote(writer) && change.Effect != ShapeEffect.SomeUnreadable
             && !(ranBefore && change.WasTolerated && writer.Details is null)
             // The code's own values have the same id, and such a sign cannot tell them apart.
-            && !(writer.Id == code.Id && writer.Fingerprint == code.Fingerprint
+            && !(writer.Id == code.Id && writer.Fingerprint >> 32 == code.Fingerprint >> 32
                 && change.Sign is ShapeSign.Value or ShapeSign.Has or ShapeSign.Is);
         return new([.. history.ChangesOf(code).Where(change => Counts(change, records[change.Origin]))], history.Shapes);
     }

@@ -44,7 +44,7 @@ internal sealed class MomentRpc(PartitionId partition, Target[] targets) : RpcRe
         for (var i = 0; i < states.Length; i++)
         {
             var (model, version) = (targets[i].Model, decoder.ReadVarint());
-            states[i] = new StreamState(model.Form.Open(SentState.Read(ref decoder, model)), version);
+            states[i] = new StreamState(model.Form.Open(SentState.ReadResponse(ref decoder, model)), version);
         }
         return states;
     }
@@ -54,7 +54,7 @@ internal sealed class MomentRpc(PartitionId partition, Target[] targets) : RpcRe
         for (var i = 0; i < response.Length; i++)
         {
             encoder.WriteVarint(response[i].Version);
-            SentState.Write(encoder, targets[i].Model, targets[i].Model.Form.Keep(response[i].State));
+            SentState.WriteResponse(encoder, targets[i].Model, targets[i].Model.Form.Keep(response[i].State));
             if (encoder.Length > MaxResponseBytes)
                 throw new DaybookException(ErrorCode.TooLarge,
                     $"The states of these {targets.Length} aggregates exceed {MaxResponseBytes >> 20} MiB, which is the most that " +

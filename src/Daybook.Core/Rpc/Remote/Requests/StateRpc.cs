@@ -30,11 +30,11 @@ internal sealed class StateRpc(PartitionId partition, StreamId stream, Aggregate
         owner.ReadStateAsync(stream, model, at, cancellationToken);
 
     public override (StreamVersion Version, object? State) ReadResponse(ref RecordDecoder decoder) =>
-        (new StreamVersion(decoder.ReadVarint()), model.Form.Open(SentState.Read(ref decoder, model)));
+        (new StreamVersion(decoder.ReadVarint()), model.Form.Open(SentState.ReadResponse(ref decoder, model)));
 
     protected override void WriteResponse(RecordEncoder encoder, (StreamVersion Version, object? State) response)
     {
         encoder.WriteVarint(response.Version.Value);
-        SentState.Write(encoder, model, model.Form.Keep(response.State));
+        SentState.WriteResponse(encoder, model, model.Form.Keep(response.State));
     }
 }

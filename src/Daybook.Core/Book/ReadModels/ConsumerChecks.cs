@@ -1,0 +1,80 @@
+using Daybook.Core.Model;
+using Daybook.Projections;
+
+namespace Daybook;
+
+/// <summary>
+/// Finds what would keep a projection, reaction, outlet or the timers from running, before the process owns anything. So a faulty release
+/// fails on the first replica that starts it, while the old one still serves. Checks that need a partition or a broker stay with the owner.
+/// </summary>
+internal static class ConsumerChecks
+{
+    /// <summary>Makes the consumers on a sink, and checks them.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: one can never run. The readiness has been
+    /// told.</exception>
+    public static async ValueTask<IReadOnlyList<OpenProjection>> MakeAsync(
+        ReadModelPlan plan, IProjectionSink sink, BookReadiness readiness, TimeProvider time, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var consumers = plan.Projections(sink, time);
+            if (!plan.MayRun)
+                return consumers;
+            RequireEvents(consumers, plan.Decoder.Registered);
+            var writers = consumers.Select(consumer => consumer.Writer).OfType<ICheckedWriter>().ToList();
+            writers.ForEach(CheckCode);
+            return await CompareAsync(writers, cancellationToken).ConfigureAwait(false) is { } changed ? throw changed : consumers;
+        }
+        catch (DaybookException refusal) when (refusal.Code == ErrorCode.InvalidArgument)
+        {
+            readiness.NoteRefusal(refusal);
+            throw;
+        }
+    }
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an upcast hides events from a consumer.</exception>
+    public static void RequireEvents(IEnumerable<OpenProjection> consumers, RegisteredEvents events)
+    {
+        foreach (var consumer in events.Upcasts.Count > 0 ? consumers : [])
+        {
+            if (consumer.Audience.Uses()?.FindMissed(events) is var (old, read))
+                throw new DaybookException(ErrorCode.InvalidArgument,
+                    $"{consumer.Writer.Projection.Label} handles '{old}', but would never get such an event: an upcast reads it as " +
+                    $"'{read}'. Handle that type instead, or remove the code for the old one. A projection then needs a new Version.");
+        }
+    }
+
+    /// <summary>Any other failure may pass. It shows again when the projection runs, and is retried there.</summary>
+    private static void CheckCode(ICheckedWriter writer)
+    {
+        try
+        {
+            writer.CheckCode();
+        }
+        catch (Exception e) when (e is not (OutOfMemoryException or DaybookException { Code: ErrorCode.InvalidArgument }))
+        {
+        }
+    }
+
+    /// <summary>Commands work while the sink is down, so that does not fail the start. The owner compares again at its claim.</summary>
+    private static async ValueTask<DaybookException?> CompareAsync(List<ICheckedWriter> writers, CancellationToken cancellationToken)
+    {
+        foreach (var writer in writers)
+        {
+            try
+            {
+                if (await writer.CompareAsync(cancellationToken).ConfigureAwait(false) is { } changed)
+                    return changed;
+            }
+            catch (DaybookException e) when (e.IsTransient)
+            {
+                break;
+            }
+            catch (DaybookException)
+            {
+                // Damage parks this projection alone.
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,26 @@
+using Daybook.Core.Model;
+
+namespace Daybook.Projections;
+
+/// <summary>The types that the code of a projection, reaction or outlet uses.</summary>
+/// <param name="Names">The stored names of the event types that it mentions.</param>
+/// <param name="Mentioned">All types that it mentions.</param>
+/// <param name="Tested">The types that it expects events to have.</param>
+internal sealed record EventUses(IReadOnlySet<string> Names, IReadOnlySet<Type> Mentioned, IReadOnlySet<Type> Tested)
+{
+    /// <summary>The uses of code that has a handler for each of some types.</summary>
+    public static EventUses Of(IReadOnlySet<Type> handled) => new(new HashSet<string>(), handled, handled);
+
+    /// <summary>An event type that it handles but never gets, with the unhandled type that upcasts make of it.</summary>
+    public (Type Old, Type New)? FindMissed(RegisteredEvents events)
+    {
+        foreach (var old in events.Upcasts.Select(upcast => upcast.From).Where(Tested.Contains))
+        {
+            var read = events.VersionsOf(old).Last();
+            if (!Mentioned.Contains(read)
+                && !Tested.Any(type => read.IsAssignableFrom(type) || (type != typeof(object) && type.IsAssignableFrom(read))))
+                return (old, read);
+        }
+        return null;
+    }
+}

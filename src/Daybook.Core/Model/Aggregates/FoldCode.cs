@@ -1,0 +1,72 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
+namespace Daybook.Core.Model;
+
+/// <summary>Describes all code between stored events and a state: the state's methods, the upcasts that lead to them, and which events
+/// reach which method.</summary>
+[RequiresUnreferencedCode(TypeReflection.Needed)]
+[RequiresDynamicCode(TypeReflection.Needed)]
+internal static class FoldCode
+{
+    private const BindingFlags Public = BindingFlags.Public | BindingFlags.Static | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+
+    /// <returns>Empty for a state of Daybook itself, whose fold never changes.</returns>
+    public static string Describe(AggregateModel aggregate, RegisteredEvents events)
+    {
+        if (CodeOrigin.IsDaybook(aggregate.StateType.Assembly))
+            return "";
+        var methods = from type in StoredMembers.Hierarchy(aggregate.StateType)
+                      from method in type.GetMethods(Public)
+                      where method.IsStatic ? method.Name == "Create" && type == aggregate.StateType : method.Name == "Apply"
+                      where method.GetParameters() is [var only] && aggregate.Parameters.Contains(only.ParameterType)
+                      select method;
+        return Describe(methods, events);
+    }
+
+    /// <param name="methods">Each takes an event as its last parameter.</param>
+    /// <param name="events">How the book reads events.</param>
+    public static string Describe(IEnumerable<MethodInfo> methods, RegisteredEvents events)
+    {
+        var (digest, taken) = (new CodeDigest(), new HashSet<Type>());
+        foreach (var method in methods.Where(method => method.GetParameters().Length > 0)
+            .OrderBy(method => $"{method.Name} {digest.Members.NameOf(EventOf(method))}", StringComparer.Ordinal))
+        {
+            taken.Add(EventOf(method));
+            digest.Calls.AddVirtual(method);
+            digest.Add($"{method.Name} {digest.Members.NameOf(EventOf(method))}", method);
+        }
+        var upcasts = events.Upcasts.Where(upcast => Concerns(upcast, taken, events))
+            .OrderBy(upcast => digest.Members.NameOf(upcast.From), StringComparer.Ordinal).ToArray();
+        foreach (var upcast in upcasts)
+            CapturedValues.Add(digest, $"upcast {digest.Members.NameOf(upcast.From)}", upcast.Code);
+        digest.Finish();
+        AddEvents(digest, [.. taken, .. upcasts.Select(upcast => upcast.From), .. digest.Tested], events);
+        return digest.Finish();
+    }
+
+    private static Type EventOf(MethodInfo method) => method.GetParameters()[^1].ParameterType;
+
+    /// <summary>An upcast that is declared to return a base type may return any type that derives from it.</summary>
+    private static bool Concerns(EventUpcast upcast, HashSet<Type> taken, RegisteredEvents events) =>
+        !CodeOrigin.IsDaybook(upcast.From.Assembly) && events.VersionsOf(upcast.From)
+            .Any(version => taken.Any(type => type.IsAssignableFrom(version) || version.IsAssignableFrom(type)));
+
+    /// <summary>An event can reach other code, or none, without a change to that code: by another base type, or by being ignored.</summary>
+    private static void AddEvents(CodeDigest digest, HashSet<Type> tested, RegisteredEvents events)
+    {
+        foreach (var (name, type) in events.Types.OrderBy(named => named.Key, StringComparer.Ordinal))
+        {
+            var matches = tested.Where(test => test != typeof(object) && test.IsAssignableFrom(type))
+                .Select(digest.Members.NameOf).Order(StringComparer.Ordinal).ToArray();
+            if (matches.Length == 0)
+                continue;
+            digest.Write($"event {name} is {string.Join(',', matches)}");
+            digest.Values.AddType(type);
+        }
+        if (!tested.Contains(typeof(object)))
+            return;
+        foreach (var name in events.Ignored.Where(name => name != OperatorAction.Type).Order(StringComparer.Ordinal))
+            digest.Write($"ignored {name}");
+    }
+}

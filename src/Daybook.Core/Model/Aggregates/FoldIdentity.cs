@@ -1,0 +1,68 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Reflection;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Daybook.Core.Model;
+
+/// <summary>
+/// Identifies the code that makes an aggregate's state of its events. The id is a hash of that code and of the aggregate's version. It is 0
+/// where neither says anything: in snapshots of 0.1.0 and 0.2.0, for Daybook's own states, and for version 1 in a program without IL.
+/// </summary>
+/// <param name="id">The id of the running code.</param>
+/// <param name="equal">The ids of earlier folds that give the same states, the nearest first.</param>
+internal sealed class FoldIdentity(uint id, params uint[] equal)
+{
+    public static FoldIdentity Unknown { get; } = new(0);
+
+    /// <summary>The id in new snapshots. It is the oldest of the equal folds, so that the releases before a harmless change can use
+    /// them too.</summary>
+    public uint Written { get; } = equal.Length > 0 ? equal[^1] : id;
+
+    /// <summary>Whether the application has raised the aggregate's version.</summary>
+    public bool IsVersioned { get; private init; }
+
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: an attribute of the state is not valid.</exception>
+    public static FoldIdentity Of(AggregateModel aggregate, RegisteredEvents events)
+    {
+        var state = aggregate.StateType;
+        var version = state.GetCustomAttribute<AggregateAttribute>()?.Version ?? 1;
+        if (version < 1)
+            throw new DaybookException(ErrorCode.InvalidArgument, $"The Version of the state '{state}' is {version}; it starts at 1.");
+        var id = IdOf(TypeReflection.IsSupported ? FoldCode.Describe(aggregate, events) : "", version);
+        return new(id, EqualTo(id, state)) { IsVersioned = version > 1 };
+    }
+
+    /// <param name="code">A description of the code; empty if there is none.</param>
+    /// <param name="version">The version of the aggregate.</param>
+    public static uint IdOf(string code, int version)
+    {
+        if (code.Length == 0 && version == 1)
+            return 0;
+        var text = string.Create(CultureInfo.InvariantCulture, $"{version}\n{code}");
+        return Math.Max(1, BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))));
+    }
+
+    public bool Matches(uint fold) => fold == id || equal.AsSpan().Contains(fold);
+
+    /// <summary>The attribute that declares the change from another fold harmless.</summary>
+    public string DeclarationFor(uint fold) => $"[HarmlessChange(\"{fold:x8}\", \"{id:x8}\")]";
+
+    private static uint[] EqualTo(uint id, Type state)
+    {
+        var changes = state.GetCustomAttributes<HarmlessChangeAttribute>(inherit: false)
+            .Select(change => (From: Parse(change.From, state), To: Parse(change.To, state))).Order().ToArray();
+        List<uint> equal = [id];
+        for (var i = 0; i < equal.Count; i++)
+            equal.AddRange([.. changes.Where(change => change.To == equal[i]).Select(change => change.From).Except(equal)]);
+        return [.. equal.Skip(1)];
+    }
+
+    private static uint Parse(string? text, Type state) =>
+        text is { Length: 8 } && uint.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var fold)
+            ? fold
+            : throw new DaybookException(ErrorCode.InvalidArgument,
+                $"'{text}' in [HarmlessChange] on '{state}' is not the id of a fold, which has eight hexadecimal digits. Copy the " +
+                "attribute from the log message that reports the change.");
+}

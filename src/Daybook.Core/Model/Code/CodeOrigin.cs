@@ -1,0 +1,43 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace Daybook.Core.Model;
+
+/// <summary>Tells the application's code, including its libraries, from .NET and Daybook, whose updates keep their meaning.</summary>
+internal sealed class CodeOrigin
+{
+    /// <summary>The public key tokens with which Microsoft signs the runtime and its extensions.</summary>
+    private static readonly string[] s_framework =
+        ["7cec85d7bea7798e", "b03f5f7f11d50a3a", "b77a5c561934e089", "cc7b13ffcd2ddd51", "31bf3856ad364e35", "adb9793829ddae60"];
+
+    private readonly Dictionary<Assembly, bool> _isOwn = [];
+
+    public static bool IsDaybook(Assembly assembly) =>
+        assembly.GetName().Name is "Daybook.Abstractions" or "Daybook.Core" or "Daybook.Orleans";
+
+    /// <summary>Whether the compiler has made up the name of a type. Such names are numbered, and change with unrelated code.</summary>
+    public static bool HasGeneratedName(Type type) =>
+        type.Name.StartsWith('<') || (type.DeclaringType is { } outer && HasGeneratedName(outer));
+
+    public static bool IsGenerated(MemberInfo member) => member.IsDefined(typeof(CompilerGeneratedAttribute), inherit: false);
+
+    public static Type DefinitionOf(Type type) => type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type;
+
+    /// <summary>Whether a type is declared by the application.</summary>
+    public bool IsOwn(Type? type)
+    {
+        if (type is null or { HasElementType: true } or { IsGenericParameter: true } or { IsFunctionPointer: true })
+            return false;
+        if (_isOwn.TryGetValue(type.Assembly, out var isOwn))
+            return isOwn;
+        var token = Convert.ToHexStringLower(type.Assembly.GetName().GetPublicKeyToken() ?? []);
+        return _isOwn[type.Assembly] = !IsDaybook(type.Assembly) && !s_framework.Contains(token);
+    }
+
+    /// <summary>A type and its bases, as far as the application declares them, without type arguments.</summary>
+    public IEnumerable<Type> OwnHierarchy(Type type)
+    {
+        for (var next = type; next is not null && IsOwn(next); next = next.BaseType)
+            yield return DefinitionOf(next);
+    }
+}

@@ -1,0 +1,109 @@
+using System.Text.Json;
+using Daybook.Core.Tests.Engine;
+using Daybook.Core.Tests.Upgrading;
+using Daybook.Memory;
+using Daybook.Projections;
+using Daybook.Reactions;
+using static Daybook.Core.Tests.States.ChangedFoldTests;
+
+namespace Daybook.Core.Tests.Projections;
+
+/// <summary>A consumer that an upcast leaves without its events fails the start of every process.</summary>
+public sealed class StartCheckTests
+{
+    private readonly MemoryLedgerStore _ledgers = new();
+    private readonly MemoryCoordinator _records = new();
+
+    [Fact]
+    public async Task Consumer_of_the_old_type_alone_fails_the_start()
+    {
+        await ExpectRefusedAsync(Upcasting().AddProjection<Matching, Score>(), "Projection matching");
+        await ExpectRefusedAsync(Upcasting().AddProjection<Filtering, Score>(), "Projection filtering");
+        await ExpectRefusedAsync(Upcasting().AddReaction<Delegating>(), "delegating");
+    }
+
+    [Fact]
+    public async Task Consumers_that_get_what_they_need_start()
+    {
+        await (await Builder().AddProjection<Matching, Score>().OpenAsync()).DisposeAsync();
+        await (await Builder().AddUpcast<OldScored, OldScored>(old => old).AddProjection<Matching, Score>().OpenAsync()).DisposeAsync();
+        await (await Builder().AddUpcast<OldScored, object>(old => old).AddProjection<Matching, Score>().OpenAsync()).DisposeAsync();
+
+        await using var book = await Upcasting().AddProjection<HandlingBoth, Score>().AddReaction<Deserializing>().OpenAsync();
+
+        Assert.Equal(2, book.Projections.Registered.Count);
+    }
+
+    [Fact]
+    public async Task Standby_fails_while_another_process_owns_the_book_and_leaves_it_to_the_next()
+    {
+        var owner = await Builder().OpenAsync();
+        await using var standby = Upcasting().AddProjection<Matching, Score>().Start();
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await standby.ReadyAsync());
+        await owner.DisposeAsync();
+        await using var next = await Builder().OpenAsync();
+
+        Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+        Assert.IsType<Outcome.Accepted>(await next.Send(new Add<string>("a", 1)));
+        Assert.DoesNotContain(standby.Partitions, partition => partition.IsOwned);
+    }
+
+    private static async Task ExpectRefusedAsync(DaybookBuilder builder, string consumer)
+    {
+        var refused = await Assert.ThrowsAsync<DaybookException>(async () => await builder.OpenAsync());
+        Assert.Equal(ErrorCode.InvalidArgument, refused.Code);
+        Assert.All([consumer, $"handles '{typeof(OldScored)}'", $"reads it as '{typeof(Scored)}'"],
+            text => Assert.Contains(text, refused.Message, StringComparison.Ordinal));
+    }
+
+    private static bool Is<T>(ProjectedEvent projected) => projected.Body is T;
+
+    private DaybookBuilder Builder() => new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_records))
+        .AddHandlers(typeof(CellHandlers<string>)).Configure(o => o.Partitions = 2);
+
+    private DaybookBuilder Upcasting() => Builder().AddUpcast<OldScored, Scored>(old => new(old.Hits));
+
+    private abstract class Counting : IDocumentProjection<Score>
+    {
+        public abstract IEnumerable<string> KeysOf(ProjectedEvent projected);
+
+        public Score Apply(string key, Score? document, ProjectedEvent projected) => new(1);
+    }
+
+    [Projection("matching")]
+    private sealed class Matching : Counting
+    {
+        public override IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is OldScored ? ["all"] : [];
+    }
+
+    [Projection("filtering")]
+    private sealed class Filtering : Counting
+    {
+        public override IEnumerable<string> KeysOf(ProjectedEvent projected) =>
+            new[] { projected.Body }.OfType<OldScored>().Any() ? ["all"] : [];
+    }
+
+    [Projection("both")]
+    private sealed class HandlingBoth : Counting
+    {
+        public override IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is OldScored or Scored ? ["all"] : [];
+    }
+
+    [Reaction("delegating")]
+    private sealed class Delegating : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => Is<OldScored>(projected);
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => default;
+    }
+
+    [Reaction("deserializing")]
+    private sealed class Deserializing : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) =>
+            projected.Recorded.Type == "fold.scored.v1" && JsonSerializer.Deserialize<OldScored>(projected.Recorded.Data.Span)!.Hits > 0;
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken) => default;
+    }
+}
