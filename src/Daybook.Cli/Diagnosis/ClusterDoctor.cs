@@ -23,8 +23,10 @@ internal static class ClusterDoctor
         await checkup.RunAsync("bookies", () => BookiesAsync(cluster.Client, cancellationToken)).ConfigureAwait(false);
         var opens = await checkup.RehearseAsync(cluster, cancellationToken).ConfigureAwait(false);
         await checkup.RunAsync("copies", () => CopiesAsync(cluster, cancellationToken)).ConfigureAwait(false);
-        if (opens)
-            await LevelDoctor.RunAsync(checkup, cluster, cancellationToken).ConfigureAwait(false);
+        if (!opens)
+            return;
+        await LeakDoctor.RunAsync(checkup, cluster, cancellationToken).ConfigureAwait(false);
+        await LevelDoctor.RunAsync(checkup, cluster, cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task<string> CopiesAsync(BookAddress.OnCluster cluster, CancellationToken cancellationToken)

@@ -35,7 +35,10 @@ internal static class PostgresBookDoctor
                 : ", and the user may not create schemas. Grant CREATE on the database, or run the SQL from 'daybook schema --role'.")));
         else if (await checkup.RunAsync("schema", () => VerifyAsync(options, cancellationToken)).ConfigureAwait(false)
             && await checkup.RehearseAsync(book, cancellationToken).ConfigureAwait(false))
+        {
+            await LeakDoctor.RunAsync(checkup, book, cancellationToken).ConfigureAwait(false);
             await LevelDoctor.RunAsync(checkup, book, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private static async Task<string> VerifyAsync(PostgresOptions options, CancellationToken cancellationToken)

@@ -165,8 +165,8 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     internal JournalOffset? HeadOf(PartitionId partition) => _engine.Router.HeadOf(partition);
 
     /// <summary>
-    /// Stops all partitions, then the projections; requests under way are answered or refused. A handler, projection or reaction that does
-    /// not return within a few seconds is left behind with its thread.
+    /// Stops all partitions, then the projections; requests under way are answered or refused, and decided transactions are
+    /// completed. A handler, projection or reaction that does not return within a few seconds is left behind with its thread.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

@@ -7,6 +7,8 @@ namespace Daybook.Core.Operations;
 /// <summary>The checks of <c>daybook doctor</c> and <c>daybook repair</c> that look into a book's stores.</summary>
 internal static class BookDoctor
 {
+    private const int MostListed = 5;
+
     /// <inheritdoc cref="StoreRehearsal.Entry"/>
     public static ReadOnlyMemory<byte> ProbeEntry => StoreRehearsal.Entry;
 
@@ -34,6 +36,21 @@ internal static class BookDoctor
         await StoreRehearsal.RunAsync(stores.Ledgers, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Describes the side ledgers that the book does not use. It is not sound if data has leaked.</summary>
+    /// <returns>Null if there are none.</returns>
+    public static async Task<(bool IsSound, string Detail)?> FindLeaksAsync(StoredBook stores, CancellationToken cancellationToken)
+    {
+        if (await stores.ReadIdAsync(cancellationToken).ConfigureAwait(false) is not { } book)
+            return null;
+        var (leaked, pending, _) = await LeakSurvey.RunAsync(
+            stores.Ledgers, stores.Coordinator, book, static _ => default, cancellationToken).ConfigureAwait(false);
+        if (leaked.Count > 0)
+            return (leaked.All(ledger => ledger.IsEmpty), $"leaked by interrupted owners: {Describe(leaked)}. A running book of this " +
+                "release deletes them soon after it has taken over from an earlier release, and otherwise within a week.");
+        return pending.Count == 0 ? null
+            : (true, $"being written or deleted, or left for the next owner to delete: {Describe(pending)}");
+    }
+
     /// <summary>Checks that the bookies have every copy of the book's entries, and describes what was checked.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: copies are missing.</exception>
     public static async Task<string> CheckCopiesAsync(StoredBook stores, string root, CancellationToken cancellationToken)
@@ -49,4 +66,9 @@ internal static class BookDoctor
             ? $"{found}, judging by samples: some bookies cannot list their entries. 'daybook ledgers replicate' checks every entry"
             : found;
     }
+
+    private static string Describe(IReadOnlyList<FoundLedger> ledgers) =>
+        string.Join(", ", ledgers.Take(MostListed)
+            .Select(each => $"ledger {each.Id} ({each.Origin!.Purpose}, {each.Last.Value + 1} entries)"))
+        + (ledgers.Count > MostListed ? $", and {ledgers.Count - MostListed} more" : "");
 }

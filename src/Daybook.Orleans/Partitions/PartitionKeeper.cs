@@ -132,16 +132,18 @@ internal sealed partial class PartitionKeeper(
         partitions.OutlivesGrains = places is null && grainStreams is not null; // the last silo's grains write as they are deactivated
         var stopping = partitions.StopFollowingAsync();
         var moving = partitions.OutlivesGrains ? []
-            : partitions.Active.Select(active => MoveAsync(active.Key, active.Value, places?[active.Key.Value]));
+            : partitions.Active.Select(active => MoveAsync(active.Key, active.Value, places?[active.Key.Value], isLeaving: true));
         await Task.WhenAll([stopping, .. moving]).ConfigureAwait(false);
     }
 
     /// <summary>Orleans activates the grain where <see cref="PartitionPlaces"/> has it,
     /// and questions wait there until the partition has arrived too.</summary>
-    private async Task MoveAsync(PartitionId partition, PartitionGrain grain, SiloAddress? next)
+    private async Task MoveAsync(PartitionId partition, PartitionGrain grain, SiloAddress? next, bool isLeaving = false)
     {
         if (next is null || !await remote.PrepareAsync(next, partition).ConfigureAwait(false))
             await partitions.Node.PrepareToStopAsync(partition).ConfigureAwait(false);
+        if (isLeaving) // the next silo may be stopping too; other partitions reach this one only until its grain is released
+            await partitions.Node.SettleAsync(partition).ConfigureAwait(false);
         var releasing = partitions.ReleaseAsync(partition, grain);
         if (grain.Stay.MayEnd)
             grain.MigrateOnIdle();

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Daybook.Cluster.Tests.Books;
+using Daybook.Core.Log;
 using Daybook.Embedded.Subjects;
 using Daybook.Postgres.Subjects;
 using Daybook.Servers.Debian;
@@ -41,6 +42,28 @@ public sealed class ToolOnPostgresTests(PostgresTest.SharedPostgres shared) : Po
         Assert.All(leases, lease =>
             Assert.Contains($"{Environment.ProcessId}", lease.GetProperty("owner").GetString(), StringComparison.Ordinal));
         Assert.True(await Load.TrySendAsync(book, 20));
+    }
+
+    [SkippableFact(typeof(MissingToolException))]
+    public async Task Doctor_reports_a_leaked_ledger_until_an_owner_has_swept_it()
+    {
+        var place = await NewPlaceAsync();
+        await using (var first = await place.Book().OpenAsync())
+        {
+            var origin = first.OwnerOf(default).Journal.Side.Origin(LedgerPurpose.RecoveryPoint);
+            await using var leaked = await first.Storage.Value!.Ledgers.CreateAsync(origin.ToBytes());
+            await leaked.AppendAsync(new byte[] { 1 });
+        }
+        await using (var second = await place.Book().OpenAsync())
+        {
+            Assert.Contains("wrong  unused ledgers", await ToolAsync(1, "doctor", "--book", place.Address), StringComparison.Ordinal);
+            await second.OwnerOf(default).Journal.ChangeAsync((now, _) => new(now with { Swept = null }), default); // as 0.2.0 does
+        }
+
+        await using var book = await place.Book().OpenAsync();
+        await Wait.UntilAsync(() => book.OwnerOf(default).Journal.Manifest.Swept is not null, "the store was swept");
+
+        Assert.DoesNotContain("unused ledgers", await ToolAsync(0, "doctor", "--book", place.Address), StringComparison.Ordinal);
     }
 
     [SkippableFact(typeof(MissingToolException))]

@@ -34,7 +34,8 @@ public sealed class LooseRunTests : IAsyncLifetime
     public async Task Run_that_was_replaced_and_never_deleted_is_deleted_by_the_next_owner()
     {
         var last = _busy.Runs[^1];
-        await Journal.ChangeCommandsAsync(index => index!.Before(last.From), default);
+        await Assert.ThrowsAsync<IOException>(async () => await Journal.Side.CommitAsync(
+            null, (manifest, _) => new(manifest with { Commands = manifest.Commands!.Before(last.From) }), () => throw new IOException()));
         await ExpectCollectedAsync(last.Layout.Ledger);
     }
 

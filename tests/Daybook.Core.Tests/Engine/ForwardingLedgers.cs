@@ -18,7 +18,8 @@ internal class ForwardingLedgers(ILedgerStore inner) : ILedgerStore
     public ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken) =>
         inner.RecoverAsync(ledger, cancellationToken);
 
-    public ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken) => inner.DeleteAsync(ledger, cancellationToken);
+    public virtual ValueTask DeleteAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+        inner.DeleteAsync(ledger, cancellationToken);
 
-    public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken) => inner.ListAsync(cancellationToken);
+    public virtual IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken) => inner.ListAsync(cancellationToken);
 }

@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Scheduling;
 
@@ -70,7 +71,7 @@ public sealed class JournalTests
         var lost = await Assert.ThrowsAsync<DaybookException>(() => old.RollAsync(new JournalOffset(3), default).AsTask());
         Assert.Equal(ErrorCode.VersionMismatch, lost.Code);
         await Assert.ThrowsAsync<DaybookException>(
-            () => old.SetRecoveryPointAsync(new RecoveryPoint(new LedgerId(1), default), default).AsTask());
+            () => old.TakeRecoveryPointAsync(_ => default, default).AsTask());
         await AppendAsync(current, new JournalOffset(3), 1);
         Assert.Equal([.. current.Manifest.Ledgers.Select(ledger => ledger.Id)], await AllLedgersAsync());
     }
@@ -103,7 +104,7 @@ public sealed class JournalTests
         var coordinator = new InterruptedCoordinator(_coordinator)
         {
             BeforeUpdate = n => n > 3 ? Task.CompletedTask
-                : old.ChangeCommandsAsync(_ => new CommandIndex(Key: n, default, default, []), default).AsTask(),
+                : old.ChangeAsync((r, _) => new(r with { Commands = new CommandIndex(Key: n, default, default, []) }), default).AsTask(),
         };
 
         var journal = await new JournalTakeover(_ledgers, coordinator, s_journal, Scheduler.ThreadPool).RunAsync(new Epoch(5), default);
@@ -168,10 +169,10 @@ public sealed class JournalTests
     [Fact]
     public async Task L20_owner_removes_what_earlier_ones_created_and_never_listed()
     {
-        await (await (await TakeOverAsync(1)).CreateSideLedgerAsync(default)).DisposeAsync();
+        await (await CreateUnlistedAsync(await TakeOverAsync(1))).DisposeAsync();
         var journal = await TakeOverAsync(1);
-        await using var own = await journal.CreateSideLedgerAsync(default);
-        await journal.CollectAsync(await FoundLedger.AllAsync(_ledgers, default), default);
+        await using var own = await CreateUnlistedAsync(journal);
+        await journal.Side.CollectAsync(await FoundLedger.AllAsync(_ledgers, default), default);
         Assert.Equal([.. journal.Manifest.Ledgers.Select(ledger => ledger.Id), own.Id], await AllLedgersAsync());
     }
 
@@ -181,14 +182,18 @@ public sealed class JournalTests
         var journal = await TakeOverAsync(1);
         for (var round = 0; round < 2; round++)
         {
-            await using var ledger = await journal.CreateSideLedgerAsync(default);
-            await journal.SetRecoveryPointAsync(new RecoveryPoint(ledger.Id, default), default);
-            Assert.Equal([journal.Ledger, ledger.Id], await AllLedgersAsync());
+            var before = journal.Manifest.RecoveryPoint;
+            await journal.TakeRecoveryPointAsync(_ => default, default);
+            Assert.NotEqual(before, journal.Manifest.RecoveryPoint);
+            Assert.Equal([journal.Ledger, journal.Manifest.RecoveryPoint!.Ledger], await AllLedgersAsync());
         }
     }
 
     private async Task<Journal> TakeOverAsync(long lease) =>
         await new JournalTakeover(_ledgers, _coordinator, s_journal, Scheduler.ThreadPool).RunAsync(new Epoch(lease), default);
+
+    private ValueTask<ILedgerWriter> CreateUnlistedAsync(Journal owner) =>
+        _ledgers.CreateAsync(owner.Side.Origin(LedgerPurpose.RecoveryPoint).ToBytes());
 
     private async Task<List<LedgerId>> AllLedgersAsync() => await _ledgers.ListAsync().OrderBy(id => id.Value).ToListAsync();
 

@@ -105,7 +105,7 @@ public sealed class LongChainTests
     {
         await RewriteAsync(await GrowAsync(await TakeOverAsync(), links: 9), 0);
         var owner = await TakeOverAsync();
-        await owner.CollectAsync(await FoundLedger.AllAsync(_ledgers, default), default);
+        await owner.Side.CollectAsync(await FoundLedger.AllAsync(_ledgers, default), default);
         await ExpectWholeAsync(owner, isSwept: true);
     }
 
@@ -185,10 +185,14 @@ public sealed class LongChainTests
     private static async Task RewriteAsync(Journal owner, int index)
     {
         var link = (await owner.Reader.WholeAsync(default)).Ledgers[index];
-        await using var rewritten = await owner.CreateRewrittenAsync(link, default);
-        await rewritten.AppendAsync((await owner.Reader.ReadAsync(link.Id, 0, 0, default))[0].Data);
-        await rewritten.CloseAsync();
-        await owner.ReplaceAsync(link, rewritten.Id, default);
+        await owner.RewriteAsync(
+            link,
+            async rewritten =>
+            {
+                await rewritten.AppendAsync((await owner.Reader.ReadAsync(link.Id, 0, 0, default))[0].Data);
+                await rewritten.CloseAsync();
+            },
+            default);
     }
 
     private async Task<Journal> TakeOverAsync(ICoordinator? coordinator = null) =>

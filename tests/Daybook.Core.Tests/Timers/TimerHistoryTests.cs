@@ -48,7 +48,7 @@ public sealed class TimerHistoryTests
         await journal.AdoptAsync(new CarriedTimers(named, default), default);
         await WriteAsync(journal);
         journal = await TakeOverAsync();
-        await journal.CollectAsync(await FoundLedger.AllAsync(_ledgers, default), default);
+        await journal.Side.CollectAsync([], default);
         Assert.Equal([named, journal.Ledger], await _ledgers.ListAsync().OrderBy(id => id.Value).ToListAsync());
 
         static ValueTask<LedgerId> WriteAsync(Journal journal) =>

@@ -85,6 +85,9 @@ internal sealed class BookNode(
     /// <inheritdoc cref="PartitionRouter.PrepareToStopAsync"/>
     public ValueTask PrepareToStopAsync(PartitionId partition) => router.PrepareToStopAsync(partition);
 
+    /// <inheritdoc cref="PartitionRouter.SettleAsync(PartitionId)"/>
+    public Task SettleAsync(PartitionId partition) => router.SettleAsync(partition);
+
     /// <inheritdoc cref="PartitionRouter.StopAsync"/>
     public ValueTask StopAsync(PartitionId partition) => router.StopAsync(partition);
 
@@ -96,6 +99,7 @@ internal sealed class BookNode(
     {
         var partitions = Enumerable.Range(0, router.Map.Count).Select(number => new PartitionId(number)).ToList();
         await Task.WhenAll(partitions.Select(partition => PrepareToStopAsync(partition).AsTask())).ConfigureAwait(false);
+        await router.SettleAsync().ConfigureAwait(false);
         await Task.WhenAll(partitions.Select(partition => StopAsync(partition).AsTask())).ConfigureAwait(false);
         await Ownership.DisposeAsync().ConfigureAwait(false);
     }

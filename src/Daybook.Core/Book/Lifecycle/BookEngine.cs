@@ -36,7 +36,8 @@ internal sealed class BookEngine
         Projections = Parts.Own(
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
         Services = NewServices();
-        Router = Parts.Own(new PartitionRouter(Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned));
+        Leaks = new LeakSweeper(Storage, Services);
+        Router = Parts.Own(new PartitionRouter(Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned + Leaks.Owned));
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
         Local = new LocalPartitionClient(
             Router, new AdmissionLimit(options.MaxRequestsInFlight, scheduler, time), Projections,
@@ -71,6 +72,8 @@ internal sealed class BookEngine
     public PartitionServices Services { get; }
 
     public PartitionRouter Router { get; }
+
+    public LeakSweeper Leaks { get; }
 
     /// <summary>Reaches the partitions that this process owns.</summary>
     public LocalPartitionClient Local { get; }

@@ -25,7 +25,8 @@ internal static class BookFeatures
         else
             engine.Projections.Unsent = new UnsentTimers(engine.Services, engine.Plan.Logger);
         if (engine.Plan.Retention is { } rules)
-            book.Expiry = engine.Parts.Own(new ExpiryWorker(engine.Router, engine.Services, rules, engine.Projections.SettleAsync));
+            book.Expiry = engine.Parts.Own(
+                new ExpiryWorker(engine.Router, engine.Services, rules, engine.Client.Partitions, engine.Projections.SettleAsync));
         book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
         book.PersonalData = new BookPersonalData(book.Checked, book.Streams, book, engine.Router);
         if (ForgottenSubjects.Following(book.Checked, engine.Router) is { } following)

@@ -1,4 +1,5 @@
 using Daybook.Core.Partition;
+using Daybook.Core.Rpc;
 using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -9,9 +10,10 @@ namespace Daybook.Core.Features;
 /// <param name="router">Finds the owners.</param>
 /// <param name="services">What the partitions share.</param>
 /// <param name="rules">What expires.</param>
+/// <param name="partitions">Reads the streams that share tagged events with those that expire.</param>
 /// <param name="settle">Waits until all projections have durably applied a partition's records before an offset.</param>
 internal sealed partial class ExpiryWorker(
-    PartitionRouter router, PartitionServices services, RetentionRules rules,
+    PartitionRouter router, PartitionServices services, RetentionRules rules, IPartitionClient partitions,
     Func<PartitionId, JournalOffset, CancellationToken, ValueTask> settle)
     : IAsyncDisposable
 {
@@ -93,7 +95,7 @@ internal sealed partial class ExpiryWorker(
             if (_due.TryGetValue(link.Id, out var due) && due > services.Time.GetUtcNow())
                 continue;
             _due[link.Id] = services.Time.GetUtcNow() + rules.Pause; // unless it succeeds
-            var expiry = new LedgerExpiry(owner, services, rules, settle, pace);
+            var expiry = new LedgerExpiry(owner, services, rules, new SharedEvents(rules, partitions), settle, pace);
             var before = i > 0 ? _times.GetValueOrDefault(ledgers[i - 1].Id) : default;
             try
             {

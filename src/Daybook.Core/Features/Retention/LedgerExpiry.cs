@@ -10,7 +10,7 @@ namespace Daybook.Core.Features;
 /// state in a snapshot, let the projections pass, write a ledger without them, then the journal's manifest, then delete the old ledger.
 /// </summary>
 internal sealed class LedgerExpiry(
-    PartitionOwner owner, PartitionServices services, RetentionRules rules,
+    PartitionOwner owner, PartitionServices services, RetentionRules rules, SharedEvents shared,
     Func<PartitionId, JournalOffset, CancellationToken, ValueTask> settle,
     Func<CancellationToken, ValueTask> pace)
 {
@@ -34,16 +34,16 @@ internal sealed class LedgerExpiry(
     public async ValueTask<DateTimeOffset> RunAsync(
         JournalLedger link, JournalOffset end, LedgerTimes before, CancellationToken cancellationToken)
     {
-        var clock = new JournalClock(services.Time.GetUtcNow()) { Latest = before.Latest };
-        var survey = new LedgerSurvey(stream => rules.Of(stream) is not null) { Clock = clock };
-        await survey.RunAsync(owner.Journal.ReadAsync(link.First, end, cancellationToken), pace, cancellationToken).ConfigureAwait(false);
-        var streams = survey.Streams.Select(stream => new SurveyedStream(stream.Key, rules.Of(stream.Key)!, stream.Value));
-        var newest = survey.HasEventsAhead ? await WrittenByAsync(end, clock, cancellationToken).ConfigureAwait(false) : survey.Newest;
+        var survey = await SurveyAsync(link, end, before, shared.Note, cancellationToken).ConfigureAwait(false);
+        var newest = survey.HasEventsAhead ? await WrittenByAsync(end, survey.Clock, cancellationToken).ConfigureAwait(false)
+            : survey.Newest;
         newest = newest > before.Newest ? newest : before.Newest;
-        Times = new LedgerTimes(clock.Latest, newest);
+        Times = new LedgerTimes(survey.Clock.Latest, newest);
         var now = services.Time.GetUtcNow();
-        foreach (var some in streams.Where(stream => stream.Policy.Events is not null || newest + stream.Policy.Age <= now)
-            .Chunk(StreamsAtOnce))
+        var due = Due(survey, now - newest);
+        if (due.Any() && await shared.ResolveAsync(now - newest, pace, cancellationToken).ConfigureAwait(false))
+            due = Due(await SurveyAsync(link, end, before, shared.Keeps, cancellationToken).ConfigureAwait(false), now - newest);
+        foreach (var some in due.Chunk(StreamsAtOnce))
         {
             await Task.WhenAll(some.Select(stream => ExpireAsync(stream, cancellationToken))).ConfigureAwait(false);
             await pace(cancellationToken).ConfigureAwait(false);
@@ -52,10 +52,11 @@ internal sealed class LedgerExpiry(
         {
             var visible = await survey.Late.EndAsync(owner.Journal.Reader, end, owner.Feed.Head, cancellationToken).ConfigureAwait(false);
             await settle(owner.Id, visible, cancellationToken).ConfigureAwait(false);
-            await new LedgerRewrite(owner.Journal, _expired, pace).RunAsync(link, end, cancellationToken).ConfigureAwait(false);
+            await new LedgerRewrite(owner.Journal, _expired, shared.Keeps, pace).RunAsync(link, end, cancellationToken)
+                .ConfigureAwait(false);
         }
-        return streams.Select(stream => stream.Policy).Distinct().Select(policy => NextLook(policy, newest, now))
-            .Append(DateTimeOffset.MaxValue).Min();
+        return survey.Streams.Keys.Select(stream => rules.Of(stream)!).Union(shared.Policies)
+            .Select(policy => NextLook(policy, newest, now)).Append(DateTimeOffset.MaxValue).Min();
     }
 
     /// <summary>A time by which a closed ledger had been written: the next stamp that is in order, or else the present.</summary>
@@ -67,6 +68,20 @@ internal sealed class LedgerExpiry(
             .FirstOrDefaultAsync(time => time is { } stamp && clock.Add(stamp) == StampOrder.InOrder, cancellationToken)
             .ConfigureAwait(false) ?? now;
     }
+
+    private async ValueTask<LedgerSurvey> SurveyAsync(
+        JournalLedger link, JournalOffset end, LedgerTimes before, KeepsGroup keeps, CancellationToken cancellationToken)
+    {
+        var clock = new JournalClock(services.Time.GetUtcNow()) { Latest = before.Latest };
+        var survey = new LedgerSurvey(stream => rules.Of(stream) is not null, keeps) { Clock = clock };
+        await survey.RunAsync(owner.Journal.ReadAsync(link.First, end, cancellationToken), pace, cancellationToken).ConfigureAwait(false);
+        return survey;
+    }
+
+    /// <summary>The streams whose policies may let events go in a ledger of some age.</summary>
+    private IEnumerable<SurveyedStream> Due(LedgerSurvey survey, TimeSpan age) => survey.Streams
+        .Select(stream => new SurveyedStream(stream.Key, rules.Of(stream.Key)!, stream.Value))
+        .Where(stream => stream.Policy.Events is not null || stream.Policy.Age <= age);
 
     /// <summary>Notes how far a stream has expired, once its state needs none of those events. If that cannot be, they stay.</summary>
     private async Task ExpireAsync(SurveyedStream stream, CancellationToken cancellationToken)

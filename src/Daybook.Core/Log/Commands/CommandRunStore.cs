@@ -8,14 +8,13 @@ namespace Daybook.Core.Log;
 internal sealed record WrittenRun(CommandRun Run, RunFilter? Filter);
 
 /// <summary>Writes the runs of one journal. A run counts only once the manifest names it.</summary>
-/// <param name="ledgers">Where they go.</param>
 /// <param name="origin">The metadata of their ledgers.</param>
+/// <param name="write">Creates a ledger, and has it filled.</param>
 /// <param name="scheduler">Lets other work run in between.</param>
-internal sealed class CommandRunStore(ILedgerStore ledgers, LedgerOrigin origin, Scheduler scheduler)
+internal sealed class CommandRunStore(
+    LedgerOrigin origin, Func<LedgerOrigin, Func<ILedgerWriter, ValueTask>, CancellationToken, ValueTask<LedgerId>> write,
+    Scheduler scheduler)
 {
-    /// <summary>Is told of each ledger that is created or deleted.</summary>
-    public LooseRuns? Loose { get; init; }
-
     /// <returns>Null if there is no command to remember.</returns>
     public async ValueTask<WrittenRun?> WriteAsync(long key, CommandRunBuilder builder, CancellationToken cancellationToken)
     {
@@ -38,16 +37,6 @@ internal sealed class CommandRunStore(ILedgerStore ledgers, LedgerOrigin origin,
             writer => RunMerge.RunAsync(inputs, expires, writer, cancellationToken), cancellationToken);
     }
 
-    /// <summary>Deletes runs that the manifest does not name.</summary>
-    public async ValueTask DeleteAsync(IEnumerable<LedgerId> runs)
-    {
-        foreach (var ledger in runs)
-        {
-            await ledgers.DeleteAsync(ledger, CancellationToken.None).ConfigureAwait(false);
-            Loose?.Deleted(ledger);
-        }
-    }
-
     /// <summary>The index with only the run in a ledger, from its last entry; null if the run was not finished.</summary>
     public static async ValueTask<CommandIndex?> ReadSummaryAsync(ILedgerStore store, FoundLedger run, CancellationToken cancellationToken)
     {
@@ -63,23 +52,18 @@ internal sealed class CommandRunStore(ILedgerStore ledgers, LedgerOrigin origin,
     {
         if (size.Count == 0)
             return null;
-        var ledger = await ledgers.CreateAsync(origin.ToBytes(), cancellationToken).ConfigureAwait(false);
-        try
+        WrittenRun? written = null;
+        await write(origin, FillAsync, cancellationToken).ConfigureAwait(false);
+        return written;
+
+        async ValueTask FillAsync(ILedgerWriter ledger)
         {
-            await using var closing = ledger.ConfigureAwait(false);
-            if (Loose is not null)
-                await Loose.CreatedAsync(ledger.Id).ConfigureAwait(false);
             using var writer = new RunWriter(ledger, origin.Epoch, size, scheduler);
             await fill(writer).ConfigureAwait(false);
             run = run with { Layout = await writer.EndItemsAsync(cancellationToken).ConfigureAwait(false) };
             var summary = JsonSerializer.SerializeToUtf8Bytes(new(key, run.From, run.End, [run]), JournalManifestJson.Default.CommandIndex);
             await writer.CloseAsync(summary, cancellationToken).ConfigureAwait(false);
-            return new WrittenRun(run, writer.Filter);
-        }
-        catch (Exception e) when (e is DaybookException or OperationCanceledException)
-        {
-            await DeleteAsync([ledger.Id]).ConfigureAwait(false);
-            throw;
+            written = new WrittenRun(run, writer.Filter);
         }
     }
 }

@@ -4,7 +4,7 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// The changes that an owner makes to its command index. Each writes at most one run, then the manifest, and only then deletes the runs
-/// that it replaces, so a crash leaves at worst a ledger that nothing names. Callers keep concurrent changes to different runs.
+/// that it replaces (<see cref="SideLedgers"/>). Callers keep concurrent changes to different runs.
 /// </summary>
 /// <param name="journal">The owner's journal.</param>
 /// <param name="runs">Its open runs.</param>
@@ -121,30 +121,13 @@ internal sealed class IndexEditor(Journal journal, OpenRuns runs, RetentionClock
         return await Store.WriteAsync(index.Key, builder, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>After a failure the new run is deleted only if it is certain that no manifest names it.</summary>
-    private async ValueTask CommitAsync(Func<CommandIndex?, CommandIndex> change, WrittenRun? written, CancellationToken cancellationToken)
-    {
-        LedgerId[] replaced = [];
-        var hasBegun = false;
-        try
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            await journal.ChangeCommandsAsync(
-                before =>
-                {
-                    var after = change(before) with { Uptime = clock.Uptime };
-                    hasBegun = true;
-                    replaced = [.. (before?.Ledgers ?? []).Except(after.Ledgers)];
-                    return after;
-                },
-                CancellationToken.None).ConfigureAwait(false);
-        }
-        catch (Exception e) when (written is not null && (!hasBegun || e is DaybookException { Code: ErrorCode.VersionMismatch }))
-        {
-            await Store.DeleteAsync([written.Run.Layout.Ledger]).ConfigureAwait(false);
-            throw;
-        }
-        runs.Refresh(written);
-        await Store.DeleteAsync(replaced).ConfigureAwait(false);
-    }
+    private ValueTask CommitAsync(Func<CommandIndex?, CommandIndex> change, WrittenRun? written, CancellationToken cancellationToken) =>
+        journal.Side.CommitAsync(
+            written?.Run.Layout.Ledger,
+            (manifest, _) =>
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                return new(manifest with { Commands = change(manifest.Commands) with { Uptime = clock.Uptime } });
+            },
+            () => runs.Refresh(written));
 }

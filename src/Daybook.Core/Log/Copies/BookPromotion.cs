@@ -102,8 +102,8 @@ internal sealed class BookPromotion(StoredBook from, StoredBook to, Func<Task> f
             await mirror.CatchUpAsync(isLast: true, cancellationToken).ConfigureAwait(false);
             var journals = await LedgerAudit.ReadManifestsAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
             if (journals.Values.SelectMany(journal => journal.Ledgers).All(ledger => mirror.Has(ledger.Stored))
-                && journals.Values.Select(journal => journal.Timers?.Ledger).OfType<LedgerId>().All(mirror.Has)
-                && journals.Values.SelectMany(journal => journal.Runs).All(mirror.Has))
+                && journals.Values.SelectMany(journal => journal.SideLedgers)
+                    .All(side => side.Purpose == LedgerPurpose.RecoveryPoint || mirror.Has(side.Ledger))) // that one can be rebuilt
                 return journals;
         }
         throw new DaybookException(ErrorCode.Corrupted,

@@ -34,7 +34,7 @@ internal sealed class ImageCheck(ILedgerStore ledgers)
     }
 
     private static bool HasRole(JournalManifest journal, LedgerId ledger, LedgerPurpose purpose) =>
-        (purpose == LedgerPurpose.RecoveryPoint) == (journal.RecoveryPoint?.Ledger == ledger)
-        && (purpose == LedgerPurpose.Timers) == (journal.Timers?.Ledger == ledger)
-        && (purpose == LedgerPurpose.Commands) == journal.Runs.Contains(ledger);
+        purpose is LedgerPurpose.Journal or LedgerPurpose.Rewritten or LedgerPurpose.Plugin
+            ? !journal.SideLedgers.Any(side => side.Ledger == ledger)
+            : journal.SideLedgers.Contains(new SideLedger(ledger, purpose));
 }

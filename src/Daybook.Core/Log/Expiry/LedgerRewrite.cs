@@ -6,8 +6,10 @@ namespace Daybook.Core.Log;
 /// and puts it in the place of the old one.</summary>
 /// <param name="journal">The owner's journal.</param>
 /// <param name="expired">The last version that has expired, by stream.</param>
+/// <param name="keeps">Exempts events.</param>
 /// <param name="pace">Leaves time to others.</param>
-internal sealed class LedgerRewrite(Journal journal, IReadOnlyDictionary<string, long> expired, Func<CancellationToken, ValueTask> pace)
+internal sealed class LedgerRewrite(
+    Journal journal, IReadOnlyDictionary<string, long> expired, KeepsGroup keeps, Func<CancellationToken, ValueTask> pace)
 {
     private const int StretchBytes = 4 << 20;
 
@@ -18,22 +20,14 @@ internal sealed class LedgerRewrite(Journal journal, IReadOnlyDictionary<string,
     /// <param name="end">The offset after its last record.</param>
     /// <param name="cancellationToken">Stops before the new ledger counts.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.VersionMismatch"/>: there is a later owner.</exception>
-    public async ValueTask RunAsync(JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
-    {
-        var writer = await journal.CreateRewrittenAsync(link, cancellationToken).ConfigureAwait(false);
-        await using var closing = writer.ConfigureAwait(false);
-        try
+    public ValueTask RunAsync(JournalLedger link, JournalOffset end, CancellationToken cancellationToken) => journal.RewriteAsync(
+        link,
+        async writer =>
         {
             await WriteAsync(writer, link, end, cancellationToken).ConfigureAwait(false);
             await VerifyAsync(writer.Id, link, end, cancellationToken).ConfigureAwait(false);
-        }
-        catch
-        {
-            await journal.DeleteSideLedgerAsync(writer.Id, CancellationToken.None).ConfigureAwait(false);
-            throw;
-        }
-        await journal.ReplaceAsync(link, writer.Id, CancellationToken.None).ConfigureAwait(false); // from here on it may count
-    }
+        },
+        cancellationToken);
 
     private async ValueTask WriteAsync(ILedgerWriter writer, JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
     {
@@ -58,15 +52,16 @@ internal sealed class LedgerRewrite(Journal journal, IReadOnlyDictionary<string,
     {
         var gaps = new List<(int Start, int Length)>();
         Span<char> buffer = stackalloc char[StreamId.MaxLength];
-        for (var record = entry.Records; record.MoveNext();)
+        for (var cursor = entry.Records; cursor.MoveNext();)
         {
-            for (var groups = record.Read().Groups; groups.Left > 0;)
+            var record = cursor.Read();
+            for (var groups = record.Groups; groups.Left > 0;)
             {
                 var group = groups.Next();
                 var name = buffer[..StreamTable.Decode(group.Stream, buffer)];
-                if (group.HasExpired
-                    || (_expired.TryGetValue(name, out var last) && group.LastVersion <= last && LedgerSurvey.CanExpire(group)))
-                    gaps.Add((record.BodyStart + group.EventsStart, group.Events.Length));
+                if (group.HasExpired || (_expired.TryGetValue(name, out var last) && group.LastVersion <= last
+                    && LedgerSurvey.CanExpire(group) && !keeps(record, name, group)))
+                    gaps.Add((cursor.BodyStart + group.EventsStart, group.Events.Length));
             }
         }
         return gaps.Count == 0 ? entry.Data : SparseEntry.Write(entry, gaps);
@@ -75,7 +70,7 @@ internal sealed class LedgerRewrite(Journal journal, IReadOnlyDictionary<string,
     /// <summary>Reads the new ledger back: it must have every record of the old one.</summary>
     private async ValueTask VerifyAsync(LedgerId ledger, JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
     {
-        var (reader, next, bytes) = (await journal.OpenSideLedgerAsync(ledger, cancellationToken).ConfigureAwait(false), link.First, 0);
+        var (reader, next, bytes) = (await journal.Reader.Store.OpenAsync(ledger, cancellationToken).ConfigureAwait(false), link.First, 0);
         await foreach (var entry in reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed, cancellationToken).ConfigureAwait(false))
         {
             var frame = JournalReader.Verified(ledger, entry).Frame;

@@ -3,9 +3,13 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Log;
 
+/// <summary>Whether the events that a record has of a stream must stay, whatever the policy of that stream says.</summary>
+internal delegate bool KeepsGroup(in JournalRecord record, ReadOnlySpan<char> stream, EventGroup group);
+
 /// <summary>The events in a closed ledger that could expire.</summary>
 /// <param name="hasPolicy">Whether events of a stream ever expire.</param>
-internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy)
+/// <param name="keeps">Exempts events; null for none.</param>
+internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy, KeepsGroup? keeps = null)
 {
     private const int EntriesAtOnce = 64;
     private readonly Dictionary<string, long> _streams = new(StringComparer.Ordinal);
@@ -66,7 +70,7 @@ internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy)
             {
                 var group = groups.Next();
                 var name = buffer[..StreamTable.Decode(group.Stream, buffer)];
-                if (!hasPolicy(name) || !CanExpire(group))
+                if (!hasPolicy(name) || !CanExpire(group) || keeps?.Invoke(record, name, group) == true)
                     continue;
                 streams.TryGetValue(name, out var last);
                 streams[name] = Math.Max(last, group.LastVersion);

@@ -1,3 +1,5 @@
+using Daybook.Core.Common;
+using Daybook.Core.Model;
 using Daybook.Projections;
 
 namespace Daybook.Core.Log;
@@ -14,12 +16,33 @@ internal static class TagCopies
         if (!recorded.IsCopy)
             return true;
         var stream = recorded.Stream.Value;
-        var prefix = stream[..(stream.IndexOf('/', StringComparison.Ordinal) + 1)];
+        var prefix = CategoryPrefix(stream);
         return recorded.Tags!.FirstOrDefault(tag => tag.StartsWith(prefix, StringComparison.Ordinal)) == stream;
+    }
+
+    /// <summary>The other streams whose copies of a group's events some reader skips, because it gets them in this stream.</summary>
+    /// <returns>Null if there are none.</returns>
+    public static List<string>? RepresentedBy(ReadOnlySpan<char> stream, EventGroup group)
+    {
+        List<string>? others = null;
+        var events = new RecordDecoder(group.Events);
+        for (var i = 0; i < group.Count; i++)
+        {
+            var attributes = StoredEvent.Read(ref events).Attributes;
+            if (attributes.IsEmpty || attributes.Tags() is not [var own, _, ..] tags)
+                continue;
+            var name = stream.ToString();
+            var prefix = own == name ? "" : CategoryPrefix(name);
+            if (tags.FindAll(tag => tag.StartsWith(prefix, StringComparison.Ordinal)) is [var first, _, ..] seen && first == name)
+                (others ??= []).AddRange(seen.Skip(1));
+        }
+        return others;
     }
 
     /// <summary>Makes a batch of events and copies, which are in the order of the journal.</summary>
     public static FeedBatch Batch(JournalOffset first, JournalOffset next, List<RecordedEvent> all) => all.Exists(static e => e.IsCopy)
         ? new FeedBatch(first, next, all.FindAll(static e => !e.IsCopy)) { WithCopies = all }
         : new FeedBatch(first, next, all);
+
+    private static string CategoryPrefix(string stream) => stream[..(stream.IndexOf('/', StringComparison.Ordinal) + 1)];
 }

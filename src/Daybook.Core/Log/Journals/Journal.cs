@@ -16,7 +16,7 @@ internal sealed class Journal(
     private readonly AsyncLock _changing = new(scheduler);
     private readonly AsyncLock _removing = new(scheduler);
     private long _version = version;
-    private LooseRuns? _loose;
+    private SideLedgers? _side;
 
     public Epoch Epoch => Manifest.Epoch;
 
@@ -35,9 +35,8 @@ internal sealed class Journal(
 
     public int MaxEntryBytes => ledgers.MaxEntryBytes;
 
-    /// <summary>Null on a store whose unnamed ledgers are found when the book opens.</summary>
-    private LooseRuns? Loose => ledgers.ListsLocally ? null
-        : LazyInitializer.EnsureInitialized(ref _loose, () => new(edit => ChangeAsync((r, _) => new(edit(r)), CancellationToken.None)));
+    /// <summary>Writes and deletes the ledgers beside the chain.</summary>
+    public SideLedgers Side => LazyInitializer.EnsureInitialized(ref _side, () => new(this, ledgers, identity));
 
     /// <summary>Appends a sealed entry. The bytes belong to the ledger until the task completes.</summary>
     public Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry) => writer.AppendAsync(entry);
@@ -65,82 +64,47 @@ internal sealed class Journal(
         await old.CloseAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Creates a ledger beside the chain, for a recovery point.</summary>
-    public ValueTask<ILedgerWriter> CreateSideLedgerAsync(CancellationToken cancellationToken) =>
-        ledgers.CreateAsync(identity.Origin(LedgerPurpose.RecoveryPoint, Epoch).ToBytes(), cancellationToken);
-
-    /// <summary>Creates a <see cref="TimerLedger"/>.</summary>
-    public ValueTask<ILedgerWriter> CreateTimerLedgerAsync(TimerLedgerSummary summary, CancellationToken cancellationToken) =>
-        ledgers.CreateAsync((identity.Origin(LedgerPurpose.Timers, Epoch) with { Timers = summary }).ToBytes(), cancellationToken);
+    /// <summary>Writes a recovery point, which replaces the one before.</summary>
+    /// <param name="fill">Writes and closes its ledger, and returns the offset at which replay continues.</param>
+    /// <param name="cancellationToken">Stops it before the ledger is filled.</param>
+    public ValueTask TakeRecoveryPointAsync(Func<ILedgerWriter, ValueTask<JournalOffset>> fill, CancellationToken cancellationToken)
+    {
+        var offset = default(JournalOffset);
+        return Side.ReplaceAsync(
+            Side.Origin(LedgerPurpose.RecoveryPoint), async writer => offset = await fill(writer).ConfigureAwait(false),
+            (r, ledger) => r with { RecoveryPoint = new RecoveryPoint(ledger, offset) }, cancellationToken);
+    }
 
     /// <summary>Names the timers that an earlier release left to the sink.</summary>
     /// <param name="timers">The timers.</param>
     /// <param name="asOf">They lack those that ended before this offset, so the book cannot be restored to an earlier one.</param>
     public ValueTask AdoptAsync(CarriedTimers timers, JournalOffset asOf) =>
-        ChangeAsync((r, _) => new(r with { Timers = timers, States = asOf > r.States ? asOf : r.States }), CancellationToken.None);
+        Side.CommitAsync(timers.Ledger, (r, _) => new(r with { Timers = timers, States = asOf > r.States ? asOf : r.States }));
 
-    /// <summary>Creates a ledger for the records of a closed link of the chain, less their expired events.</summary>
-    public ValueTask<ILedgerWriter> CreateRewrittenAsync(JournalLedger link, CancellationToken cancellationToken)
+    /// <summary>Moves the records of a closed link to a new ledger. The old one is deleted as in a truncation: after the manifest has
+    /// changed.</summary>
+    /// <param name="link">The link.</param>
+    /// <param name="fill">Writes and closes the new ledger.</param>
+    /// <param name="cancellationToken">Stops it before the ledger is filled.</param>
+    public async ValueTask RewriteAsync(JournalLedger link, Func<ILedgerWriter, ValueTask> fill, CancellationToken cancellationToken)
     {
-        var origin = identity.Origin(LedgerPurpose.Rewritten, Epoch) with { First = link.First, Rewrites = link.Id };
-        return ledgers.CreateAsync(origin.ToBytes(), cancellationToken);
-    }
-
-    /// <summary>
-    /// Has a rewritten ledger take the place of what a link had so far, which is deleted: the manifest first, the ledger after, as when
-    /// truncating. The rewritten one is deleted only when it is certain that no manifest names it; otherwise the next owner does that.
-    /// </summary>
-    public async ValueTask ReplaceAsync(JournalLedger link, LedgerId rewritten, CancellationToken cancellationToken)
-    {
-        using var turn = await _removing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        await DeleteTruncatedAsync(cancellationToken).ConfigureAwait(false);
+        var origin = Side.Origin(LedgerPurpose.Rewritten) with { First = link.First, Rewrites = link.Id };
+        var rewritten = await Side.WriteAsync(origin, fill, cancellationToken).ConfigureAwait(false);
+        using var turn = await _removing.EnterAsync(CancellationToken.None).ConfigureAwait(false);
         try
         {
-            await ChangeAsync((r, edit) => edit.RewriteAsync(r, link, rewritten), cancellationToken).ConfigureAwait(false);
+            await DeleteTruncatedAsync().ConfigureAwait(false);
+            await Side.CommitAsync(rewritten, (r, edit) => edit.RewriteAsync(r, link, rewritten)).ConfigureAwait(false);
+            await DeleteTruncatedAsync().ConfigureAwait(false);
         }
-        catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch or ErrorCode.Truncated)
+        finally
         {
-            await ledgers.DeleteAsync(rewritten, CancellationToken.None).ConfigureAwait(false);
-            throw;
-        }
-        await DeleteTruncatedAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Deletes what earlier owners created and never listed: nobody can list it any more.
-    /// Ledgers that the manifest names stay.</summary>
-    public async ValueTask CollectAsync(IEnumerable<FoundLedger> unnamed, CancellationToken cancellationToken)
-    {
-        foreach (var ledger in unnamed)
-        {
-            if (ledger.Origin is { } origin && origin.Book == identity.Book && origin.Partition == identity.Partition.Value
-                && origin.Epoch < Epoch && !await IsNamedAsync(ledger.Id, origin, cancellationToken).ConfigureAwait(false))
-                await ledgers.DeleteAsync(ledger.Id, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Deletes the runs that earlier owners were writing or deleting.</summary>
-    public async ValueTask CollectLooseAsync(CancellationToken cancellationToken)
-    {
-        foreach (var ledger in Manifest.Loose ?? [])
-        {
-            if (await FoundLedger.FindAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false) is { } found)
-                await CollectAsync([found], cancellationToken).ConfigureAwait(false);
-            Loose?.Deleted(ledger);
+            Side.Release(rewritten);
         }
     }
 
     /// <summary>Writes the runs of the command index.</summary>
-    public CommandRunStore NewRunStore() => new(ledgers, identity.Origin(LedgerPurpose.Commands, Epoch), scheduler) { Loose = Loose };
-
-    /// <summary>Changes the command index in the manifest.</summary>
-    public ValueTask ChangeCommandsAsync(Func<CommandIndex?, CommandIndex> change, CancellationToken cancellationToken) =>
-        ChangeAsync(
-            (r, _) =>
-            {
-                var changed = r with { Commands = change(r.Commands) };
-                return new(Loose?.Track(changed, r.Runs) ?? changed);
-            },
-            cancellationToken);
+    public CommandRunStore NewRunStore() => new(Side.Origin(LedgerPurpose.Commands), Side.WriteAsync, scheduler);
 
     /// <summary>Raises <see cref="JournalManifest.Level"/>.</summary>
     public ValueTask RaiseAsync(Version level, CancellationToken cancellationToken) =>
@@ -149,23 +113,6 @@ internal sealed class Journal(
     /// <summary>Replaces <see cref="JournalManifest.Unchecked"/>.</summary>
     public ValueTask SetUncheckedAsync(IReadOnlyDictionary<string, JournalOffset> bounds, CancellationToken cancellationToken) =>
         ChangeAsync((r, _) => new(r with { Unchecked = bounds.Count == 0 ? null : bounds }), cancellationToken);
-
-    /// <summary>Deletes a ledger beside the chain.</summary>
-    public ValueTask DeleteSideLedgerAsync(LedgerId ledger, CancellationToken cancellationToken) =>
-        ledgers.DeleteAsync(ledger, cancellationToken);
-
-    /// <summary>Opens a ledger beside the chain.</summary>
-    public ValueTask<ILedgerReader> OpenSideLedgerAsync(LedgerId ledger, CancellationToken cancellationToken) =>
-        ledgers.OpenAsync(ledger, cancellationToken);
-
-    /// <summary>Points the manifest at a new recovery point and deletes the ledger of the one before.</summary>
-    public async ValueTask SetRecoveryPointAsync(RecoveryPoint point, CancellationToken cancellationToken)
-    {
-        var before = Manifest.RecoveryPoint;
-        await ChangeAsync((r, _) => new(r with { RecoveryPoint = point }), cancellationToken).ConfigureAwait(false);
-        if (before is not null)
-            await ledgers.DeleteAsync(before.Ledger, cancellationToken).ConfigureAwait(false);
-    }
 
     /// <summary>
     /// Truncates the records before an offset: the manifest first, the ledgers after, so a crash between leaves garbage and never a hole
@@ -181,18 +128,36 @@ internal sealed class Journal(
         JournalOffset before, JournalOffset states, CancellationToken cancellationToken, CarriedTimers? timers = null)
     {
         using var turn = await _removing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        var kept = await Reader.SearchAsync(before, static (chain, offset, token) => chain.LedgerOfAsync(offset, token), cancellationToken)
-            .ConfigureAwait(false);
-        if (kept.First <= Manifest.Start)
-            return Manifest.Start;
-        await DeleteTruncatedAsync(cancellationToken).ConfigureAwait(false);
-        while (Manifest.Start < kept.First)
+        try
         {
-            await ChangeAsync(async (r, edit) => With(await edit.TruncateAsync(r, kept.First, states).ConfigureAwait(false), timers),
-                cancellationToken).ConfigureAwait(false);
-            await DeleteTruncatedAsync(cancellationToken).ConfigureAwait(false);
+            var kept = await Reader.SearchAsync(before, static (chain, at, token) => chain.LedgerOfAsync(at, token), cancellationToken)
+                .ConfigureAwait(false);
+            if (Manifest.Start < kept.First)
+                await DeleteTruncatedAsync().ConfigureAwait(false);
+            while (Manifest.Start < kept.First)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                await Side.CommitAsync(timers?.Ledger, async (r, edit) =>
+                    await edit.TruncateAsync(r, kept.First, states).ConfigureAwait(false) with { Timers = timers }).ConfigureAwait(false);
+                await DeleteTruncatedAsync().ConfigureAwait(false);
+            }
+            return Manifest.Start;
         }
-        return Manifest.Start;
+        finally
+        {
+            Side.Release(timers?.Ledger);
+        }
+    }
+
+    /// <summary>Changes the manifest by compare-and-set. A change of side ledgers goes through <see cref="Side"/>.</summary>
+    public async ValueTask ChangeAsync(
+        Func<JournalManifest, ChainEdit, ValueTask<JournalManifest>> change, CancellationToken cancellationToken)
+    {
+        using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
+        var before = Manifest;
+        var changed = Side.WithoutDeleted(await change(before, record.Edit(Epoch, _version, cancellationToken)).ConfigureAwait(false));
+        (Reader.Manifest, _version) = await record.WriteAsync(changed, _version, cancellationToken).ConfigureAwait(false);
+        await record.SweepAsync(before, Manifest, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Waits for what is in flight and closes the ledger that is being written: the next owner then need not fence and recover it.
@@ -201,32 +166,12 @@ internal sealed class Journal(
 
     public ValueTask DisposeAsync() => writer.DisposeAsync();
 
-    private static JournalManifest With(JournalManifest cut, CarriedTimers? timers) =>
-        cut.Timers?.Ledger is { } replaced && replaced != timers?.Ledger
-            ? cut with { Timers = timers, Truncated = [.. cut.Truncated!, replaced] }
-            : cut with { Timers = timers };
-
-    private async ValueTask DeleteTruncatedAsync(CancellationToken cancellationToken)
+    private async ValueTask DeleteTruncatedAsync()
     {
         foreach (var gone in Manifest.Truncated ?? [])
         {
             Reader.Forget(gone);
-            await ledgers.DeleteAsync(gone, cancellationToken).ConfigureAwait(false);
+            await ledgers.DeleteAsync(gone, CancellationToken.None).ConfigureAwait(false);
         }
-    }
-
-    private async ValueTask<bool> IsNamedAsync(LedgerId ledger, LedgerOrigin origin, CancellationToken cancellationToken) =>
-        Manifest.RecoveryPoint?.Ledger == ledger || Manifest.Timers?.Ledger == ledger || Manifest.Truncated?.Contains(ledger) == true
-        || Manifest.Runs.Contains(ledger)
-        || (await Reader.FindLinkAsync(origin.Rewrites ?? ledger, cancellationToken).ConfigureAwait(false))?.Stored == ledger;
-
-    private async ValueTask ChangeAsync(
-        Func<JournalManifest, ChainEdit, ValueTask<JournalManifest>> change, CancellationToken cancellationToken)
-    {
-        using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        var before = Manifest;
-        var changed = await change(before, record.Edit(Epoch, _version, cancellationToken)).ConfigureAwait(false);
-        (Reader.Manifest, _version) = await record.WriteAsync(changed, _version, cancellationToken).ConfigureAwait(false);
-        await record.SweepAsync(before, Manifest, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -85,9 +85,15 @@ internal sealed record JournalManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LedgerId>? Truncated { get; init; }
 
-    /// <summary>Ledgers of runs that are not in the index and may exist; null when there are none. See <see cref="LooseRuns"/>.</summary>
+    /// <summary>Side ledgers that are being written or deleted, and may exist; null when there are none. See
+    /// <see cref="Log.SideLedgers"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LedgerId>? Loose { get; init; }
+
+    /// <summary>When the store was last known to have no leaked ledgers of this journal, in Unix seconds. It needs no new format: an
+    /// earlier release, which may leak some, drops it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Swept { get; init; }
 
     /// <summary>The consumers whose checkpoints no owner has checked since a takeover, each with the end of the journal at that takeover;
     /// null when there are none. It needs no new format: an earlier release, whose consumers would outrun it, drops it.</summary>
@@ -104,9 +110,21 @@ internal sealed record JournalManifest
 
     /// <summary>Every ledger that must exist, or may, in any role.</summary>
     internal IEnumerable<LedgerId> Named =>
-        [.. Ledgers.Select(ledger => ledger.Stored), .. Truncated ?? [], .. Runs,
-            .. RecoveryPoint is { } point ? [point.Ledger] : (ReadOnlySpan<LedgerId>)[],
-            .. Timers?.Ledger is { } timers ? [timers] : (ReadOnlySpan<LedgerId>)[]];
+        [.. Ledgers.Select(ledger => ledger.Stored), .. Truncated ?? [], .. SideLedgers.Select(each => each.Ledger)];
+
+    /// <summary>The ledgers that it names beside the chain. A rewritten ledger is in the chain once it is named.</summary>
+    internal IEnumerable<SideLedger> SideLedgers
+    {
+        get
+        {
+            if (RecoveryPoint is { } point)
+                yield return new(point.Ledger, LedgerPurpose.RecoveryPoint);
+            if (Timers?.Ledger is { } timers)
+                yield return new(timers, LedgerPurpose.Timers);
+            foreach (var run in Runs)
+                yield return new(run, LedgerPurpose.Commands);
+        }
+    }
 
     /// <summary>The ledgers of the command index.</summary>
     internal IEnumerable<LedgerId> Runs => Commands?.Ledgers ?? [];

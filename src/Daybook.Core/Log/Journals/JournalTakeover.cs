@@ -26,6 +26,9 @@ internal sealed class JournalTakeover(
     /// <summary>Writes the manifest.</summary>
     public ManifestRecord Record { get; init; } = new(coordinator, journal.Key);
 
+    /// <summary>The <see cref="JournalManifest.Swept"/> that the journal gets if it does not exist yet.</summary>
+    public long? Swept { get; init; }
+
     /// <summary>Takes the journal over only if the lease is still valid once the manifest has been read.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/> when it is not; <see cref="ErrorCode.StaleEpoch"/> when another
     /// owner was faster.</exception>
@@ -107,7 +110,8 @@ internal sealed class JournalTakeover(
     {
         try
         {
-            var (stored, version) = await Record.WriteAsync(write.Manifest, write.ExpectedVersion, cancellationToken).ConfigureAwait(false);
+            var manifest = write.ExpectedVersion is null ? write.Manifest with { Swept = Swept } : write.Manifest;
+            var (stored, version) = await Record.WriteAsync(manifest, write.ExpectedVersion, cancellationToken).ConfigureAwait(false);
             machine.Stored(stored);
             known = null;
             return _writer is null ? machine.EpochRaised(version) : machine.LedgerListed(version);

@@ -17,18 +17,13 @@ internal static class TakeoverPoint
         var manifest = journal.Manifest;
         if (manifest.Recent.Count <= Ledgers || manifest.Recent[^Ledgers].First <= (manifest.RecoveryPoint?.Offset ?? manifest.Start))
             return;
-        var writer = await journal.CreateSideLedgerAsync(cancellationToken).ConfigureAwait(false);
-        await using var closing = writer.ConfigureAwait(false);
-        try
-        {
-            using var capture = new RecoveryPointCapture(state, journal.RecoveredNext, writer.Id);
-            await capture.WriteAsync(writer, StreamsPerSlice, journal.Epoch, cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is DaybookException or OperationCanceledException)
-        {
-            await journal.DeleteSideLedgerAsync(writer.Id, CancellationToken.None).ConfigureAwait(false);
-            throw;
-        }
-        await journal.SetRecoveryPointAsync(new RecoveryPoint(writer.Id, journal.RecoveredNext), cancellationToken).ConfigureAwait(false);
+        await journal.TakeRecoveryPointAsync(
+            async writer =>
+            {
+                using var capture = new RecoveryPointCapture(state, journal.RecoveredNext, writer.Id);
+                await capture.WriteAsync(writer, StreamsPerSlice, journal.Epoch, cancellationToken).ConfigureAwait(false);
+                return capture.Offset;
+            },
+            cancellationToken).ConfigureAwait(false);
     }
 }

@@ -12,7 +12,6 @@ internal sealed class TargetRuns(ILedgerStore ledgers, LedgerOrigin origin, Sche
     /// <summary>Runs are merged only to keep the manifest small. The first owner does the rest.</summary>
     private const int MostRuns = 32;
 
-    private readonly CommandRunStore _store = new(ledgers, origin, scheduler);
     private readonly long _key = scheduler.NewRandom().NextInt64();
     private CommandRunBuilder? _builder;
 
@@ -20,6 +19,8 @@ internal sealed class TargetRuns(ILedgerStore ledgers, LedgerOrigin origin, Sche
     public CommandIndex? Index { get; private set; }
 
     public bool IsFull => _builder is { IsFull: true };
+
+    private CommandRunStore Store => field ??= new(origin, WriteLedgerAsync, scheduler);
 
     public void Add(RecordedCommand command, JournalOffset offset) =>
         (_builder ??= new CommandRunBuilder(_key, Index?.End ?? default, horizon: long.MinValue, notBefore: 0))
@@ -30,15 +31,16 @@ internal sealed class TargetRuns(ILedgerStore ledgers, LedgerOrigin origin, Sche
     /// <param name="cancellationToken">Stops it.</param>
     public async ValueTask WriteAsync(JournalOffset end, CancellationToken cancellationToken)
     {
-        var written = _builder is null ? null : await _store.WriteAsync(_key, _builder, cancellationToken).ConfigureAwait(false);
+        var written = _builder is null ? null : await Store.WriteAsync(_key, _builder, cancellationToken).ConfigureAwait(false);
         Dispose();
         Index = (Index ?? new CommandIndex(_key, default, default, [])).Replace([], written?.Run) with { End = end };
         while (Index.Runs.Count > MostRuns && MergePolicy.Choose([.. Index.Runs], retention: long.MaxValue) is [_, ..] runs)
         {
             OpenRun[] inputs = [.. runs.Select(run => new OpenRun(run, new RunReader(ledgers, run.Layout), null))];
-            var merged = await _store.MergeAsync(_key, inputs, expires: false, cancellationToken).ConfigureAwait(false);
+            var merged = await Store.MergeAsync(_key, inputs, expires: false, cancellationToken).ConfigureAwait(false);
             Index = Index.Replace(runs, merged?.Run);
-            await _store.DeleteAsync(runs.Select(run => run.Layout.Ledger)).ConfigureAwait(false);
+            foreach (var run in runs)
+                await ledgers.DeleteAsync(run.Layout.Ledger, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -46,5 +48,15 @@ internal sealed class TargetRuns(ILedgerStore ledgers, LedgerOrigin origin, Sche
     {
         _builder?.Dispose();
         _builder = null;
+    }
+
+    /// <summary>There is no manifest to note the ledger in. The next attempt deletes all ledgers of an interrupted one.</summary>
+    private async ValueTask<LedgerId> WriteLedgerAsync(
+        LedgerOrigin metadata, Func<ILedgerWriter, ValueTask> fill, CancellationToken cancellationToken)
+    {
+        var writer = await ledgers.CreateAsync(metadata.ToBytes(), cancellationToken).ConfigureAwait(false);
+        await using var closing = writer.ConfigureAwait(false);
+        await fill(writer).ConfigureAwait(false);
+        return writer.Id;
     }
 }

@@ -177,11 +177,7 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
         foreach (var (key, manifest) in await LedgerAudit.ReadManifestsAsync(Coordinator, cancellationToken).ConfigureAwait(false))
         {
             found.AddRange(manifest.Ledgers.Select(link => (BookKeys.PartitionOf(key), link.Stored, (JournalLedger?)link)));
-            if (manifest.RecoveryPoint is { } point)
-                found.Add((BookKeys.PartitionOf(key), point.Ledger, null));
-            if (manifest.Timers?.Ledger is { } timers)
-                found.Add((BookKeys.PartitionOf(key), timers, null));
-            found.AddRange(manifest.Runs.Select(run => (BookKeys.PartitionOf(key), run, (JournalLedger?)null)));
+            found.AddRange(manifest.SideLedgers.Select(side => (BookKeys.PartitionOf(key), side.Ledger, (JournalLedger?)null)));
         }
         return found;
     }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Daybook.Core.Common;
 using Daybook.Core.Model;
+using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
 
@@ -23,31 +24,12 @@ internal static class TimerLedger
     /// <param name="events">The events, those of one stream in the order of their versions.</param>
     /// <param name="transform">Recognizes encrypted commands.</param>
     /// <param name="cancellationToken">Stops it; the ledger is deleted.</param>
-    public static async ValueTask<LedgerId> WriteAsync(Journal journal, TimerLedgerSummary summary,
-        IAsyncEnumerable<RecordedEvent> events, IValueTransform transform, CancellationToken cancellationToken)
-    {
-        var writer = await journal.CreateTimerLedgerAsync(summary, cancellationToken).ConfigureAwait(false);
-        await using var closing = writer.ConfigureAwait(false);
-        var appending = new Queue<Task>();
-        try
-        {
-            await foreach (var entry in EncodeAsync(writer.Id, journal.Epoch, events, transform, cancellationToken).ConfigureAwait(false))
-            {
-                appending.Enqueue(writer.AppendAsync(entry));
-                if (appending.Count > EntriesInFlight)
-                    await appending.Dequeue().ConfigureAwait(false);
-            }
-            await Task.WhenAll(appending).ConfigureAwait(false);
-            await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
-            return writer.Id;
-        }
-        catch
-        {
-            await Task.WhenAll(appending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await journal.DeleteSideLedgerAsync(writer.Id, CancellationToken.None).ConfigureAwait(false);
-            throw;
-        }
-    }
+    public static ValueTask<LedgerId> WriteAsync(Journal journal, TimerLedgerSummary summary,
+        IAsyncEnumerable<RecordedEvent> events, IValueTransform transform, CancellationToken cancellationToken) =>
+        journal.Side.WriteAsync(
+            journal.Side.Origin(LedgerPurpose.Timers) with { Timers = summary },
+            writer => FillAsync(writer, EncodeAsync(writer.Id, journal.Epoch, events, transform, cancellationToken), cancellationToken),
+            cancellationToken);
 
     /// <summary>The entries of the ledger that a manifest names; none if it names no ledger.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/>: a later truncation has replaced it.</exception>
@@ -79,6 +61,27 @@ internal static class TimerLedger
         }
         if (entry.Count > 0)
             yield return Seal(entry, epoch);
+    }
+
+    private static async ValueTask FillAsync(ILedgerWriter writer, IAsyncEnumerable<byte[]> entries, CancellationToken cancellationToken)
+    {
+        var appending = new Queue<Task>();
+        try
+        {
+            await foreach (var entry in entries.WithCancellation(cancellationToken).ConfigureAwait(false))
+            {
+                appending.Enqueue(writer.AppendAsync(entry));
+                if (appending.Count > EntriesInFlight)
+                    await appending.Dequeue().ConfigureAwait(false);
+            }
+        }
+        catch
+        {
+            await Task.WhenAll(appending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+        await Task.WhenAll(appending).ConfigureAwait(false);
+        await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private static void Add(EntryBuilder entry, RecordedEvent recorded)

@@ -42,7 +42,6 @@ internal sealed partial class IndexWorker : IDisposable
     /// <summary>Makes the index and the window of a replayed state cover every remembered command between them.</summary>
     public async ValueTask PrepareAsync(PartitionState state, CancellationToken cancellationToken)
     {
-        await CollectAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             await _indexer.CloseGapAsync(state.Commands, cancellationToken).ConfigureAwait(false);
@@ -122,19 +121,6 @@ internal sealed partial class IndexWorker : IDisposable
     {
         _ended.Cancel();
         Runs.Dispose();
-    }
-
-    /// <summary>Garbage must not keep a partition from serving. What is left stays in the manifest for the next owner.</summary>
-    private async ValueTask CollectAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await _journal.CollectLooseAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e)
-        {
-            Log(e);
-        }
     }
 
     private async ValueTask<bool> AppendAsync()

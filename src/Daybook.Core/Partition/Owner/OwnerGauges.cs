@@ -26,6 +26,9 @@ internal sealed class OwnerGauges(TimeProvider time)
     /// <summary>How many requests waited for a stream at the end of the last turn.</summary>
     public int LockWaits => _lockWaits;
 
+    /// <summary>Whether a transaction was in flight at the end of the last turn.</summary>
+    public bool WaitsForPeers => _waitsForPeers;
+
     /// <summary>False when no transaction is in flight here, and no turn is running that could begin one.</summary>
     public bool MayWaitForPeers => TurnStarted != 0 || _waitsForPeers;
 

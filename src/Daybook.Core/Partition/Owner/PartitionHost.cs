@@ -98,6 +98,13 @@ internal sealed partial class PartitionHost(
         ? new(id, null, null, TimeSpan.Zero, null)
         : new(id, null, null, TimeSpan.Zero, Why?.Message ?? "It is being taken over.") { OwnedBy = services.Ownership.Owner };
 
+    /// <inheritdoc cref="PartitionOwner.SettleAsync"/>
+    public async Task SettleAsync()
+    {
+        if (_owner is { } owner && !await owner.SettleAsync().ConfigureAwait(false))
+            LogUnsettled(id);
+    }
+
     /// <summary>Ends the ownerships. A book that closes may call it while the partition leaves; each call waits for the end.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -205,11 +212,14 @@ internal sealed partial class PartitionHost(
     {
         var began = services.Time.GetTimestamp();
         var takeover = new JournalTakeover(
-            book.Storage.Ledgers, book.Storage.Coordinator, IdentityIn(book), services.Scheduler, standby.Reader, standby.Manifest);
+            book.Storage.Ledgers, book.Storage.Coordinator, IdentityIn(book), services.Scheduler, standby.Reader, standby.Manifest)
+        {
+            Swept = book.Storage.Ledgers.ListsLocally ? null : services.Time.GetUtcNow().ToUnixTimeSeconds(),
+        };
         var journal = await takeover.RunAsync(lease, stopping).ConfigureAwait(false);
         await using var journalEnd = journal.ConfigureAwait(false);
         taking?.AddEvent(new("journal taken"));
-        await journal.CollectAsync(book.Storage.Unnamed, stopping).ConfigureAwait(false);
+        await CollectAsync(journal, book.Storage.Unnamed, stopping).ConfigureAwait(false);
         await CheckpointBounds.RecordAsync(journal, services.Consumers, stopping).ConfigureAwait(false);
         if (services.Arriving is { } arriving)
             await arriving(id, journal.Epoch, journal.RecoveredNext, stopping).ConfigureAwait(false);
@@ -259,6 +269,19 @@ internal sealed partial class PartitionHost(
         LastFailure = failure;
         down(id, journal.Epoch);
         LogSteppedDown(id, journal.Epoch, failure);
+    }
+
+    /// <summary>Garbage must not keep a partition from serving.</summary>
+    private async ValueTask CollectAsync(Journal journal, IEnumerable<FoundLedger> unnamed, CancellationToken stopping)
+    {
+        try
+        {
+            await journal.Side.CollectAsync(unnamed, stopping).ConfigureAwait(false);
+        }
+        catch (DaybookException e)
+        {
+            LogNotCollected(id, e.Message);
+        }
     }
 
     private void Watch(PartitionOwner owner)
@@ -314,4 +337,10 @@ internal sealed partial class PartitionHost(
 
     [LoggerMessage(1023, LogLevel.Information, "Recovery points of partition {Partition} are taken again")]
     private partial void LogRecoveryPointTaken(PartitionId partition);
+
+    [LoggerMessage(1360, LogLevel.Warning, "Unused ledgers of partition {Partition} could not be deleted: {Reason}")]
+    private partial void LogNotCollected(PartitionId partition, string reason);
+
+    [LoggerMessage(1363, LogLevel.Warning, "Partition {Partition} stops with unfinished transactions, which its next owner completes")]
+    private partial void LogUnsettled(PartitionId partition);
 }

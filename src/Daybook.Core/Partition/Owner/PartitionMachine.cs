@@ -45,6 +45,9 @@ internal sealed class PartitionMachine
     /// <see cref="PartitionLimits.ResendAfter"/>.</summary>
     public bool NeedsTicks => _coordinator.IsWaiting || _participant.IsWaiting;
 
+    /// <summary>Whether no transaction is in flight here, and every record is durable.</summary>
+    public bool IsSettled => !NeedsTicks && _context.Batches.Last is null;
+
     /// <summary>The offset that the next record will have.</summary>
     public JournalOffset Next => _context.Batches.Open.Entry.Next;
 

@@ -27,6 +27,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private readonly PartitionMachine _machine;
     private readonly HandlerWatch _watch;
     private readonly RecoveryPointWriter _recoveryPoints;
+    private readonly TransactionDrain _drain;
     private readonly EntryWriter _entries;
     private readonly AppendSettled _settled = new(); // in the mailbox once at most
     private readonly EntryDurable _durable = new();
@@ -56,6 +57,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             Naming = services.Models.Naming ?? BookNaming.Exact,
         });
         _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler);
+        _drain = new TransactionDrain(services);
         _entries = new EntryWriter(journal, Feed, index.Appended, new AppendsInFlight(services.Time, () => Post(_settled)));
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));
         _mailbox.Post(new OwnershipBegan());
@@ -120,6 +122,15 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     /// <summary>Takes the next recovery point early if it is at least half due, so that the next opening replays less.</summary>
     public Task PrepareToCloseAsync() => _recoveryPoints.IsDueAtClose(Feed.Head) ? PrepareToLeaveAsync().AsTask() : Task.CompletedTask;
 
+    /// <summary>Takes no new commands, and waits a limited time until its transactions are complete and durable. Stop it
+    /// afterwards.</summary>
+    /// <returns>False if transactions are left.</returns>
+    public async Task<bool> SettleAsync()
+    {
+        await _drain.RunAsync(this).ConfigureAwait(false);
+        return !_gauges.WaitsForPeers;
+    }
+
     /// <summary>Stops: everything pending is answered with <paramref name="why"/> or as in doubt.</summary>
     public void Stop(DaybookException why) => Post(new OwnershipEnding(why));
 
@@ -179,6 +190,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
                 Refuse(input, failure);
             else if (input is AppendSettled)
                 TakeSettled();
+            else if (_drain.Refuses(input))
+                TurnAway(input);
             else
                 _machine.Step(input, _output);
             if (!_output.HasNothingDue)
@@ -198,6 +211,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         if (_failure is not null)
             return;
         _gauges.Publish(_machine);
+        _drain.EndTurn(_machine);
         if (_machine.NeedsTicks)
             _ticks.Arm();
         _recoveryPoints.StartIfDue(_machine.Next);
@@ -272,6 +286,15 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             while (PartitionInput.Take(ref mail) is { } input)
                 Refuse(input, _failure!);
         }
+    }
+
+    /// <summary>A coordinator that is refused a lock aborts its attempt.</summary>
+    private void TurnAway(PartitionInput input)
+    {
+        if (input is LockMessage locks)
+            _output.Messages.Add(locks.RefusedBy(PartitionErrors.NoOwner(Id, PartitionErrors.Moves())));
+        else
+            Refuse(input, PartitionErrors.Moves());
     }
 
     private void Refuse(PartitionInput input, DaybookException failure)

@@ -72,6 +72,12 @@ internal sealed class PartitionRouter : IAsyncDisposable
     public ValueTask PrepareToStopAsync(PartitionId partition) => _hosts[partition.Value].Owner?.PrepareToLeaveAsync()
         ?? ValueTask.CompletedTask;
 
+    /// <summary>Lets a partition that is about to stop finish its transactions. It accepts no commands afterwards.</summary>
+    public Task SettleAsync(PartitionId partition) => Closing.HasBegun ? Task.CompletedTask : _hosts[partition.Value].SettleAsync();
+
+    /// <summary>The same for all partitions.</summary>
+    public Task SettleAsync() => Task.WhenAll(_hosts.Select(host => SettleAsync(host.Id)));
+
     /// <summary>Has this process own a partition as soon as no other does, and waits until it has caught up with the present
     /// owner.</summary>
     /// <returns>False when that takes longer than the limit.</returns>

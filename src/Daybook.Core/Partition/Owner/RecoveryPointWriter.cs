@@ -57,11 +57,12 @@ internal sealed class RecoveryPointWriter(
     {
         try
         {
-            if (await WriteAsync().ConfigureAwait(false) is { } point)
-                await NameAsync(point).ConfigureAwait(false);
+            await journal.TakeRecoveryPointAsync(WriteAsync, CancellationToken.None).ConfigureAwait(false);
         }
         catch (DaybookException e)
         {
+            if (e.Code is ErrorCode.VersionMismatch)
+                stop(e);
             warn(e);
         }
         finally
@@ -71,46 +72,8 @@ internal sealed class RecoveryPointWriter(
         }
     }
 
-    /// <summary>
-    /// Puts a recovery point into the record. When that fails the ledger stays: the record may name it all the same, and garbage costs less
-    /// than a recovery point that is gone.
-    /// </summary>
-    private async Task NameAsync(RecoveryPoint point)
-    {
-        try
-        {
-            await journal.SetRecoveryPointAsync(point, CancellationToken.None).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch)
-        {
-            stop(e);
-            throw;
-        }
-    }
-
-    /// <returns>Null when it failed; its ledger is deleted then.</returns>
-    private async Task<RecoveryPoint?> WriteAsync()
-    {
-        ILedgerWriter? writer = null;
-        try
-        {
-            writer = await journal.CreateSideLedgerAsync(CancellationToken.None).ConfigureAwait(false);
-            await using var closing = writer.ConfigureAwait(false);
-            var offset = await WriteAsync(writer).ConfigureAwait(false);
-            await writer.CloseAsync().ConfigureAwait(false);
-            return new RecoveryPoint(writer.Id, offset);
-        }
-        catch (DaybookException e)
-        {
-            warn(e);
-            if (writer is not null)
-                await journal.DeleteSideLedgerAsync(writer.Id, CancellationToken.None).ConfigureAwait(false);
-            return null;
-        }
-    }
-
     /// <summary>Has the owner fill entries and writes them, until all is taken and what they show is durable.</summary>
-    private async Task<JournalOffset> WriteAsync(ILedgerWriter writer)
+    private async ValueTask<JournalOffset> WriteAsync(ILedgerWriter writer)
     {
         var slice = await CaptureAsync(null, writer.Id).ConfigureAwait(false);
         using var capture = slice.Capture;
@@ -123,6 +86,7 @@ internal sealed class RecoveryPointWriter(
             slice = await CaptureAsync(capture, writer.Id).ConfigureAwait(false);
         }
         await Task.WhenAll(writing).ConfigureAwait(false);
+        await writer.CloseAsync().ConfigureAwait(false);
         return capture.Offset;
     }
 

@@ -176,10 +176,11 @@ internal sealed class LocalPartitionClient(
             },
             request, cancellationToken);
 
-    /// <summary>Takes no further requests, lets those under way end for a limited time, and ends all waits.</summary>
+    /// <summary>Takes no further requests, lets requests and transactions in flight end for a limited time, and ends all waits.</summary>
     public async Task CloseAsync(TimeSpan atMost)
     {
         await admission.DrainAsync(atMost).ConfigureAwait(false);
+        await router.SettleAsync().ConfigureAwait(false);
         router.Closing.Begin();
     }
 

@@ -100,14 +100,18 @@ internal sealed class HandJournal(Journal journal)
     public async Task<byte[]> TakePointAsync(JournalOffset? began = null)
     {
         await FlushAsync();
-        await using var writer = await journal.CreateSideLedgerAsync(default);
-        var (state, offset) = (new PartitionState(1000), began ?? Next);
-        ReplayInto(state, default, offset);
-        using var capture = new RecoveryPointCapture(state, offset, writer.Id);
-        ReplayInto(state, offset, Next);
-        await capture.WriteAsync(writer, 100, Epoch, default);
-        await journal.SetRecoveryPointAsync(new RecoveryPoint(writer.Id, capture.Offset), default);
-        return (await (await Reader.OpenAsync(writer.Id, default)).ReadAsync(new EntryId(0))).Data.ToArray();
+        await journal.TakeRecoveryPointAsync(
+            async writer =>
+            {
+                var (state, offset) = (new PartitionState(1000), began ?? Next);
+                ReplayInto(state, default, offset);
+                using var capture = new RecoveryPointCapture(state, offset, writer.Id);
+                ReplayInto(state, offset, Next);
+                await capture.WriteAsync(writer, 100, Epoch, default);
+                return capture.Offset;
+            },
+            default);
+        return (await (await Reader.OpenAsync(journal.Manifest.RecoveryPoint!.Ledger, default)).ReadAsync(new EntryId(0))).Data.ToArray();
     }
 
     public async Task CloseAsync()
