@@ -48,14 +48,15 @@ public sealed class AggregateResult<TState>(Aggregate<TState> aggregate, Func<TS
 
     private IResult ResultFor(HttpContext context, ReadOnlySpan<byte> body)
     {
-        var (tag, version, request) = (EntityTags.Of(aggregate.Version, body), EntityTags.Of(aggregate.Version), context.Request);
+        var (tag, request) = (EntityTags.Of(context, aggregate.Version, body), context.Request);
+        string[] all = [tag, EntityTags.Of(context, aggregate.Version), EntityTags.OfVersion(aggregate.Version)];
         var isRead = HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method); // other conditions are the command's
-        if (isRead && !EntityTags.Allows(request.Headers, tag, version))
+        if (isRead && !EntityTags.Allows(request.Headers, all))
             throw new HttpProblemException(StatusCodes.Status412PreconditionFailed, "Precondition failed",
                 $"The entity tag is {tag}, which is not in 'If-Match'.{EntityTags.AdviceOn(request.Headers)}");
         context.Response.Headers.ETag = tag;
         context.Response.Headers.CacheControl = "private, no-cache";
-        return isRead && EntityTags.IsKnown(request, tag, AcceptsVersion ? version : tag)
+        return isRead && EntityTags.IsKnown(request, AcceptsVersion ? all : [tag])
             ? TypedResults.StatusCode(StatusCodes.Status304NotModified)
             : TypedResults.Text(body, "application/json; charset=utf-8");
     }

@@ -55,7 +55,7 @@ public static class CommandHeaders
         ArgumentNullException.ThrowIfNull(request);
         return new CommandOptions
         {
-            ExpectedVersion = EntityTags.ExpectedBy(request.Headers),
+            ExpectedVersion = EntityTags.ExpectedBy(request.HttpContext),
             CorrelationId = TextOf(request, CorrelationId),
             CausationId = TextOf(request, CausationId),
         };

@@ -41,7 +41,7 @@ public static class DaybookEndpoints
         var group = endpoints.MapGroup(prefix).WithTags("Daybook").WithMetadata(options);
         group.AddEndpointFilter(ProblemFilter.InvokeForClientAsync);
         if (options.SeparatesTenants)
-            group.AddEndpointFilterFactory(TenantArguments.Create);
+            RequestTenant.Attach(group, options);
         new CommandEndpoints(group, catalog.WithCommands(options.ServesCommand), options, json).Map();
         PluginCommands.Map(group, catalog, options);
         AggregateEndpoints.Map(group, [.. catalog.Aggregates.Where(aggregate => options.ServesAggregate(aggregate.StateType))], options,

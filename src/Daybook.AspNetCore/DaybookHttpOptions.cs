@@ -38,8 +38,8 @@ public sealed class DaybookHttpOptions
     public Func<HttpContext, string?> TenantOf { get; set; } = static context => CommandHeaders.TextOf(context.Request, TenantHeader);
 
     /// <summary>
-    /// Serves each request in its tenant's scope (<see cref="TenantExtensions.ForTenant"/>): commands, aggregates, events and idempotency
-    /// keys, and the book and read models that the group's endpoints take as parameters. A request without a valid tenant gets 403.
+    /// Serves each request in its tenant's scope (<see cref="TenantExtensions.ForTenant"/>): commands, aggregates, events, idempotency
+    /// keys and entity tags, and the book's services wherever the request uses them. A request without a valid tenant gets 403.
     /// </summary>
     /// <param name="tenantOf">Finds the tenant, and becomes <see cref="TenantOf"/>. Take it from the authenticated user.</param>
     public DaybookHttpOptions SeparateTenants(Func<HttpContext, string?> tenantOf)

@@ -28,13 +28,16 @@ internal sealed class EventEndpoint(EventFilter? filter)
         var streams = ServedBook.Of(context).Streams;
         var last = context.Request.Headers[LastEventId].ToString() is { Length: > 0 } id ? id : after;
         var from = string.IsNullOrEmpty(last) ? null : BookPosition.Parse(last);
-        await CheckAsync(ServedBook.WholeOf(context).Streams, from, context.RequestAborted).ConfigureAwait(false);
+        await CheckAsync(context, from, context.RequestAborted).ConfigureAwait(false);
         return new Following(streams, from, filter);
     }
 
     /// <summary>A position from which nobody can read is a problem, and not the end of a stream that has begun.</summary>
-    private static async Task CheckAsync(IEventStore streams, BookPosition? from, CancellationToken cancellationToken)
+    private static async Task CheckAsync(HttpContext context, BookPosition? from, CancellationToken cancellationToken)
     {
+        // The first event of any tenant will do; that of this one may be far away.
+        using var outside = ServedBook.HostOf(context)?.LeaveTenant();
+        var streams = ServedBook.WholeOf(context).Streams;
         try
         {
             await foreach (var _ in streams.ReadAllAsync(from, cancellationToken: cancellationToken).ConfigureAwait(false))

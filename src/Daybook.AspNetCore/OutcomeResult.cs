@@ -83,7 +83,7 @@ public sealed class OutcomeResult(Outcome outcome, string? created = null) : IRe
 
     private JsonHttpResult<AcceptedCommand> Accepted(Outcome.Accepted accepted, HttpResponse response)
     {
-        response.Headers.ETag = EntityTags.Of(accepted.Version);
+        response.Headers.ETag = EntityTags.Of(response.HttpContext, accepted.Version);
         if (created is not null)
             response.Headers.Location = string.Concat(created.EnumerateRunes().Select(Escaped));
         var body = new AcceptedCommand(accepted.CommandId.Value, "accepted", accepted.Version.Value, accepted.Position.ToString(),

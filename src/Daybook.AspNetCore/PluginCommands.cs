@@ -31,7 +31,7 @@ internal sealed class PluginCommands(IServiceProvider services, BookCatalog prog
         var served = In(gateway?.Catalog ?? program);
         if (!served.Catalog.CommandNames.ContainsKey(name) && !MayBeOfRemovedPlugin(gateway, context.Request))
             served.Catalog.Command(name);
-        var given = CommandHeaders.OptionsOf(context.Request) with { Tenant = options.TenantOf(context) };
+        var given = CommandHeaders.OptionsOf(context.Request) with { Tenant = ServedBook.TenantOf(context) };
         var key = RequestKey.Of(context.Request, given.Tenant);
         using var body = await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false);
         // Rejected only after the headers are checked, as an unknown name is, so that the response does not reveal it.

@@ -9,23 +9,12 @@ internal static class ServedBook
 {
     /// <summary>The book, or the part of it that belongs to the request's tenant.</summary>
     /// <exception cref="HttpProblemException">403: tenants are separated, and the request has no valid one.</exception>
-    public static IDaybook Of(HttpContext context)
-    {
-        var (book, options) = (WholeOf(context), OptionsOf(context));
-        if (options is not { SeparatesTenants: true })
-            return book;
-        var tenant = options.TenantOf(context) is { Length: > 0 } name ? name : throw Forbidden("This request has no tenant.");
-        try
-        {
-            return book.ForTenant(tenant);
-        }
-        catch (DaybookException e) when (IBookHost.Of(book) is not null)
-        {
-            throw Forbidden(e.Message);
-        }
-    }
+    public static IDaybook Of(HttpContext context) => TenantBookOf(context) ?? WholeOf(context);
 
-    /// <summary>The book with all its tenants.</summary>
+    /// <summary>The tenant whose scope the request is served in; null for none.</summary>
+    public static string? ScopeOf(HttpContext context) => TenantBookOf(context)?.Tenant ?? CommandGateway.InnermostTenant;
+
+    /// <summary>The book as it is injected, which follows the scope of the calling code.</summary>
     public static IDaybook WholeOf(HttpContext context) =>
         context.RequestServices.GetRequiredKeyedService<IDaybook>(OptionsOf(context)?.Book);
 
@@ -39,18 +28,20 @@ internal static class ServedBook
             : null;
 
     /// <summary>On whose behalf a command is sent; null for nobody's.</summary>
-    public static string? TenantOf(HttpContext context) => OptionsOf(context)?.TenantOf(context);
+    public static string? TenantOf(HttpContext context) => TenantBookOf(context)?.Tenant ?? OptionsOf(context)?.TenantOf(context);
 
     /// <summary>The tenant that an idempotency key belongs to. Outside of a gateway it is taken from the default header.</summary>
-    public static string? KeyScopeOf(HttpContext context) => OptionsOf(context) is { } options
-        ? options.TenantOf(context)
+    public static string? KeyScopeOf(HttpContext context) => OptionsOf(context) is not null
+        ? TenantOf(context)
         : CommandHeaders.TextOf(context.Request, DaybookHttpOptions.TenantHeader);
 
     /// <summary>The options of the gateway; null for an endpoint outside of one.</summary>
     public static DaybookHttpOptions? OptionsOf(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<DaybookHttpOptions>();
 
-    private static HttpProblemException Forbidden(string detail) => new(StatusCodes.Status403Forbidden, "Forbidden", detail);
-
-    private static IBookHost? HostOf(HttpContext context) =>
+    /// <summary>Its host; null unless <see cref="IsConnected"/>.</summary>
+    public static IBookHost? HostOf(HttpContext context) =>
         IBookHost.Of(WholeOf(context)) ?? context.RequestServices.GetKeyedService<IBookHost>(OptionsOf(context)?.Book);
+
+    private static TenantBook? TenantBookOf(HttpContext context) =>
+        OptionsOf(context) is { SeparatesTenants: true } options ? RequestTenant.BookOf(context, options) : null;
 }

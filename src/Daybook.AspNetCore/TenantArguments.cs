@@ -5,12 +5,13 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Daybook.AspNetCore;
 
 /// <summary>
-/// The endpoint filter of a group that separates tenants. It requires a tenant, and replaces the book's services among the handler's
-/// arguments by the tenant's. Otherwise an endpoint that injects a read model would list the documents of all tenants.
+/// The endpoint filter of a group that separates tenants. It requires a tenant, and binds the book's services among the handler's
+/// arguments to it, so that they keep the tenant when they are handed to work outside the request. Separation does not depend on that.
 /// </summary>
 internal static class TenantArguments
 {
-    public static EndpointFilterDelegate Create(EndpointFilterFactoryContext endpoint, EndpointFilterDelegate next)
+    public static EndpointFilterDelegate Create(
+        EndpointFilterFactoryContext endpoint, EndpointFilterDelegate next, DaybookHttpOptions options)
     {
         var scoped = (
             from parameter in endpoint.MethodInfo.GetParameters()
@@ -20,11 +21,12 @@ internal static class TenantArguments
         return invocation =>
         {
             var context = invocation.HttpContext;
-            var (tenant, key) = (context.GetTenantBook(), ServedBook.OptionsOf(context)!.Book);
+            var tenant = RequestTenant.BookOf(context, options);
             foreach (var (position, type, part) in scoped)
             {
-                // The service of another book in the same host stays as it is.
-                if (ReferenceEquals(invocation.Arguments[position], context.RequestServices.GetKeyedService(type, key)))
+                // An application's wrapper stays as it is, and so does the service of another book in the same host.
+                if (invocation.Arguments[position] is { } given && given.GetType().Assembly == typeof(TenantBook).Assembly
+                    && given == context.RequestServices.GetKeyedService(type, options.Book))
                     invocation.Arguments[position] = part(tenant);
             }
             return next(invocation);

@@ -8,7 +8,7 @@ namespace Daybook.MediatR;
 /// <param name="services">The scope of the mediator, or the root provider.</param>
 internal sealed class CommandSender(IDaybook book, Scheduler scheduler, IServiceProvider services)
 {
-    /// <summary>The book, or the scope of the tenant whose event is being handled.</summary>
+    /// <summary>The book, or the scope of the tenant whose event or request is being handled.</summary>
     internal IDaybook Book => CommandGateway.InScope(book, Options);
 
     private CommandOptions? Options => Delivery.Of(services)?.Options ?? CommandGateway.AmbientOptions;
@@ -16,10 +16,10 @@ internal sealed class CommandSender(IDaybook book, Scheduler scheduler, IService
     internal ValueTask<Outcome> SendAsync<TCommand>(TCommand command, CancellationToken cancellationToken)
         where TCommand : notnull
     {
-        var delivery = Delivery.Of(services);
+        var (scoped, delivery) = (Book, Delivery.Of(services));
         if (delivery is not null && command is not IIdentifiedCommand)
             return delivery.SendAsync(command, cancellationToken);
         var id = command is IIdentifiedCommand identified ? identified.CommandId : new CommandId(scheduler.NewId());
-        return Book.SendAsync(command, id, Options, cancellationToken);
+        return scoped.SendAsync(command, id, Options, cancellationToken);
     }
 }

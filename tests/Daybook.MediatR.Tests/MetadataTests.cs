@@ -56,6 +56,22 @@ public sealed class MetadataTests
         await host.StopAsync();
     }
 
+    [Fact]
+    public async Task Mediator_of_a_singleton_sends_in_the_scope_of_its_caller()
+    {
+        using var host = await StartAsync();
+        var (book, worker) = (host.Services.GetRequiredService<IDaybook>(), host.Services.GetRequiredService<Worker>());
+
+        foreach (var tenant in new[] { "north", "south", "north" })
+        {
+            using (book.EnterTenant(tenant))
+                Assert.Equal(1, (await worker.Mediator.Send(new MarkOnce("once"))).Count);
+            Assert.Equal(tenant, (await MetadataAsync(book.ForTenant(tenant), "once")).Item2);
+        }
+        Assert.Null((await book.ReadAsync<Trail>("once")).State);
+        await host.StopAsync();
+    }
+
     private static async Task<(string, string?, string?, string?)> MetadataAsync(IDaybook book, string path)
     {
         var metadata = Assert.Single(await book.Streams.ReadAsync(StreamId.For("trail", path)).ToListAsync()).Metadata;

@@ -24,7 +24,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     internal Book(BookEngine engine) => (_engine, _client) = (engine, engine.Client);
 
     /// <inheritdoc/>
-    public IEventStore Streams => _client.Streams;
+    public IEventStore Streams => field ??= new AmbientStreams(this);
 
     /// <summary>What its callers do with it.</summary>
     internal BookClient Client => _client;
@@ -39,13 +39,18 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     public IProjections Projections => field ??= new RoutedProjections(this);
 
     /// <summary>The events that reactions have given up on.</summary>
-    public IDeadLetters DeadLetters => field ??= new RoutedDeadLetters(this);
+    public IDeadLetters DeadLetters => field ??= new AmbientDeadLetters(new RoutedDeadLetters(this), Ambient);
 
     /// <summary>The same, without access to the partitions of other processes.</summary>
     internal LocalDeadLetters LocalLetters => _engine.DeadLetters;
 
     /// <summary>What its events have about whom, and how somebody is forgotten.</summary>
-    public IPersonalData PersonalData { get; internal set; } = null!;
+    public IPersonalData PersonalData => field ??= new AmbientPersonalData(this);
+
+    /// <summary>The same for all tenants, whatever the scope of the caller.</summary>
+    internal IPersonalData AllPersonalData { get; set; } = null!;
+
+    private AmbientTenant Ambient => _client.Models.Ambient;
 
     /// <inheritdoc/>
     public IReadOnlyList<PartitionStatus> Partitions => _engine.Router.Status();
@@ -72,17 +77,17 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <inheritdoc/>
     public ValueTask<Outcome> SendAsync<TCommand>(
         TCommand command, CommandId id, CommandOptions? options = null, CancellationToken cancellationToken = default)
-        where TCommand : notnull => _client.SendAsync(command, id, options, cancellationToken);
+        where TCommand : notnull => _client.Scoped.SendAsync(command, id, options, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<Outcome> SendAsync(
         string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options = null,
         CancellationToken cancellationToken = default) =>
-        _client.SendAsync(name, body, id, options, cancellationToken);
+        _client.Scoped.SendAsync(name, body, id, options, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate = null, CancellationToken cancellationToken = default) =>
-        _client.OutcomeOfAsync(id, aggregate, cancellationToken);
+        _client.Scoped.OutcomeOfAsync(id, aggregate, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken = default) =>
@@ -91,22 +96,25 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <inheritdoc/>
     public ValueTask<Aggregate<TState>> ReadAsync<TState>(object key, StreamVersion? at = null,
         CancellationToken cancellationToken = default)
-        where TState : class => _client.ReadAsync<TState>(key, at, cancellationToken);
+        where TState : class => _client.Scoped.ReadAsync<TState>(key, at, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default) =>
-        _client.Moments.ReadAsync(aggregates, cancellationToken);
+        _client.Scoped.ReadTogetherAsync(aggregates, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<JournalOffset> TruncateAsync(PartitionId partition, JournalOffset before,
         CancellationToken cancellationToken = default) =>
-        _client.TruncateAsync(partition, before, cancellationToken);
+        _client.Scoped.TruncateAsync(partition, before, cancellationToken);
 
     /// <inheritdoc/>
-    ValueTask<Outcome> IReactingBook.RecordAsync(PartitionId partition, object @event, CommandId id, CancellationToken cancellationToken) =>
-        Streams.AppendAsync(_engine.Router.Map.OwnStreamOf(partition), ExpectedVersion.Any, new[] { Model.Codec.Encode(@event) }, id,
-            null, cancellationToken);
+    ValueTask<Outcome> IReactingBook.RecordAsync(PartitionId partition, object @event, CommandId id, CancellationToken cancellationToken)
+    {
+        var tenant = @event is TimersEnded ended ? ended.Failed?.Tenant : TenantEvents.ScopeOfNotice(@event, Model.Codec.Reserved).Tenant;
+        return _client.Streams.AppendAsync(_engine.Router.Map.OwnStreamOf(partition), ExpectedVersion.Any,
+            new[] { Model.Codec.Encode(@event) }, id, tenant is null ? null : new CommandOptions { Tenant = tenant }, cancellationToken);
+    }
 
     /// <summary>
     /// Opens the committed events of a partition, in order. Any process of the book can read them, whichever owns the partition: also one
@@ -115,10 +123,13 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// </summary>
     /// <param name="partition">The partition.</param>
     /// <param name="cancellationToken">Stops waiting for the store, or for the first owner.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such partition.
-    /// <see cref="ErrorCode.Closed"/>.</exception>
-    public ValueTask<IEventFeed> OpenFeedAsync(PartitionId partition, CancellationToken cancellationToken = default) =>
-        _engine.Feeds.OpenAsync(partition, cancellationToken);
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: there is no such partition, or the caller is in a
+    /// tenant's scope. <see cref="ErrorCode.Closed"/>.</exception>
+    public ValueTask<IEventFeed> OpenFeedAsync(PartitionId partition, CancellationToken cancellationToken = default)
+    {
+        Ambient.RequireNone();
+        return _engine.Feeds.OpenAsync(partition, cancellationToken);
+    }
 
     /// <summary>All events that are there, partition by partition. What was truncated is left out.</summary>
     internal async IAsyncEnumerable<RecordedEvent> StoredEventsAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -126,7 +137,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
         foreach (var partition in Partitions)
         {
             var filter = new EventFilter { Partition = partition.Partition, IncludesEngineEvents = true };
-            await foreach (var stored in Streams.ReadAllAsync(filter: filter, cancellationToken: cancellationToken).ConfigureAwait(false))
+            await foreach (var stored in _client.Streams.ReadAllAsync(null, filter, cancellationToken).ConfigureAwait(false))
                 yield return stored.Recorded;
         }
     }
@@ -135,7 +146,7 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <exception cref="DaybookException">No projection of that document was added (<see cref="ErrorCode.UnknownType"/>), or the store of
     /// the read models is not open yet (<see cref="ErrorCode.Unavailable"/>).</exception>
     public IReadModel<TDocument> ReadModel<TDocument>()
-        where TDocument : class => ReadModels.Of<TDocument>();
+        where TDocument : class => new AmbientReadModel<TDocument>(ReadModels.Of<TDocument>(), Ambient);
 
     /// <summary>The documents of all projections.</summary>
     internal ReadModels ReadModels => _engine.Projections.Models;
@@ -210,11 +221,17 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
 
     ISupervisedSink? IBookHost.Builds => ReadModels.Builds;
 
-    ReservedKeys IBookHost.Reserved => _client.Models.First.Codec.Reserved;
+    ReservedKeys ITenantHost.Reserved => _client.Models.First.Codec.Reserved;
+
+    AmbientTenant ITenantHost.Ambient => Ambient;
+
+    IEventStore ITenantHost.AllStreams => _client.Streams;
 
     ValueTask<BookClient> IBookHost.ConnectedAsync(CancellationToken cancellationToken) => new(_client);
 
     LocalDeadLetters IReactingBook.DeadLetters => LocalLetters;
+
+    AmbientTenant IReactingBook.Ambient => Ambient;
 
     IDaybook IReactingBook.In(TenantScope scope) => new TenantBook(this, this, scope);
 

@@ -6,7 +6,7 @@ namespace Daybook;
 public static class TenantExtensions
 {
     /// <summary>Returns the book as one tenant sees it. This is cheap, and a tenant needs no setup.</summary>
-    /// <param name="book">The opened or injected book.</param>
+    /// <param name="book">The opened or injected book, or a wrapper that forwards its calls and <see cref="IDaybook.Streams"/>.</param>
     /// <param name="tenant">1 to 64 ASCII letters, digits, <c>-</c>, <c>_</c> or <c>.</c>; case-sensitive.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is invalid, <see cref="AllowReservedKeys"/> has
     /// taken its prefix, or the book is already limited to another tenant.</exception>
@@ -16,9 +16,45 @@ public static class TenantExtensions
         ArgumentNullException.ThrowIfNull(tenant);
         if (book is TenantBook own)
             return own.Tenant == tenant ? own : throw TenantBook.OfOtherTenant();
-        var host = IBookHost.Of(book) ?? throw new DaybookException(ErrorCode.InvalidArgument,
-            $"'{book.GetType().Name}' cannot separate tenants. Call {nameof(ForTenant)} on the book that Daybook opened or injected.");
+        var host = ITenantHost.Behind(book) ?? throw CannotSeparate(book);
         return new TenantBook(book, host, host.Reserved.Checked(TenantScope.Named(tenant)));
+    }
+
+    /// <summary>
+    /// Runs the calling method, and everything that it calls or starts, in a tenant's scope until the result is disposed. The book and all
+    /// its services then work as those of <see cref="ForTenant"/> do. Use it in jobs and subscription loops; requests to a group that
+    /// separates tenants, commands and reactions enter their scope themselves.
+    /// </summary>
+    /// <remarks>The scope does not reach the caller of an async method. Work that outlives it fails when it uses the book.</remarks>
+    /// <inheritdoc cref="ForTenant"/>
+    public static IDisposable EnterTenant(this IDaybook book, string tenant)
+    {
+        var own = book.ForTenant(tenant);
+        return own.Host.Ambient.Enter(own.Scope);
+    }
+
+    /// <summary>Runs the calling method, and everything that it calls or starts, outside any tenant's scope until the result is disposed.
+    /// Commands then reach the aggregates that belong to no tenant, and readers see all tenants.</summary>
+    /// <param name="book">The opened or injected book.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book is a <see cref="TenantBook"/>.</exception>
+    public static IDisposable LeaveTenant(this IDaybook book)
+    {
+        ArgumentNullException.ThrowIfNull(book);
+        var host = book is TenantBook ? throw TenantBook.AffectsAll() : ITenantHost.Behind(book) ?? throw CannotSeparate(book);
+        return host.Ambient.Enter(default(TenantScope));
+    }
+
+    /// <summary>Returns the tenant in whose scope the calling code uses the book; null for none. Put it into the keys of your own caches
+    /// and the queries of your own tables.</summary>
+    /// <param name="book">The opened or injected book.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the caller has outlived its scope, or is in a scope and
+    /// the book is not one of Daybook's.</exception>
+    public static string? GetCurrentTenant(this IDaybook book)
+    {
+        ArgumentNullException.ThrowIfNull(book);
+        return book is TenantBook own ? own.Tenant
+            : ITenantHost.Behind(book) is { } host ? host.Ambient.Scope.Tenant
+            : AmbientTenant.Innermost.IsNone ? null : throw CannotSeparate(book);
     }
 
     /// <summary>
@@ -42,4 +78,8 @@ public static class TenantExtensions
     /// <param name="tenant">The tenant's name.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the name is invalid.</exception>
     public static CommandId InScopeOf(this CommandId id, string tenant) => TenantScope.Named(tenant).Qualify(id);
+
+    private static DaybookException CannotSeparate(IDaybook book) => new(ErrorCode.InvalidArgument,
+        $"'{book.GetType().Name}' cannot separate tenants. Use the book that Daybook opened or injected, or a wrapper whose " +
+        $"{nameof(IDaybook.Streams)} returns that book's event store.");
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Linq.Expressions;
 using Daybook.Postgres.Documents;
+using Daybook.Projections;
 using Npgsql;
 
 namespace Daybook.Postgres.Queries;
@@ -13,12 +14,16 @@ namespace Daybook.Postgres.Queries;
 public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<string, TDocument>>
     where TDocument : class
 {
+    private readonly IReadModel<TDocument> _source;
     private readonly PostgresReadModel<TDocument> _model;
 
-    internal PostgresQuery(PostgresReadModel<TDocument> model) => _model = model;
+    internal PostgresQuery(IReadModel<TDocument> source) => (_source, _model) = (source, PostgresQueryExtensions.SinkOf(source));
 
     private PostgresQuery(PostgresQuery<TDocument> other) =>
-        (_model, Conditions, Order, Limit) = (other._model, other.Conditions, other.Order, other.Limit);
+        (_source, _model, Conditions, Order, Limit) = (other._source, other._model, other.Conditions, other.Order, other.Limit);
+
+    /// <summary>Looked up for each run, since a query that was built elsewhere must not run in a tenant's scope.</summary>
+    private PostgresReadModel<TDocument> Sink => PostgresQueryExtensions.SinkOf(_source);
 
     private ImmutableList<QueryCondition> Conditions { get; init; } = [];
 
@@ -58,7 +63,7 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
     /// <summary>The number of documents that meet the conditions, regardless of <see cref="Take"/>.</summary>
     /// <exception cref="DaybookException">See <see cref="GetAsyncEnumerator"/>.</exception>
     public ValueTask<long> CountAsync(CancellationToken cancellationToken = default) =>
-        _model.CountAsync(c => Fill(c, "count(*)", ""), cancellationToken);
+        Sink.CountAsync(c => Fill(c, "count(*)", ""), cancellationToken);
 
     /// <summary>Runs the query. Avoid long pauses while enumerating, because a connection is held.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.StoreFailed"/>: the database cannot be reached, or refused the statement;
@@ -66,7 +71,7 @@ public sealed class PostgresQuery<TDocument> : IAsyncEnumerable<KeyValuePair<str
     /// <see cref="ErrorCode.InvalidArgument"/>: a value of a condition cannot be sent. <see cref="ErrorCode.Corrupted"/>:
     /// a document cannot be read.</exception>
     public IAsyncEnumerator<KeyValuePair<string, TDocument>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
-        _model.ReadAsync(Fill, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        Sink.ReadAsync(Fill, cancellationToken).GetAsyncEnumerator(cancellationToken);
 
     internal void Fill(NpgsqlCommand command) =>
         Fill(command, "key, document", $" order by {Order}{(Limit is { } limit ? FormattableString.Invariant($" limit {limit}") : "")}");

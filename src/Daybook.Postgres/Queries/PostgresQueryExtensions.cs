@@ -7,14 +7,17 @@ namespace Daybook.Postgres.Queries;
 public static class PostgresQueryExtensions
 {
     /// <summary>A query over all documents.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the read model is not in PostgreSQL.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the read model is not in PostgreSQL, or is used in a
+    /// tenant's scope.</exception>
     public static PostgresQuery<TDocument> InPostgres<TDocument>(this IReadModel<TDocument> model)
         where TDocument : class
     {
         ArgumentNullException.ThrowIfNull(model);
-        return model.OfSink is PostgresReadModel<TDocument> postgres ? new PostgresQuery<TDocument>(postgres)
-            : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The documents {typeof(TDocument).Name} are kept by {model.OfSink.GetType().Name}, not in PostgreSQL: " +
-            $"call {nameof(PostgresBuilderExtensions.UsePostgresProjections)}.");
+        return new PostgresQuery<TDocument>(model);
     }
+
+    internal static PostgresReadModel<TDocument> SinkOf<TDocument>(IReadModel<TDocument> model)
+        where TDocument : class => model.OfSink as PostgresReadModel<TDocument> ?? throw new DaybookException(ErrorCode.InvalidArgument,
+        $"The documents {typeof(TDocument).Name} are kept by {model.OfSink.GetType().Name}, not in PostgreSQL: " +
+        $"call {nameof(PostgresBuilderExtensions.UsePostgresProjections)}. In a tenant's scope, use Query instead.");
 }

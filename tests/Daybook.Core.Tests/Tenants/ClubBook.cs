@@ -14,6 +14,7 @@ internal sealed class ClubBook
     private readonly MemorySubjectKeyStore _keys = new();
     private readonly Action<DaybookBuilder>? _configure;
     private IServiceProvider? _services;
+    private DaybookBuilder? _builder;
 
     private ClubBook(Action<DaybookBuilder>? configure) =>
         (_ledgers, _coordinator, _configure) = (new() { Scheduler = _scheduler }, new() { Scheduler = _scheduler }, configure);
@@ -41,15 +42,12 @@ internal sealed class ClubBook
         await books.ToAsyncEnumerable().Select(async (book, token) => await book.ReadAsync<Member>(member, null, token))
             .Select(read => read.State?.Points ?? -1).ToListAsync();
 
-    public async Task ReopenAsync()
+    public async Task ReopenAsync(bool sameBuilder = false)
     {
         if (Book is not null)
             await Book.DisposeAsync();
-        var builder = new DaybookBuilder().UseScheduler(_scheduler).UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator))
-            .UseSubjectKeys(_keys).AddHandlers(typeof(ClubHandlers)).AddTimers().AddProjection<Standings, Standing>()
-            .Configure(options => options.Partitions = 4);
-        _configure?.Invoke(builder);
-        Book = await builder.OpenAsync(_services, _scheduler.Time);
+        _builder = sameBuilder ? _builder! : NewBuilder();
+        Book = await _builder.OpenAsync(_services, _scheduler.Time);
     }
 
     public CommandId NewId() => new(_scheduler.NewId());
@@ -61,4 +59,13 @@ internal sealed class ClubBook
     }
 
     public async Task PassAsync(int seconds) => await _scheduler.DelayAsync(TimeSpan.FromSeconds(seconds), _scheduler.Time, default);
+
+    private DaybookBuilder NewBuilder()
+    {
+        var builder = new DaybookBuilder().UseScheduler(_scheduler).UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator))
+            .UseSubjectKeys(_keys).AddHandlers(typeof(ClubHandlers)).AddTimers().AddProjection<Standings, Standing>()
+            .Configure(options => options.Partitions = 4);
+        _configure?.Invoke(builder);
+        return builder;
+    }
 }

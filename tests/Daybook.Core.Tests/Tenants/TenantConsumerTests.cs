@@ -59,8 +59,8 @@ public sealed class TenantConsumerTests
         var first = await query.PageAsync(1);
         var second = await query.PageAsync(1, first.Next);
         Assert.Equal(("bob", "ann", null, 2), (first.Items[0].Key, second.Items[0].Key, second.Next, await query.CountAsync()));
-        var foreign = await club.Other.ReadModel<Standing>().Query().OrderByDescending(one => one.Points).PageAsync(9, first.Next);
-        Assert.Equal([new("ann", 0), new Standing("eve", 0)], foreign.Items.Select(pair => pair.Value));
+        var foreign = club.Other.ReadModel<Standing>().Query().OrderByDescending(one => one.Points);
+        await Assert.ThrowsAsync<DaybookException>(async () => await foreign.PageAsync(9, first.Next));
     });
 
     [Fact]

@@ -51,7 +51,7 @@ internal sealed class Gateway : IAsyncDisposable
     private readonly WebApplication _app;
 
     private Gateway(Action<DaybookHttpOptions>? configure, Action<RouteGroupBuilder>? conventions, Action<IServiceCollection>? replace,
-        string environment, Action<DaybookBuilder>? more)
+        string environment, Action<DaybookBuilder>? more, Action<WebApplication>? outside)
     {
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { EnvironmentName = environment });
         builder.WebHost.UseUrls("http://127.0.0.1:0");
@@ -69,6 +69,7 @@ internal sealed class Gateway : IAsyncDisposable
         _app.UseAuthorization();
         var all = _app.MapDaybook(configure: configure);
         conventions?.Invoke(all);
+        outside?.Invoke(_app);
     }
 
     public LogLines Log { get; } = new();
@@ -85,12 +86,13 @@ internal sealed class Gateway : IAsyncDisposable
     /// <param name="replace">Replaces services.</param>
     /// <param name="environment">Where it runs.</param>
     /// <param name="book">Registers more with the book.</param>
+    /// <param name="outside">Maps endpoints outside the gateway.</param>
     public static async Task<Gateway> StartAsync(
         Action<DaybookHttpOptions>? configure = null, Action<RouteGroupBuilder>? conventions = null,
         Action<IServiceCollection>? replace = null,
-        string environment = "Production", Action<DaybookBuilder>? book = null)
+        string environment = "Production", Action<DaybookBuilder>? book = null, Action<WebApplication>? outside = null)
     {
-        var gateway = new Gateway(configure, conventions, replace, environment, book);
+        var gateway = new Gateway(configure, conventions, replace, environment, book, outside);
         await gateway._app.StartAsync();
         gateway.Client = new ApiClient(new Uri(gateway._app.Urls.Single()));
         return gateway;

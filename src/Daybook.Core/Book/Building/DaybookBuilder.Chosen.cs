@@ -55,6 +55,9 @@ public sealed partial class DaybookBuilder
     /// <summary>Which keys belong to tenants.</summary>
     internal ReservedKeys Reserved => _model.Reserved;
 
+    /// <summary>The scope of the calling code, shared by the book and the host that opens it.</summary>
+    internal AmbientTenant Ambient { get; } = new();
+
     /// <summary>The options as they are now.</summary>
     internal DaybookOptions Options { get; } = new();
 

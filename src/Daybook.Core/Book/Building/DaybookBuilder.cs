@@ -298,7 +298,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
         Options.Validate();
         _logging = logging = TerminalText.Escaping(logging);
         var seams = Setup.SeamsFor(services);
-        var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services, logging));
+        var models = new CurrentModel(seams.Model ?? _built ?? Build(), new InjectedObjects(services, logging)) { Ambient = Ambient };
         if (Setup.Extension is not null)
             (models.Now, models.MayChange) =
                 (Setup.Extension.Begin(services, logging ?? NullLoggerFactory.Instance, seams.Network is null), true);

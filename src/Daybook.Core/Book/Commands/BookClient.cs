@@ -26,6 +26,9 @@ internal sealed class BookClient(CurrentModel models, IPartitionClient partition
     /// <summary>Reads several aggregates at one moment.</summary>
     public MomentReads Moments => field ??= new(models, partitions, Keys, maxStreams);
 
+    /// <summary>The same calls in the scope of the calling code. Those of this class take stored names.</summary>
+    public ScopedClient Scoped => field ??= new(this);
+
     /// <summary>What adapters send commands through.</summary>
     public CommandGateway Gateway => field ??= new(this);
 

@@ -29,7 +29,19 @@ internal sealed partial class CommandPassage(
     /// <summary>Whether the pipeline has found that an earlier attempt was accepted, and no behavior has denied access since.</summary>
     private bool _wasAccepted;
 
+    /// <summary>Behaviors and the preparation run in the command's scope, whoever sends it.</summary>
     public ValueTask<Outcome> RunAsync(CommandOptions options) =>
+        TenantScope.Of(options) is var scope && scope.IsNone && !AmbientTenant.IsAnyEntered
+            ? BeginAsync(options)
+            : RunAsync(scope, options);
+
+    private async ValueTask<Outcome> RunAsync(TenantScope scope, CommandOptions options)
+    {
+        using var entered = pipeline.Models.Ambient.Enter(scope);
+        return await BeginAsync(options).ConfigureAwait(false);
+    }
+
+    private ValueTask<Outcome> BeginAsync(CommandOptions options) =>
         FormerIds.Of(_id) is { } former ? RunUnderEitherIdAsync(former, options) : PassAsync(0, options);
 
     private async ValueTask<Outcome> RunUnderEitherIdAsync(CommandId former, CommandOptions options)

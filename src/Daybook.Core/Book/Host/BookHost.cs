@@ -19,9 +19,13 @@ internal abstract class BookHost : IDaybook, IBookHost
 
     public abstract ReservedKeys Reserved { get; }
 
+    public abstract AmbientTenant Ambient { get; }
+
     public virtual ISupervisedSink? Builds => ReadModels.Builds;
 
-    public IEventStore Streams => field ??= new DeferredStreams(this);
+    public IEventStore Streams => field ??= new AmbientStreams(this);
+
+    public IEventStore AllStreams => field ??= new DeferredStreams(this);
 
     /// <summary>Null while calls have to wait.</summary>
     protected BookClient? Client { get => _client; set => _client = value; }
@@ -36,37 +40,38 @@ internal abstract class BookHost : IDaybook, IBookHost
     public ValueTask<Outcome> SendAsync<TCommand>(
         TCommand command, CommandId id, CommandOptions? options = null, CancellationToken cancellationToken = default)
         where TCommand : notnull => _client is { } client
-        ? client.SendAsync(command, id, options, cancellationToken)
+        ? client.Scoped.SendAsync(command, id, options, cancellationToken)
         : SendWhenConnectedAsync(command, id, options, cancellationToken);
 
     public async ValueTask<Outcome> SendAsync(
         string name, ReadOnlyMemory<byte> body, CommandId id, CommandOptions? options = null,
         CancellationToken cancellationToken = default) =>
         await (_client ?? await ConnectedAsync(cancellationToken).ConfigureAwait(false))
-            .SendAsync(name, body, id, options, cancellationToken).ConfigureAwait(false);
+            .Scoped.SendAsync(name, body, id, options, cancellationToken).ConfigureAwait(false);
 
     public ValueTask<Outcome?> OutcomeOfAsync(CommandId id, StreamId? aggregate = null, CancellationToken cancellationToken = default) =>
-        CallAsync(client => client.OutcomeOfAsync(id, aggregate, cancellationToken), cancellationToken);
+        CallAsync(client => client.Scoped.OutcomeOfAsync(id, aggregate, cancellationToken), cancellationToken);
 
     public ValueTask<IReadOnlyList<Position>> PositionsOfAsync(Outcome.Accepted accepted, CancellationToken cancellationToken = default) =>
         CallAsync(client => client.PositionsOfAsync(accepted, cancellationToken), cancellationToken);
 
     public ValueTask<Aggregate<TState>> ReadAsync<TState>(
         object key, StreamVersion? at = null, CancellationToken cancellationToken = default)
-        where TState : class => CallAsync(client => client.ReadAsync<TState>(key, at, cancellationToken), cancellationToken);
+        where TState : class => CallAsync(client => client.Scoped.ReadAsync<TState>(key, at, cancellationToken), cancellationToken);
 
     public ValueTask<IReadOnlyList<Aggregate<object>>> ReadTogetherAsync(
         IReadOnlyList<(Type State, object Key)> aggregates, CancellationToken cancellationToken = default) =>
-        CallAsync(client => client.Moments.ReadAsync(aggregates, cancellationToken), cancellationToken);
+        CallAsync(client => client.Scoped.ReadTogetherAsync(aggregates, cancellationToken), cancellationToken);
 
     public ValueTask<JournalOffset> TruncateAsync(
         PartitionId partition, JournalOffset before, CancellationToken cancellationToken = default) =>
-        CallAsync(client => client.TruncateAsync(partition, before, cancellationToken), cancellationToken);
+        CallAsync(client => client.Scoped.TruncateAsync(partition, before, cancellationToken), cancellationToken);
 
     // A separate method, so that only commands that wait allocate the closure.
     private ValueTask<Outcome> SendWhenConnectedAsync<TCommand>(
         TCommand command, CommandId id, CommandOptions? options, CancellationToken cancellationToken)
-        where TCommand : notnull => CallAsync(client => client.SendAsync(command, id, options, cancellationToken), cancellationToken);
+        where TCommand : notnull =>
+        CallAsync(client => client.Scoped.SendAsync(command, id, options, cancellationToken), cancellationToken);
 
     private async ValueTask<T> CallAsync<T>(Func<BookClient, ValueTask<T>> call, CancellationToken cancellationToken) =>
         await call(await ConnectedAsync(cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);

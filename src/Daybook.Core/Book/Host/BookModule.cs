@@ -17,6 +17,7 @@ internal abstract class BookModule : IAsyncDisposable
     private readonly Dictionary<Type, HandlerQuarantine> _handlers = [];
     private readonly int _maxFailures;
     private ProjectionSet? _projections;
+    private AmbientTenant? _ambient;
 
     /// <param name="name">The name that all versions share.</param>
     /// <param name="maxFailures">The number of consecutive failures after which a handler is quarantined.</param>
@@ -24,6 +25,7 @@ internal abstract class BookModule : IAsyncDisposable
     {
         (Name, _maxFailures) = (name, maxFailures);
         _registrations.Services.AddSingleton<Func<ReadModels>>(() => ReadModels);
+        _registrations.Services.AddSingleton<Func<TenantScope>>(() => _ambient?.Scope ?? default);
     }
 
     public string Name { get; }
@@ -98,6 +100,7 @@ internal abstract class BookModule : IAsyncDisposable
     /// <exception cref="DaybookException">An object cannot be created.</exception>
     public void Prepare(Book book, BookModel model, Func<ProjectionRegistrations, IServiceProvider, ReadModelPlan> plan) => Guarded(() =>
     {
+        _ambient = book.Client.Models.Ambient;
         book.Client.Models.Objects.MakeAll(model.Injected.Where(injected => injected.Own == Services));
         if (_registrations.Projections.Classes.Count == 0)
             return;

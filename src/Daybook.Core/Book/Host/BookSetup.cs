@@ -147,9 +147,10 @@ internal sealed class BookSetup(DaybookBuilder builder)
         Add<IBookHost>(host => host);
         Add<IDaybook>(host => host);
         Add<Func<ReadModels>>(host => () => host.ReadModels);
+        Add<Func<TenantScope>>(host => () => host.Ambient.Scope);
         Add(host => host.Streams);
         Add<IProjections>(host => new RoutedProjections(host));
-        Add<IDeadLetters>(host => new RoutedDeadLetters(host));
+        Add<IDeadLetters>(host => new AmbientDeadLetters(new RoutedDeadLetters(host), host.Ambient));
         builder.Projections.Services.ForEach(add => add(services, key));
 
         void Add<T>(Func<BookHost, T> of)

@@ -31,12 +31,27 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
     public static async ValueTask<CommandGateway> OfAsync(IBookHost host, CancellationToken cancellationToken) =>
         (await host.ConnectedAsync(cancellationToken).ConfigureAwait(false)).Gateway;
 
-    /// <summary>The book, limited to the tenant whose scope the options of a reaction are in.</summary>
-    public static IDaybook InScope(IDaybook book, CommandOptions? options) =>
-        options is not null && TenantScope.Of(options).Tenant is { } tenant ? book.ForTenant(tenant) : book;
+    /// <summary>The tenant whose scope the calling code has entered last, for whichever book; null for none.</summary>
+    public static string? InnermostTenant => AmbientTenant.Innermost.Tenant;
 
-    /// <summary>The gateway for the commands of a book that may be limited to a tenant.</summary>
-    public CommandGateway For(IDaybook book) => book is TenantBook own ? new(client, TenantScope.Named(own.Tenant)) : this;
+    /// <summary>Whether <see cref="TenantExtensions.ForTenant"/> works on a book.</summary>
+    public static bool SeparatesTenants(IDaybook book) => ITenantHost.Behind(book) is not null;
+
+    /// <summary>The book, limited to the tenant whose event is being handled, or else to that of the calling code.</summary>
+    /// <param name="book">The book.</param>
+    /// <param name="options">What the event passes on to commands; null outside of a reaction.</param>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the caller has left the event's tenant.</exception>
+    public static IDaybook InScope(IDaybook book, CommandOptions? options)
+    {
+        if (options is null || TenantScope.Of(options) is not { IsNone: false } scope)
+            return AmbientTenant.IsAnyEntered && book.GetCurrentTenant() is { } current ? book.ForTenant(current) : book;
+        var own = book.ForTenant(scope.Tenant!);
+        return own.Host.Ambient.Active is { } active && active != scope ? throw TenantBook.OfOtherTenant() : own;
+    }
+
+    /// <summary>The gateway for the commands that the calling code sends to a book.</summary>
+    public CommandGateway For(IDaybook book) =>
+        (book is TenantBook own ? own.Scope : client.Models.Ambient.Scope) is { IsNone: false } tenant ? new(client, tenant) : this;
 
     /// <summary>A condition that holds for a set of versions, like the preconditions of HTTP.</summary>
     /// <param name="allowed">The versions that satisfy it; null for all but the excluded ones.</param>

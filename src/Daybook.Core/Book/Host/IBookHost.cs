@@ -1,10 +1,11 @@
 using Daybook.Core.Model;
+using Daybook.Core.Rpc;
 using Daybook.Projections;
 
 namespace Daybook;
 
 /// <summary>A running book, or a client of one, as the other packages of Daybook see it.</summary>
-internal interface IBookHost
+internal interface IBookHost : ITenantHost
 {
     /// <summary>The book that this process has opened; null in a client of silos.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host is not running.</exception>
@@ -25,8 +26,8 @@ internal interface IBookHost
     /// <inheritdoc cref="ReadModels.Builds"/>
     ISupervisedSink? Builds { get; }
 
-    /// <summary>Which keys belong to tenants. It is known before the host runs.</summary>
-    ReservedKeys Reserved { get; }
+    IPersonalData ITenantHost.AllPersonalData => Local?.AllPersonalData ?? throw new DaybookException(ErrorCode.InvalidArgument,
+        "Personal data cannot be managed from a client. Make the call in a process that opens the book, such as a silo.");
 
     /// <summary>The host of an opened or injected book; null for an application's own <see cref="IDaybook"/>.</summary>
     static IBookHost? Of(IDaybook book) => book as IBookHost;
@@ -38,4 +39,17 @@ internal interface IBookHost
     /// <exception cref="DaybookException"><see cref="ErrorCode.Closed"/>: the host is not running. <see cref="ErrorCode.Unavailable"/>:
     /// no silo has responded yet.</exception>
     ValueTask<BookClient> ConnectedAsync(CancellationToken cancellationToken);
+
+    /// <summary>Runs the calling method, and all that it starts, in a tenant's scope until the result is disposed.</summary>
+    /// <param name="find">Returns the tenant's book whenever the scope is needed; null for no tenant.</param>
+    IDisposable EnterTenant(Func<TenantBook?> find) => Ambient.Enter(() => find()?.Scope ?? default);
+
+    /// <summary>The same outside any scope.</summary>
+    IDisposable LeaveTenant() => Ambient.Enter(default(TenantScope));
+
+    IReadModel<TDocument> ITenantHost.ReadModelIn<TDocument>(TenantScope scope) =>
+        new InjectedReadModel<TDocument>(() => ReadModels, () => scope, acceptsStoredKeys: false);
+
+    async ValueTask<IPartitionClient> ITenantHost.PartitionsAsync(CancellationToken cancellationToken) =>
+        (await ConnectedAsync(cancellationToken).ConfigureAwait(false)).Partitions;
 }

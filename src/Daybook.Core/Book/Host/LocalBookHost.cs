@@ -27,6 +27,8 @@ internal sealed partial class LocalBookHost(
 
     public override ReservedKeys Reserved => builder.Reserved;
 
+    public override AmbientTenant Ambient => builder.Ambient;
+
     public override IPartitionNetwork? Network => Volatile.Read(ref _book)?.Node.Network;
 
     public override ReadModels ReadModels => Local.ReadModels;

@@ -31,6 +31,8 @@ internal sealed class RemoteBookHost(
 
     public override ReservedKeys Reserved => builder.Reserved;
 
+    public override AmbientTenant Ambient => builder.Ambient;
+
     public override ISupervisedSink? Builds => _readModels?.Builds;
 
     public override Task StartAsync(CancellationToken cancellationToken)
@@ -74,7 +76,7 @@ internal sealed class RemoteBookHost(
             {
                 var options = builder.Setup.Options;
                 (var book, options.Partitions) = await describe().WaitAsync(stopping).ConfigureAwait(false);
-                var models = new CurrentModel(_model, new InjectedObjects(services));
+                var models = new CurrentModel(_model, new InjectedObjects(services)) { Ambient = Ambient };
                 Client = BookClient.Remote(models, book, network, _closing, options, builder.Scheduler, time, observedAs: "");
                 _connected.Raise();
             }

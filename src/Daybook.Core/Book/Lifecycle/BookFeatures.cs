@@ -28,7 +28,7 @@ internal static class BookFeatures
             book.Expiry = engine.Parts.Own(
                 new ExpiryWorker(engine.Router, engine.Services, rules, engine.Client.Partitions, engine.Projections.SettleAsync));
         book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
-        book.PersonalData = new BookPersonalData(book.Checked, book.Streams, book, engine.Router);
+        book.AllPersonalData = new BookPersonalData(book.Checked, book.Client.Streams, book, engine.Router);
         if (ForgottenSubjects.Following(book.Checked, engine.Router) is { } following)
             engine.Parts.Own(following).Start();
     }

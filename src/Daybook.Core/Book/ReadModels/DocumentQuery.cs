@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Linq.Expressions;
+using Daybook.Core.Model;
 using Daybook.Projections.Queries;
 
 namespace Daybook.Projections;
@@ -70,7 +71,7 @@ public sealed class DocumentQuery<TDocument>
             throw new DaybookException(ErrorCode.InvalidArgument, $"The page size must be from 1 to {MaxPageSize}, but is {size}.");
         var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
         var query = Prepare(model);
-        var cursors = new QueryCursor(typeof(TDocument), query.Declared, query.RunsInSink);
+        var cursors = new QueryCursor(typeof(TDocument), OfTenant(query.Declared, model), query.RunsInSink);
         var after = string.IsNullOrEmpty(cursor)
             ? null
             : await cursors.Read(cursor).RestoreAsync(query, cancellationToken).ConfigureAwait(false);
@@ -99,6 +100,14 @@ public sealed class DocumentQuery<TDocument>
         return new(_model, _keyPrefix, _conditions, first.Add((property, isDescending)));
     }
 
+    /// <summary>Makes a cursor fit one tenant only. A wrapper hides its read model's scope, so that of the caller counts.</summary>
+    private QueryPlan OfTenant(QueryPlan plan, IQueryableReadModel<TDocument> model)
+    {
+        var scope = model is TenantReadModel<TDocument> own ? own.Scope
+            : _model is InjectedReadModel<TDocument> or AmbientReadModel<TDocument> ? default : AmbientTenant.Innermost;
+        return scope.IsNone ? plan : plan with { KeyPrefix = $"{scope.Prefix}\0{plan.KeyPrefix}" };
+    }
+
     private PreparedQuery<TDocument> Prepare(IQueryableReadModel<TDocument> model) => new(
         model, _keyPrefix,
         [.. _conditions.SelectMany(condition => new QueryLambda(condition, model.Json).ToFilters())],
@@ -108,7 +117,7 @@ public sealed class DocumentQuery<TDocument>
     {
         var model = _model is InjectedReadModel<TDocument> injected
             ? await injected.OpenedAsync(cancellationToken).ConfigureAwait(false)
-            : _model;
+            : (_model as AmbientReadModel<TDocument>)?.Current ?? _model;
         return model as IQueryableReadModel<TDocument> ?? new ScannedReadModel<TDocument>(model);
     }
 }

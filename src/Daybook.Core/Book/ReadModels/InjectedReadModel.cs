@@ -7,19 +7,23 @@ namespace Daybook;
 
 /// <summary>A read model that a container supplies.</summary>
 /// <param name="source">Finds the read models when they are used, which may be long after they were injected.</param>
-/// <param name="scope">The tenant whose documents it has; none for all.</param>
-internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, TenantScope scope = default) : IReadModel<TDocument>
+/// <param name="scope">Finds the tenant of a call; none for the documents of all.</param>
+/// <param name="acceptsStoredKeys">See <see cref="TenantReadModel{TDocument}"/>.</param>
+internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func<TenantScope> scope, bool acceptsStoredKeys)
+    : IReadModel<TDocument>
     where TDocument : class
 {
-    public IReadModel<TDocument> OfSink => Limited(source().Of<TDocument>());
+    /// <summary>In a scope it is this object, so that a singleton that keeps it does not keep its first caller's tenant.</summary>
+    public IReadModel<TDocument> OfSink => scope().IsNone ? source().Of<TDocument>() : this;
 
     /// <summary>Lets a container inject the read model, for the book with a key or the one without.</summary>
-    public static void Register(IServiceCollection services, string? key = null) => services.AddKeyedSingleton<IReadModel<TDocument>>(
-        key, (provider, _) => new InjectedReadModel<TDocument>(provider.GetRequiredKeyedService<Func<ReadModels>>(key)));
+    public static void Register(IServiceCollection services, string? key = null) =>
+        services.AddKeyedSingleton<IReadModel<TDocument>>(key, (provider, _) => new InjectedReadModel<TDocument>(
+            provider.GetRequiredKeyedService<Func<ReadModels>>(key), provider.GetRequiredKeyedService<Func<TenantScope>>(key),
+            acceptsStoredKeys: true));
 
-    /// <summary>Like <see cref="OfSink"/>, but waits for the first attempt to open the store.</summary>
-    public async ValueTask<IReadModel<TDocument>> OpenedAsync(CancellationToken cancellationToken) =>
-        Limited(await source().OfAsync<TDocument>(cancellationToken).ConfigureAwait(false));
+    /// <summary>The read model in the scope of the call. It waits for the first attempt to open the store.</summary>
+    public ValueTask<IReadModel<TDocument>> OpenedAsync(CancellationToken cancellationToken) => OpenedAsync(scope(), cancellationToken);
 
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         await (await OpenedAsync(cancellationToken).ConfigureAwait(false)).GetAsync(key, cancellationToken).ConfigureAwait(false);
@@ -28,14 +32,20 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Tena
         CancellationToken cancellationToken = default) =>
         await (await OpenedAsync(cancellationToken).ConfigureAwait(false)).GetManyAsync(keys, cancellationToken).ConfigureAwait(false);
 
-    public async IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
-        string? from = null, bool descending = false, int limit = int.MaxValue,
-        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    /// <summary>The scope is that of the call, wherever the result is enumerated.</summary>
+    public IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
+        string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default) =>
+        QueryAsync(scope(), from, descending, limit, cancellationToken);
+
+    private async IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
+        TenantScope tenant, string? from, bool descending, int limit, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var model = await OpenedAsync(cancellationToken).ConfigureAwait(false);
+        var model = await OpenedAsync(tenant, cancellationToken).ConfigureAwait(false);
         await foreach (var document in model.QueryAsync(from, descending, limit, cancellationToken).ConfigureAwait(false))
             yield return document;
     }
 
-    private IReadModel<TDocument> Limited(IReadModel<TDocument> all) => scope.IsNone ? all : new TenantReadModel<TDocument>(all, scope);
+    private async ValueTask<IReadModel<TDocument>> OpenedAsync(TenantScope tenant, CancellationToken cancellationToken) =>
+        TenantReadModel<TDocument>.Of(
+            await source().OfAsync<TDocument>(cancellationToken).ConfigureAwait(false), tenant, acceptsStoredKeys);
 }

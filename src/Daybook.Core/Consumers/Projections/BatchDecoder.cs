@@ -24,7 +24,8 @@ internal static class BatchDecoder
             try
             {
                 var body = decoder.Decode(recorded) ?? (staysUndecoded(recorded) ? recorded : throw Unknown(recorded));
-                decoded.Events.Add(new ProjectedEvent(body, recorded) { AllowedPrefixes = allowedPrefixes });
+                var named = TenantEvents.WithTenant(recorded, body, new ReservedKeys(allowedPrefixes));
+                decoded.Events.Add(new ProjectedEvent(body, named) { AllowedPrefixes = allowedPrefixes });
             }
             catch (Exception error)
             {

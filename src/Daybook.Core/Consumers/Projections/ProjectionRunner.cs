@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Reactions;
 
@@ -67,6 +68,7 @@ internal sealed class ProjectionRunner : IProjectionRunner
 
     public async Task RunAsync(CancellationToken stop)
     {
+        AmbientTenant.LeaveAll();
         await _context.Scheduler.YieldAsync().ConfigureAwait(false);
         var step = RunnerMachine.First;
         while (step.Act != RunnerAct.Stop)

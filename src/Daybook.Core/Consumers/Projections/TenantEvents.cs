@@ -23,8 +23,18 @@ internal static class TenantEvents
         var reserved = ReservedOf(projected);
         if (reserved.ScopeOf(projected.Recorded) is { IsNone: false } scope)
             return (scope, projected with { Recorded = scope.Local(projected.Recorded) });
-        return projected.Body is IAboutName about && reserved.ScopeOf(about.Name()) is { IsNone: false } other
+        return projected.Body is IAboutName about && ScopeOfNotice(about, reserved) is { IsNone: false } other
             ? (other, projected with { Body = about.About(other.Local(about.Name())) })
             : (default, projected);
     }
+
+    /// <summary>The scope of the name that an event of the engine is about; none for any other event.</summary>
+    public static TenantScope ScopeOfNotice(object? body, ReservedKeys reserved) =>
+        body is IAboutName about ? reserved.ScopeOf(about.Name()) : default;
+
+    /// <summary>An event that names its tenant. Those that 0.2.0 recorded about a tenant do not, nor do appends to a stored name.</summary>
+    public static RecordedEvent WithTenant(RecordedEvent recorded, object? body, ReservedKeys reserved) =>
+        recorded.Metadata.Tenant is null && (reserved.ScopeOf(recorded).Tenant ?? ScopeOfNotice(body, reserved).Tenant) is { } tenant
+            ? recorded with { Metadata = recorded.Metadata with { Tenant = tenant } }
+            : recorded;
 }

@@ -47,7 +47,8 @@ internal sealed class QueryCursor(Type document, QueryPlan plan, bool runsInSink
             if (!reader.ReadBytes(HashLength).AsSpan().SequenceEqual(QueryHash()))
             {
                 throw new DaybookException(ErrorCode.InvalidArgument,
-                    "The cursor belongs to a query with other conditions or another order. Request the first page, without a cursor.");
+                    "The cursor belongs to a query with other conditions or another order, or to another tenant. Request the first " +
+                    "page, without a cursor.");
             }
             var key = reader.ReadString();
             var position = new CursorPosition(key, [.. plan.Order.Select(sort => ReadValue(reader, sort.Property.Kind))], []);

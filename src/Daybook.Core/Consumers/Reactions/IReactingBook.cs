@@ -12,13 +12,16 @@ internal interface IReactingBook : IDaybook
     /// <summary>Takes the events that reactions give up on.</summary>
     LocalDeadLetters DeadLetters { get; }
 
+    /// <summary>The scope in which the calling code uses the book.</summary>
+    AmbientTenant Ambient { get; }
+
     /// <summary>The book as the reactions to a tenant's events see it.</summary>
     IDaybook In(TenantScope scope);
 
     /// <summary>The stream that <see cref="RecordAsync"/> writes to in a partition.</summary>
     StreamId OwnStreamIn(PartitionId partition);
 
-    /// <summary>Records an event in a partition, in a stream that belongs to no aggregate.</summary>
+    /// <summary>Records an event in a partition, in a stream that belongs to no aggregate. It names the tenant that it is about.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="event">A value of a registered event type.</param>
     /// <param name="id">Recorded once for an id.</param>

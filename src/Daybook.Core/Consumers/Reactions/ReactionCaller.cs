@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Projections;
 using Daybook.Scheduling;
@@ -36,6 +37,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     /// <summary>Makes one attempt as soon as a slot is free, and throws what the reaction throws.</summary>
     public async ValueTask CallAsync(ProjectedEvent projected, Delivery delivery, Slots slots, CancellationToken cancellationToken)
     {
+        AmbientTenant.LeaveAll(); // a dead letter is replayed in the context of whoever asked for it
         var book = await BookAsync(cancellationToken).ConfigureAwait(false);
         using var slot = await slots.TakeAsync(projected.Recorded.Stream, cancellationToken).ConfigureAwait(false);
         if (delivery.Attempts == 1)
@@ -46,7 +48,7 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         var context = ContextOf(projected, delivery, book);
         using var activity = BookTelemetry.React(name, projected.Recorded);
         using var current = CurrentReaction.Enter(context);
-        await ReactAsync(context, cancellationToken).ConfigureAwait(false);
+        await ReactAsync(context, book, cancellationToken).ConfigureAwait(false);
         await LogUnrecordedAsync(context, cancellationToken).ConfigureAwait(false);
     }
 
@@ -77,18 +79,18 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
     }
 
     /// <exception cref="TimeoutException">The deadline has passed.</exception>
-    private async ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
+    private async ValueTask ReactAsync(ReactionContext context, IReactingBook book, CancellationToken cancellationToken)
     {
         if (reaction.Deadline is var span && span == Timeout.InfiniteTimeSpan)
         {
-            await RunAsync(context, cancellationToken).ConfigureAwait(false);
+            await RunAsync(context, book, cancellationToken).ConfigureAwait(false);
             return;
         }
         using var late = new CancellationTokenSource(span, time);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
         try
         {
-            await RunAsync(context, ended.Token).AsTask().WaitAsync(ended.Token).ConfigureAwait(false);
+            await RunAsync(context, book, ended.Token).AsTask().WaitAsync(ended.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException e) when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
@@ -96,9 +98,10 @@ internal sealed partial class ReactionCaller(string name, IReaction reaction, Ti
         }
     }
 
-    /// <summary>Marks the reaction's commands until it ends, even if that is after its deadline.</summary>
-    private async ValueTask RunAsync(ReactionContext context, CancellationToken cancellationToken)
+    /// <summary>Marks the reaction's commands and holds its event's scope until it ends, even if that is after its deadline.</summary>
+    private async ValueTask RunAsync(ReactionContext context, IReactingBook book, CancellationToken cancellationToken)
     {
+        using var entered = TenantScope.Of(context.FromEvent) is { IsNone: false } scope ? book.Ambient.Enter(scope) : null;
         using var cause = CommandCause.Enter(context.Recorded.Metadata.Time);
         await reaction.ReactAsync(context, cancellationToken).ConfigureAwait(false);
     }

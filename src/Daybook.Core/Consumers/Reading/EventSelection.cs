@@ -51,8 +51,13 @@ internal sealed class EventSelection
     }
 
     /// <summary>One of its events as the reader gets it: a tenant sees its own names.</summary>
-    public RecordedEvent Present(RecordedEvent recorded) => _scope.Contains(recorded.Stream) ? _scope.Local(recorded)
-        : recorded with { Data = _models.Now.Codec.Encode(LocalNotice(recorded)!).Data };
+    public RecordedEvent Present(RecordedEvent recorded)
+    {
+        var named = TenantEvents.WithTenant(recorded, NoticeIn(recorded), _models.Now.Codec.Reserved);
+        return _scope.Contains(named.Stream)
+            ? _scope.Local(named)
+            : named with { Data = _models.Now.Codec.Encode(LocalNotice(named)!).Data };
+    }
 
     /// <summary>Whether it can continue from where another filter has read to: it is the same but for its types, and selects each type of
     /// the other that the program does not ignore.</summary>
@@ -86,9 +91,11 @@ internal sealed class EventSelection
 
     /// <summary>The body of an event that the engine has recorded about one of the tenant's names; null for any other event.</summary>
     private object? LocalNotice(RecordedEvent recorded) =>
+        NoticeIn(recorded) is { } about && _scope.Contains(about.Name()) ? about.About(_scope.Local(about.Name())) : null;
+
+    private IAboutName? NoticeIn(RecordedEvent recorded) =>
         EngineEvents.IsPartitionStream(recorded.Stream) && !EngineEvents.Has(recorded.Type) && _models.Now.Codec.IsKnown(recorded.Type)
-        && _models.Now.Codec.Read(recorded.Type, recorded.Data.Span) is IAboutName about && _scope.Contains(about.Name())
-            ? about.About(_scope.Local(about.Name()))
+            ? _models.Now.Codec.Read(recorded.Type, recorded.Data.Span) as IAboutName
             : null;
 
     /// <summary>The types with their other versions. A plugin may add a version while the reader runs.</summary>

@@ -49,7 +49,8 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
     private List<RecordedEvent> Select(MergedUnit unit, EventSelection selection) =>
     [
         .. selection.CountedIn(new FeedBatch(default, default, unit.Events) { WithCopies = unit.WithCopies }).Where(recorded =>
-            selection.Has(recorded) && (_request.Filter?.Partition is not { } only || recorded.Position.Partition == only)),
+            selection.Has(recorded) && (_request.Filter?.Partition is not { } only || recorded.Position.Partition == only))
+            .Select(selection.Present),
     ];
 }
 

@@ -39,6 +39,7 @@ internal sealed class FailedTimers : IReaction
     /// <returns>Null when the command was sent before and is written differently now, since its type has changed.</returns>
     public static async ValueTask<Outcome?> SendAsync(StoredCommand command, IDaybook book, CancellationToken cancellationToken)
     {
+        AmbientTenant.LeaveAll(); // the stored command has its scope and its recorded id
         Outcome outcome;
         try
         {

@@ -16,6 +16,9 @@ internal sealed class CurrentModel(BookModel first, InjectedObjects objects)
     /// <summary>What was made of the application's classes.</summary>
     public InjectedObjects Objects => objects;
 
+    /// <summary>The scope in which the calling code uses the book.</summary>
+    public AmbientTenant Ambient { get; init; } = new();
+
     public BookModel Now
     {
         get => _now;

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Common;
+using Daybook.Core.Model;
 using Daybook.Core.Partition;
 
 namespace Daybook.Projections;
@@ -64,6 +65,7 @@ internal sealed class AtomicRunner : IProjectionRunner
 
     public async Task RunAsync(CancellationToken stop)
     {
+        AmbientTenant.LeaveAll();
         await _context.Scheduler.YieldAsync().ConfigureAwait(false);
         using var owning = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var watching = WatchAsync(owning);

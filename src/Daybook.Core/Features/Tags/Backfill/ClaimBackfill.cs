@@ -144,7 +144,7 @@ internal sealed class ClaimBackfill(CheckedBook book)
     private async Task<bool> TryClaimAsync(StreamId claim, StreamVersion read, StreamId owner, CancellationToken cancellationToken)
     {
         var request = AppendRequest.For(_model, claim, ExpectedVersion.Exactly(read), [_model.Codec.Encode(new ValueTaken(owner.Value))],
-            new CommandId(book.Scheduler.NewId()), CommandOptions.None);
+            new CommandId(book.Scheduler.NewId()), new CommandOptions { Tenant = _model.Codec.Reserved.ScopeOf(claim).Tenant });
         return await book.Partitions.SendAsync(request).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false) is Outcome.Accepted;
     }
 

@@ -6,13 +6,24 @@ using Daybook.Projections.Queries;
 namespace Daybook;
 
 /// <summary>The documents of one tenant. It does not hand out the sink's read model, which has those of all tenants.</summary>
-internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, TenantScope scope) : IQueryableReadModel<TDocument>
+/// <param name="all">The sink's read model.</param>
+/// <param name="scope">The tenant.</param>
+/// <param name="acceptsStoredKeys">Whether a call whose key starts with the tenant's own prefix works with stored keys. Programs written
+/// for 0.2.0 add the prefix themselves when they use an injected read model.</param>
+internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, TenantScope scope, bool acceptsStoredKeys)
+    : IQueryableReadModel<TDocument>
     where TDocument : class
 {
     private readonly IQueryableReadModel<TDocument> _queried =
         all as IQueryableReadModel<TDocument> ?? new ScannedReadModel<TDocument>(all);
 
+    public TenantScope Scope => scope;
+
     public JsonSerializerOptions Json => _queried.Json;
+
+    /// <summary>A read model as a scope sees it.</summary>
+    public static IReadModel<TDocument> Of(IReadModel<TDocument> all, TenantScope scope, bool acceptsStoredKeys) =>
+        scope.IsNone ? all : new TenantReadModel<TDocument>(all, scope, acceptsStoredKeys);
 
     public ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         all.GetAsync(Stored(key), cancellationToken);
@@ -21,39 +32,44 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
         IReadOnlyCollection<string> keys, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(keys);
-        var found = await all.GetManyAsync([.. keys.Select(Stored)], cancellationToken).ConfigureAwait(false);
-        return found.ToDictionary(pair => Local(pair.Key), pair => pair.Value, StringComparer.Ordinal);
+        var given = keys.Distinct().ToLookup(Stored);
+        var found = await all.GetManyAsync([.. given.Select(names => names.Key)], cancellationToken).ConfigureAwait(false);
+        return found.SelectMany(pair => given[pair.Key], (pair, key) => (key, pair.Value)).ToDictionary(StringComparer.Ordinal);
     }
 
     public IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
         string? from = null, bool descending = false, int limit = int.MaxValue, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(limit);
+        var hidden = PrefixFor(from);
         var end = scope.Prefix[..^1] + (char)('/' + 1); // the first key after the tenant's, which may exist and take one of the limit
-        var start = from is null && descending ? end : scope.Prefix + from;
+        var start = from is null && descending ? end : hidden + from;
         return all.QueryAsync(start, descending, limit == int.MaxValue ? limit : limit + 1, cancellationToken)
             .SkipWhile(pair => descending && pair.Key == end).TakeWhile(pair => pair.Key.StartsWith(scope.Prefix, StringComparison.Ordinal))
-            .Take(limit).Select(pair => KeyValuePair.Create(Local(pair.Key), pair.Value));
+            .Take(limit).Select(pair => KeyValuePair.Create(pair.Key[hidden.Length..], pair.Value));
     }
 
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
         QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default)
     {
-        var start = after is null ? null : after with { Key = Stored(after.Key) };
+        var hidden = PrefixFor(plan.KeyPrefix);
+        var start = after is null ? null : after with { Key = hidden + after.Key };
         var rows = await _queried.FindAsync(Limited(plan), start, limit, cancellationToken).ConfigureAwait(false);
-        return [.. rows.Select(row => (row.Position with { Key = Local(row.Position.Key) }, row.Document))];
+        return [.. rows.Select(row => (row.Position with { Key = row.Position.Key[hidden.Length..] }, row.Document))];
     }
 
     public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         _queried.CountAsync(Limited(plan), cancellationToken);
 
-    private QueryPlan Limited(QueryPlan plan) => plan with { KeyPrefix = scope.Prefix + plan.KeyPrefix };
+    private QueryPlan Limited(QueryPlan plan) => plan with { KeyPrefix = Stored(plan.KeyPrefix ?? "") };
 
     private string Stored(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return scope.Prefix + key;
+        return PrefixFor(key) + key;
     }
 
-    private string Local(string key) => key[scope.Prefix.Length..];
+    /// <summary>What is added to the keys of a call, and removed from those of its result.</summary>
+    private string PrefixFor(string? key) =>
+        acceptsStoredKeys && key is not null && key.StartsWith(scope.Prefix, StringComparison.Ordinal) ? "" : scope.Prefix;
 }

@@ -6,9 +6,11 @@ using Daybook.Core.Rpc;
 namespace Daybook;
 
 /// <summary>The event store of one tenant.</summary>
-internal sealed class TenantStreams(IEventStore all, IBookHost host, TenantScope scope) : IEventStore
+internal sealed class TenantStreams(ITenantHost host, TenantScope scope) : IEventStore
 {
     private const int MaxNameLength = 60;
+
+    private IEventStore All => host.AllStreams;
 
     /// <summary>Starts the stored names of its subscriptions. It is a hash, since those names are short and allow few characters.</summary>
     private string NamePrefix => field ??= $"tenant-{NameBasedId.Of(TenantScope.Header, scope.Prefix):N}-";
@@ -18,7 +20,7 @@ internal sealed class TenantStreams(IEventStore all, IBookHost host, TenantScope
         CancellationToken cancellationToken = default)
     {
         CheckNotOfEngine(stream, events.Span);
-        var outcome = await all.AppendAsync(
+        var outcome = await All.AppendAsync(
             scope.Qualify(stream), expected, events, scope.Qualify(id), TenantBook.OptionsIn(scope, options), cancellationToken)
             .ConfigureAwait(false);
         return scope.Local(outcome, id);
@@ -27,38 +29,38 @@ internal sealed class TenantStreams(IEventStore all, IBookHost host, TenantScope
     public IAsyncEnumerable<RecordedEvent> ReadAsync(
         StreamId stream, StreamVersion? from = null, ReadDirection direction = ReadDirection.Forwards,
         CancellationToken cancellationToken = default) =>
-        all.ReadAsync(scope.Qualify(stream), from, direction, cancellationToken).Select(recorded => scope.Local(recorded));
+        All.ReadAsync(scope.Qualify(stream), from, direction, cancellationToken).Select(recorded => scope.Local(recorded));
 
     public IAsyncEnumerable<BookEvent> ReadAllAsync(
         BookPosition? from = null, EventFilter? filter = null, CancellationToken cancellationToken = default) =>
-        all.ReadAllAsync(from, Limited(filter), cancellationToken);
+        All.ReadAllAsync(from, Limited(filter), cancellationToken);
 
     public IAsyncEnumerable<BookEvent> SubscribeAsync(
         BookPosition? from = null, EventFilter? filter = null, CancellationToken cancellationToken = default) =>
-        all.SubscribeAsync(from, Limited(filter), cancellationToken);
+        All.SubscribeAsync(from, Limited(filter), cancellationToken);
 
     public IAsyncEnumerable<DeliveredEvent> SubscribeAsync(
         string name, EventFilter? filter = null, BookPosition? from = null, CancellationToken cancellationToken = default) =>
-        all.SubscribeAsync(Stored(name), Limited(filter), from, cancellationToken);
+        All.SubscribeAsync(Stored(name), Limited(filter), from, cancellationToken);
 
     public async ValueTask<IReadOnlyList<ParkedEvent>> ParkedAsync(string name, CancellationToken cancellationToken = default) =>
-        [.. (await all.ParkedAsync(Stored(name), cancellationToken).ConfigureAwait(false))
+        [.. (await All.ParkedAsync(Stored(name), cancellationToken).ConfigureAwait(false))
             .Select(parked => parked with { Subscription = name, Stream = scope.Local(parked.Stream) })];
 
     public ValueTask ReplayAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
-        all.ReplayAsync(Stored(parked), cancellationToken);
+        All.ReplayAsync(Stored(parked), cancellationToken);
 
     public ValueTask DropAsync(ParkedEvent parked, CancellationToken cancellationToken = default) =>
-        all.DropAsync(Stored(parked), cancellationToken);
+        All.DropAsync(Stored(parked), cancellationToken);
 
-    public ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default) => all.HeadAsync(cancellationToken);
+    public ValueTask<BookPosition> HeadAsync(CancellationToken cancellationToken = default) => All.HeadAsync(cancellationToken);
 
     public async IAsyncEnumerable<StreamSummary> StreamsAsync(
         string category, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         var prefix = EventSelection.Prefix(category) + scope.Prefix;
-        var client = await host.ConnectedAsync(cancellationToken).ConfigureAwait(false);
-        await foreach (var summary in client.Partitions.StreamsAsync(prefix, cancellationToken).ConfigureAwait(false))
+        var partitions = await host.PartitionsAsync(cancellationToken).ConfigureAwait(false);
+        await foreach (var summary in partitions.StreamsAsync(prefix, cancellationToken).ConfigureAwait(false))
             yield return summary with { Stream = scope.Local(summary.Stream) };
     }
 
