@@ -11,7 +11,8 @@ public sealed class EventJsonTests
     private const string Command = "\"commandId\":\"00000000-0000-0000-0000-000000000007\",\"time\":\"1970-01-01T00:00:00+00:00\",";
 
     [Theory]
-    [InlineData("""{ "n": 1.10, "s": "é<" }""", """ "data":{"n":1.10,"s":"é<"}""")]
+    [InlineData("""{"n":1.10,"s":"é<"}""", """ "data":{"n":1.10,"s":"é<"}""")]
+    [InlineData("""{ "n": 1.10, "s": "é<" }""", """ "data":{"n":1.10,"s":"é<"},"raw":"eyAibiI6IDEuMTAsICJzIjogIsOpPCIgfQ==" """)]
     [InlineData("null", """ "data":null""")]
     [InlineData("1 2", """ "base64":"MSAy" """)]
     [InlineData("", """ "base64":"" """)]
@@ -37,10 +38,10 @@ public sealed class EventJsonTests
     /// <summary>As a line, in a node's page, and as a line again once the tool has read that page.</summary>
     private static void AssertWritten(string expected, RecordedEvent recorded)
     {
-        Assert.Equal(expected, EventJson.LineOf(recorded));
+        Assert.Equal(expected, EventJson.Of(recorded).ToLine());
         var page = JsonSerializer.SerializeToUtf8Bytes(new RecordPage([EventJson.Of(recorded)], 5), RecordPageJson.Relaxed.RecordPage);
         Assert.Equal($$"""{"next":5,"events":[{{expected}}]}""", Encoding.UTF8.GetString(page));
-        Assert.Equal(expected, EventJson.LineOf(Assert.Single(RecordPage.OfStream.Read(page).Events).ToEvent()));
+        Assert.Equal(expected, EventJson.Of(Assert.Single(RecordPage.OfStream.Read(page).Events).ToEvent()).ToLine());
     }
 
     private static RecordedEvent EventOf(string body) => new(

@@ -115,7 +115,8 @@ internal abstract class BookModule : IAsyncDisposable
     {
         try
         {
-            await (_projections?.Models.CheckAsync(cancellationToken) ?? ValueTask.CompletedTask).ConfigureAwait(false);
+            if (_projections is not null)
+                await _projections.Models.CheckAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
         {

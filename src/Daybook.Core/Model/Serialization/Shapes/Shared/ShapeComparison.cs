@@ -12,7 +12,8 @@ internal sealed class ShapeComparison
     /// <summary>Removed members that once existed next to a member of the code, which is therefore not their new name.</summary>
     private readonly HashSet<(ShapeMember Member, string Removed)> _coexisted = [];
 
-    private int _origin;
+    /// <summary>The index of the stored shape that the constructor is comparing.</summary>
+    private readonly int _origin;
 
     /// <param name="stored">The shapes in which values may have been stored.</param>
     /// <param name="code">The shape of the code that reads them.</param>
