@@ -33,9 +33,9 @@ internal sealed class LedgerOffload(
             if (found is var (begun, version) && begun.Root == root)
                 return await AttemptAsync(ledger, begun, version, cancellationToken).ConfigureAwait(false);
         }
-        catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch or ErrorCode.Corrupted)
+        catch (DaybookException e) when (e.Code is ErrorCode.VersionMismatch or ErrorCode.Corrupted or ErrorCode.NoSuchObject)
         {
-            // Its objects are damaged.
+            // Its objects are damaged or lost.
         }
         return await BeginAsync(root, ledger, found, cancellationToken).ConfigureAwait(false);
     }

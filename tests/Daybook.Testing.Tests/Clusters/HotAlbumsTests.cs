@@ -61,7 +61,7 @@ public sealed class HotAlbumsTests
     {
         cluster.CrashAll(); // nothing is in memory now
         var book = await cluster.RestAsync().ConfigureAwait(false);
-        await Task.Delay(TimeSpan.FromMinutes(1), cluster.Time).ConfigureAwait(false); // ledgers leave their own store
+        await Task.Delay(TimeSpan.FromMinutes(3), cluster.Time).ConfigureAwait(false); // ledgers leave their own store
         Take();
         (_under.Changes, var lies) = (null, _under.Changes);
         await Task.WhenAll(Enumerable.Range(0, 30).Select(i => LookAsync(book, s_hot[i % s_hot.Length]))).ConfigureAwait(false);

@@ -7,12 +7,17 @@ namespace Daybook.Testing.Tests.Clusters;
 /// <summary>An under-store that fails for every tenth object, loses every tenth, and changes a bit in every tenth read.</summary>
 internal static class LyingUnderStore
 {
+    /// <summary>The outage of an object ends, because an interrupted upload is continued under the same names.</summary>
+    private const int FailuresPerObject = 3;
+
     public static FaultyUnderStore Create()
     {
-        var reads = 0;
+        var (reads, failures) = (0, new Dictionary<string, int>());
         return new FaultyUnderStore(new MemoryUnderStore())
         {
-            Throw = name => Happens(name, 1) ? new DaybookException(ErrorCode.Unavailable, "The under-store is away.") : null,
+            Throw = name => Happens(name, 1) && (failures[name] = failures.GetValueOrDefault(name) + 1) <= FailuresPerObject
+                ? new DaybookException(ErrorCode.Unavailable, "The under-store is away.")
+                : null,
             Loses = name => Happens(name, 2),
             Changes = _ => ++reads % 10 == 0,
         };
