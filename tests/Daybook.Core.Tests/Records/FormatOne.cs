@@ -15,7 +15,7 @@ internal static class FormatOne
 
     public static JournalFixture Write()
     {
-        var pair = new TwoPartitions();
+        var pair = new TwoPartitions().WithoutFolds();
         pair.Send(new Open("alice", 1000), 1, Options);
         pair.Send(new Open("bob", 1000), 2);
         pair.Send(new Change("alice", 100), 3);

@@ -30,6 +30,14 @@ internal sealed class TwoPartitions
         _machines = Array.ConvertAll(_contexts, context => new PartitionMachine(context));
     }
 
+    /// <summary>Gives snapshots the fingerprints of a program without IL, which do not depend on the compiler.</summary>
+    public TwoPartitions WithoutFolds()
+    {
+        foreach (var aggregate in _model.Aggregates)
+            aggregate.Fold = FoldIdentity.Unknown;
+        return this;
+    }
+
     public IReadOnlyList<byte[]> Entries(int partition) => _entries[partition];
 
     public Outcome Send<T>(T command, int id, CommandOptions? options = null)

@@ -143,7 +143,7 @@ public sealed class UniqueReleaseTests
     internal sealed record Named(string? Name);
 
     [EventType("users.named.v1")]
-    internal sealed record PersonallyNamed([PersonalData(Replacement = "(erased)")] string Name);
+    internal sealed record PersonallyNamed([PersonalData(Replacement = "(erased)")] string? Name);
 
     [Aggregate("user")]
     internal sealed record Plain(string? Name)
@@ -175,8 +175,8 @@ public sealed class UniqueReleaseTests
     [Aggregate("user")]
     internal sealed record Personal([Unique] string Login)
     {
-        public static Personal Create(PersonallyNamed e) => new(e.Name);
+        public static Personal Create(PersonallyNamed e) => new(e.Name!);
 
-        public Personal Apply(PersonallyNamed e) => this with { Login = e.Name };
+        public Personal Apply(PersonallyNamed e) => this with { Login = e.Name! };
     }
 }

@@ -17,9 +17,9 @@ internal static class SampleAssert
         await using (var book = await sample.OpenAsync())
         {
             Same(sample.Recorded, await sample.DescribeAsync(book));
-            var end = EndOf(book);
+            var end = await book.Streams.HeadAsync();
             Same(sample.RecordedRetries, await sample.RetryAsync(book));
-            Assert.Equal(end, EndOf(book));
+            Assert.Empty(await book.Streams.ReadAllAsync(end).ToListAsync()); // the journal itself may grow by replaced snapshots
 
             outcome = sample.Next.Describe(Assert.IsType<Outcome.Accepted>(await sample.Next.SendAsync(book)));
             continued = await sample.DescribeAsync(book);
@@ -76,8 +76,6 @@ internal static class SampleAssert
         var differences = expected.Except(actual).Select(line => $"- {line}").Concat(actual.Except(expected).Select(line => $"+ {line}"));
         Assert.True(expected.SequenceEqual(actual), $"Lines differ, or their order does:\n{string.Join('\n', differences)}");
     }
-
-    private static long EndOf(Book book) => book.Partitions.Sum(partition => partition.Head!.Value.Value);
 
     private static async Task<int> ExpiriesAsync(Book book, string seat) => (await book.ReadAsync<Seat>(seat)).State!.Expiries;
 
