@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 
 namespace Daybook.Cli.Upgrades;
@@ -38,8 +39,11 @@ internal static class UpgradeCommands
         {
             await using var book = await place.OpenAsync(words, token, readsAll: false).ConfigureAwait(false);
             var status = await book.QueryAsync<UpgradeStatus>(token).ConfigureAwait(false);
-            foreach (var line in words.GetValue(json) ? [JsonSerializer.Serialize(status, s_json)] : LinesOf(status))
-                await words.InvocationConfiguration.Output.WriteLineAsync(line).ConfigureAwait(false);
+            var output = words.InvocationConfiguration.Output;
+            if (words.GetValue(json))
+                await LineWriter.KeepingLayout(output).WriteLineAsync(JsonSerializer.Serialize(status, s_json)).ConfigureAwait(false);
+            else
+                await LineWriter.WriteLinesAsync(output, LinesOf(status)).ConfigureAwait(false);
         });
         return command;
     }
