@@ -54,12 +54,14 @@ public sealed class FolderProviderTests(FolderProviderTests.Shared shared)
             .. await ReadAsync(new StreamId("grain-state/note/golden%2F1/note")),
         ];
         const string Of = "\"$id\":\"1\",\"$type\":\"Daybook.Orleans.Tests.Providers.";
+        var fold = GrainFolds.Of(await Silos.Get<GrainBook>().CatalogAsync(default), typeof(TallyGrain), typeof(Tally));
+        var layout = $"{TypeLayout.HashOf(new Tally())}.0.{fold:x8}";
         Assert.Equal(
             [
                 $$$"""orleans.event.v1 {"type":"test.added","data":{{{{Of}}}Added, Daybook.Orleans.Tests","Amount":2,"Note":""}}""",
                 "orleans.log-cleared.v1 {}",
                 $$"""orleans.snapshot.v1 {"at":{"version":20,"clearedAt":0,"command":"{{log[0].Metadata.CommandId}}"},"layout":""" +
-                $$$""" "{{{TypeLayout.HashOf(new Tally())}}}.0","state":{{{{Of}}}Tally, Daybook.Orleans.Tests","Sum":21}}""".TrimStart(),
+                $$$""" "{{{layout}}}","state":{{{{Of}}}Tally, Daybook.Orleans.Tests","Sum":21}}""".TrimStart(),
                 $$$"""orleans.state-written.v1 {"name":"note","data":{{{{Of}}}Note, Daybook.Orleans.Tests","Text":"a"}}""",
             ],
             stored.Select(e => $"{e.Type} {Encoding.UTF8.GetString(e.Data.Span)}"));
