@@ -67,10 +67,24 @@ public sealed class ChangedFoldTests
     }
 
     [Fact]
-    public async Task Snapshot_of_an_earlier_daybook_is_not_trusted()
+    public async Task Snapshot_of_an_earlier_daybook_is_trusted_by_the_first_recorded_fold_only()
     {
         await FillAsync(WithoutFold(Release(1)));
 
+        Assert.Equal((11, 1), await ReadAsync(Release(1)));
+        Assert.Equal((22, 11), await ReadAsync(Release(2)));
+    }
+
+    [Fact]
+    public async Task First_fold_shares_its_snapshots_with_the_previous_daybook_until_the_upgrade_is_finalized()
+    {
+        await _book.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
+        await FillAsync(Release(1));
+
+        Assert.Equal((11, 1), await ReadAsync(WithoutFold(Release(1))));
+        await using (var book = await Release(1).OpenAsync())
+            await book.Admin.FinalizeUpgradeAsync();
+        Assert.Equal((11, 1), await ReadAsync(Release(1)));
         Assert.Equal((22, 11), await ReadAsync(Release(2)));
     }
 
@@ -80,7 +94,7 @@ public sealed class ChangedFoldTests
         await FillAsync(WithoutFold(Release(1)));
         await TruncateAsync(WithoutFold(Release(1)));
 
-        Assert.Equal((11, 0), await ReadAsync(Release(1)));
+        Assert.Equal((11, 0), await ReadAsync(Release(2)));
         ExpectLogged("Information: score/a continues from a snapshot of Score whose fold was not recorded");
     }
 

@@ -7,7 +7,7 @@ namespace Daybook.Core.Features;
 
 /// <summary>
 /// Reports the folds that are new to a book, when it opens or a plugin is replaced. The book records each fingerprint with its state's
-/// shape. Correct states do not depend on this, because every snapshot names its fold.
+/// shape. The first fold that it has recorded for a category also stands for the snapshots that name none.
 /// </summary>
 internal static partial class FoldChanges
 {
@@ -26,11 +26,13 @@ internal static partial class FoldChanges
             // Without a recorded shape, 0.2.0 cannot tell that it may use a snapshot with a new fingerprint in place of deleted events.
             if (storage.Level < BookLevels.V03 && aggregate.Form.Shapes is null && !aggregate.Fold.IsVersioned)
                 aggregate.Fold = FoldIdentity.Unknown;
-            if (FormerFold(aggregate, earlier) is not { } former)
+            var former = FormerFold(aggregate, earlier);
+            ContinueUnrecorded(aggregate, earlier, isShared: storage.Level < BookLevels.V03);
+            if (former is null)
                 continue;
-            var declaration = aggregate.Fold.DeclarationFor(former);
-            if (former == 0)
-                LogUnrecorded(logger, aggregate.StateType.Name, declaration);
+            var declaration = aggregate.Fold.DeclarationFor(former.Value);
+            if (aggregate.Fold.Matches(former.Value))
+                LogUnrecorded(logger, aggregate.StateType.Name);
             else if (lacksEvents ??= await LacksEventsAsync(storage, cancellationToken).ConfigureAwait(false))
                 LogChangedWithoutEvents(logger, aggregate.StateType.Name, declaration);
             else
@@ -38,8 +40,19 @@ internal static partial class FoldChanges
         }
     }
 
+    /// <summary>Has the first fold of a category trust the snapshots of earlier versions of Daybook. Otherwise an upgrade would fold every
+    /// aggregate in use from its first event, and so would each takeover between the two versions.</summary>
+    public static void ContinueUnrecorded(AggregateModel aggregate, IReadOnlyList<RecordedShape> recorded, bool isShared)
+    {
+        if (aggregate.Form.Shapes is null || aggregate.Fold.IsVersioned || aggregate.Fold.Matches(0))
+            return;
+        var withFolds = FingerprintsOf(aggregate, recorded.Where(shape => shape.Details is not null)); // 0.2.0 records no details
+        if (withFolds is [] || aggregate.Trusts(withFolds[0]))
+            aggregate.Fold = aggregate.Fold.ContinuingUnrecorded(isShared);
+    }
+
     /// <summary>The fingerprints with which releases have opened the book, oldest first.</summary>
-    public static List<long> FingerprintsOf(AggregateModel aggregate, IReadOnlyList<RecordedShape> recorded) =>
+    public static List<long> FingerprintsOf(AggregateModel aggregate, IEnumerable<RecordedShape> recorded) =>
     [
         .. recorded.Where(shape => shape.Kind == StoredKind.State && shape.Name == aggregate.Category)
             .Select(shape => shape.Fingerprint).OfType<long>(),
@@ -63,9 +76,9 @@ internal static partial class FoldChanges
         }
     }
 
-    [LoggerMessage(1269, LogLevel.Information, "The snapshots of {State} do not name their fold, so each aggregate is rebuilt from its " +
-        "events when it is next used. If the code has not changed since they were written, mark the type with {Declaration}")]
-    private static partial void LogUnrecorded(ILogger logger, string state, string declaration);
+    [LoggerMessage(1269, LogLevel.Information, "The snapshots of {State} do not name their fold, and are taken to be from the current " +
+        "code. If its Create or Apply methods have changed since they were written, raise the Version of its [Aggregate] attribute")]
+    private static partial void LogUnrecorded(ILogger logger, string state);
 
     [LoggerMessage(1270, LogLevel.Information, "The fold of {State} has changed, so each aggregate is rebuilt from its events when it " +
         "is next used. If the change is harmless, mark the type with {Declaration}")]

@@ -18,7 +18,7 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
 
     /// <summary>The id in new snapshots. It is the oldest of the equal folds, so that the releases before a harmless change can use
     /// them too.</summary>
-    public uint Written { get; } = equal.Length > 0 ? equal[^1] : id;
+    public uint Written { get; private init; } = equal.Length > 0 ? equal[^1] : id;
 
     /// <summary>Whether the application has raised the aggregate's version.</summary>
     public bool IsVersioned { get; private init; }
@@ -43,6 +43,10 @@ internal sealed class FoldIdentity(uint id, params uint[] equal)
         var text = string.Create(CultureInfo.InvariantCulture, $"{version}\n{code}");
         return Math.Max(1, BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text))));
     }
+
+    /// <summary>The same fold, taken to be the one that wrote the snapshots without a fold.</summary>
+    /// <param name="isShared">Whether 0.2.0 may still open the book, and should be able to use new snapshots.</param>
+    public FoldIdentity ContinuingUnrecorded(bool isShared) => new(id, [.. equal, 0]) { Written = isShared ? 0 : Written };
 
     public bool Matches(uint fold) => fold == id || equal.AsSpan().Contains(fold);
 

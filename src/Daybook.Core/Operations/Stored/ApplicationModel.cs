@@ -67,10 +67,11 @@ internal sealed class ApplicationModel(string path, BookModel code)
     private string[] FollowRecordedFold(AggregateModel aggregate, IReadOnlyList<RecordedShape> recorded)
     {
         var fingerprints = FoldChanges.FingerprintsOf(aggregate, recorded);
-        if (fingerprints.Count == 0 || fingerprints.Exists(aggregate.Trusts) || aggregate.FoldOf(fingerprints[^1]) is not { } last)
-            return [];
-        aggregate.Fold = new FoldIdentity(last);
-        return last == 0 ? []
+        var last = fingerprints.Count == 0 || fingerprints.Exists(aggregate.Trusts) ? null : aggregate.FoldOf(fingerprints[^1]);
+        if (last is not null)
+            aggregate.Fold = new FoldIdentity(last.Value);
+        FoldChanges.ContinueUnrecorded(aggregate, recorded, isShared: false);
+        return last is null or 0 ? []
             : [$"No release that has opened the book folds '{aggregate.Category}' as '{path}' does by itself: it is another build, or " +
                 "the application has upcasts, which the tool does not run. The application's snapshots are used."];
     }
