@@ -17,6 +17,13 @@ public sealed partial class DaybookOptions
     public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
 
     /// <summary>
+    /// How many bytes a process uses for what the book keeps in memory: heads of streams, states, filters and command windows; at least
+    /// 16 MiB. Default null: 60 % of the heap's limit, which follows that of the container. <see cref="CommandWindow"/>,
+    /// <see cref="CommandFilterBytes"/> and <see cref="CachedStates"/> are lowered to fit, unless you change them.
+    /// </summary>
+    public long? MemoryBudget { get; set; }
+
+    /// <summary>
     /// How many of its last commands each partition keeps in memory, and remembers even past <see cref="CommandRetention"/>; 1,000 to
     /// 10,000,000. Default 250,000. Each takes about 40 bytes.
     /// </summary>
@@ -108,6 +115,7 @@ public sealed partial class DaybookOptions
         Within(nameof(Partitions), Partitions, 1, 4096);
         Within(nameof(CommandWindow), CommandWindow, 1_000, 10_000_000);
         Within(nameof(CommandRetention), (long)CommandRetention.TotalMilliseconds, 0, 36_500L * 24 * 60 * 60 * 1000, " ms");
+        Within(nameof(MemoryBudget), MemoryBudget ?? long.MaxValue, 16L << 20, long.MaxValue, " bytes");
         Within(nameof(CommandFilterBytes), CommandFilterBytes, 0, long.MaxValue, " bytes");
         Within(nameof(CachedStates), CachedStates, 16, int.MaxValue);
         Within(nameof(SnapshotEvery), SnapshotEvery, 0, int.MaxValue);

@@ -60,6 +60,6 @@ public sealed class InterruptedImportTests
         book.ReadJournalAsync(new PartitionId(partition), default).AsTask().Result!.Reader.Manifest.Recent[^1].Id;
 
     private static async Task<long[]> VersionsAsync(StoredBook book) => await Task.WhenAll(Streams.Select(async stream =>
-        (await StoredPartition.ReplayAsync(book.Ledgers, book.Coordinator, StoredBook.PartitionOf(stream, Partitions), default))!
-            .VersionOf(stream)));
+        (await (await StoredPartition.ReplayAsync(book.Ledgers, book.Coordinator, StoredBook.PartitionOf(stream, Partitions), default))!
+            .ViewOfAsync(stream, default)).Version));
 }

@@ -183,7 +183,7 @@ public sealed class JournalTests
         for (var round = 0; round < 2; round++)
         {
             var before = journal.Manifest.RecoveryPoint;
-            await journal.TakeRecoveryPointAsync(_ => default, default);
+            await journal.TakeRecoveryPointAsync(writer => new(new RecoveryPoint(writer.Id, default)), default);
             Assert.NotEqual(before, journal.Manifest.RecoveryPoint);
             Assert.Equal([journal.Ledger, journal.Manifest.RecoveryPoint!.Ledger], await AllLedgersAsync());
         }

@@ -75,6 +75,7 @@ public sealed class HealthTests
             Models = new CurrentModel(TranscriptBook.Model, new InjectedObjects(null)),
             Map = book.Map,
             Limits = book.Limits, CommandWindow = 100, Filters = new(0), Time = TimeProvider.System, Scheduler = Scheduler.ThreadPool,
+            HeadMemory = HeadMemory.Default(Scheduler.ThreadPool),
             FilterLoader = new(Scheduler.ThreadPool, TimeProvider.System),
             Transport = new NetworkTransport(null!, send: null, carry: null),
             Logging = NullLoggerFactory.Instance,

@@ -15,7 +15,7 @@ public sealed class KeptStreamsTests
         var ownership = new Ownership(default, new PartitionMap(1), new Epoch(1), new LedgerId(1), default, _ => false);
         var context = new PartitionContext(
             ownership, new PartitionState(1000), Model(), new PartitionLimits { SnapshotEvery = 1 }, new HandlerWatch());
-        var (machine, output, asked) = (new PartitionMachine(context), new PartitionOutput(), new KeptStreamsRequest(0));
+        var (machine, output, asked) = (new PartitionMachine(context), new PartitionOutput(), new ListRequest("", default));
         var opened = new CommandRequest<Open>(context.Model.Command<Open>(), new Open("a", 1), new CommandId(Guid.NewGuid()),
             CommandOptions.None);
         foreach (var input in new PartitionInput[] { opened, asked })
@@ -27,7 +27,7 @@ public sealed class KeptStreamsTests
 
         Assert.Null(Assert.Single(output.Replies, reply => reply.Request == asked).Error);
         var kept = asked.Response;
-        Assert.False(Assert.Single(kept.Streams).Snapshot.IsNone);
+        Assert.False(Assert.Single(kept.Streams).Head.Snapshot.IsNone);
     }
 
     private static BookModel Model()

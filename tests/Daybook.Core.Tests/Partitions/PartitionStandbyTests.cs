@@ -80,17 +80,17 @@ public sealed class PartitionStandbyTests
     {
         var takeover = new JournalTakeover(_ledgers, _records, s_journal, Scheduler.ThreadPool, standby.Reader);
         await using var journal = await takeover.RunAsync(new Epoch(100), default);
-        var state = await standby.CompleteAsync(journal, default);
+        using var heads = new HeadIndexer(new JournalHeads(journal), HeadMemory.Default(Scheduler.ThreadPool));
+        var state = await standby.CompleteAsync(journal, heads, default);
         var replayed = await NewRecovery().RunAsync(new JournalReader(_ledgers, s_journal.Key, journal.Manifest), journal.RecoveredNext,
             default);
         Assert.True(state.Commands.Count > commands);
         Assert.Equal(replayed.Commands.InOrder(), state.Commands.InOrder());
-        Assert.Equal(Heads(replayed), Heads(state));
-    }
+        Assert.Equal(await HeadsAsync(replayed), await HeadsAsync(state));
 
-    private static IEnumerable<object?> Heads(PartitionState state) =>
-        state.Streams.Slice(0, state.Streams.Places).ToArray()
-            .Select(head => (object?)(head?.Name, head?.Version, head?.Last, head?.Snapshot));
+        async Task<List<(string, StreamView)>> HeadsAsync(PartitionState of) =>
+            await heads.Open.ListAsync(of.Streams, "", default).Select(each => (each.Name, each.Head.View)).ToListAsync();
+    }
 
     private static PartitionRecovery NewRecovery() => new(10_000, warning => throw warning);
 

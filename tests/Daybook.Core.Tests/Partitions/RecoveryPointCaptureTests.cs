@@ -82,7 +82,7 @@ public sealed class RecoveryPointCaptureTests
         var at = new Location(new LedgerId(1), (uint)number, 24);
         state.Commands.Add(new CommandId(new Guid(number + 1, 0, 0, new byte[8])), at);
         if (number % 7 == 0)
-            state.Streams.RemoveIfEmpty(state.Streams.GetOrAdd($"empty/{number}"));
+            state.Streams.Forget(state.Streams.GetOrAdd($"empty/{number}"));
         var head = state.Streams.GetOrAdd($"stream/{number % 3000 + number / 5000}");
         (head.Version, head.Last) = (number + 1, at);
     }

@@ -73,7 +73,7 @@ public sealed class RecoveryPointWriterTests
 
     private RecoveryPointWriter WriterOf(Journal journal) =>
         new(journal, new PartitionLimits { RecoveryPointEvery = Every }, Capture,
-            e => _reports.Add($"warn {e.Code}"), e => _reports.Add($"stop {e.Code}"), _scheduler);
+            e => _reports.Add($"warn {e.Code}"), e => _reports.Add($"stop {e.Code}"), _scheduler) { FlushHeads = () => default };
 
     private void EndTurn(RecoveryPointWriter writer, long next) => writer.StartIfDue(_next = new JournalOffset(next));
 

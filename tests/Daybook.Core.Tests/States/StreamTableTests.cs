@@ -11,7 +11,7 @@ public sealed class StreamTableTests
     public void Streams_that_got_no_event_leave_their_place_to_the_next()
     {
         for (var i = 0; i < 100; i++)
-            _streams.RemoveIfEmpty(_streams.GetOrAdd($"stream/{i}"));
+            _streams.Forget(_streams.GetOrAdd($"stream/{i}"));
         Assert.Equal((0, 1), (_streams.Count, _streams.Places));
     }
 

@@ -102,7 +102,7 @@ internal sealed class TranscriptOwner
                 _loads.Peek().Head, _loads.Dequeue().Model, null, new DaybookException(ErrorCode.StoreFailed, "The store failed.")));
         while (_loads.TryDequeue(out var load))
         {
-            var state = await _streams.FoldAsync(load.Head.Name, load.View, load.Model, load.View.Version, CancellationToken.None);
+            var state = await _streams.FoldAsync(load.Head.Name, load.Known.View, load.Model!, load.Known.Version, default);
             await TurnAsync(new StateLoaded(load.Head, load.Model, state, null));
         }
         if (_nextLedgerFrom is not { } next)
@@ -167,7 +167,7 @@ internal sealed class TranscriptOwner
         foreach (var load in _output.Loads)
         {
             _loads.Enqueue(load);
-            _book.Write($"{TranscriptWords.Of(Id)} loads {TranscriptWords.Of(load.Head.Name)}@{load.View.Version}");
+            _book.Write($"{TranscriptWords.Of(Id)} loads {TranscriptWords.Of(load.Head.Name)}@{load.Known.Version}");
         }
         _output.Loads.Clear();
         if (_output.NextLedgerFrom is { } next)

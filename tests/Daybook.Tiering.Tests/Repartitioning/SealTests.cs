@@ -11,7 +11,7 @@ public sealed class SealTests
         var (ledgers, records) = (new MemoryLedgerStore(), new MemoryCoordinator());
         await using var book = await new DaybookBuilder().UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(records))
             .Configure(options => options.Partitions = 1).OpenAsync();
-        await using var succession = await BookSuccession.PrepareAsync(records, default);
+        await using var succession = await BookSuccession.PrepareAsync(records, default, HeadMemory.Default(Scheduling.Scheduler.ThreadPool));
         records.Expire("succession");
         await using var journal = new SourceJournal(ledgers, records, default);
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await journal.SealAsync(succession, default));

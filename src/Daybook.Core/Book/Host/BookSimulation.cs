@@ -22,7 +22,7 @@ internal sealed class BookSimulation
         _limits = limits => limits with
         {
             SnapshotEvery = snapshots, RecoveryPointEvery = points, LedgerBytes = ledger, EntriesInFlight = flying, CachedStates = 3,
-            LeastPipelinedRecords = flying == 2 ? 3 : 1,
+            LeastPipelinedRecords = flying == 2 ? 3 : 1, DirtyHeads = 2 + points % 7,
         };
     }
 

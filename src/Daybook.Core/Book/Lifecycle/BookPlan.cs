@@ -44,12 +44,15 @@ internal sealed record BookPlan
     /// <summary>Has this process serve what the processes of the book have agreed on; null when there is nothing to agree on.</summary>
     public Func<StoredBook, bool, CancellationToken, ValueTask>? Agree { get; init; }
 
+    public MemoryShares Memory => field ??= MemoryShares.Of(Options);
+
     /// <summary>The sizes that partitions keep to.</summary>
     public PartitionLimits Limits => field ??= Seams.Limits(new()
     {
         MaxRecordBytes = Options.MaxRecordBytes,
         SnapshotEvery = Options.SnapshotEvery,
-        CachedStates = Options.CachedStates,
+        CachedStates = Memory.CachedStates,
+        DirtyHeads = Memory.DirtyHeads,
         RecoveryPointEvery = Options.RecoveryPointEvery,
         CommandRetention = Options.CommandRetention,
         MaxStreams = Options.MaxStreamsPerTransaction,

@@ -11,7 +11,7 @@ namespace Daybook.Core.Features;
 /// <param name="model">The release.</param>
 internal sealed class SnapshotCheck(StoredBook storage, BookModel model)
 {
-    /// <summary>How many streams of each category and partition are read. They are the oldest, which lose their events first.</summary>
+    /// <summary>How many streams of each category and partition are read. They are the first by name that have a snapshot.</summary>
     private const int Sampled = 256;
 
     /// <param name="changed">The states that have changed incompatibly.</param>
@@ -51,11 +51,11 @@ internal sealed class SnapshotCheck(StoredBook storage, BookModel model)
     {
         foreach (var aggregate in model.Aggregates.Where(each => changed.Any(state => state.Name == each.Category)))
         {
-            var streams = partition.Streams($"{aggregate.Category}/").Select(found => new StreamId(found.Name))
-                .Where(stream => model.AggregateOf(stream) == aggregate && !partition.ViewOf(stream)!.Snapshot.IsNone);
-            foreach (var stream in streams.Take(Sampled))
+            var streams = partition.StreamsAsync($"{aggregate.Category}/", cancellationToken)
+                .Where(stream => !stream.Head.Snapshot.IsNone && model.AggregateOf(new StreamId(stream.Name)) == aggregate);
+            await foreach (var (name, head) in streams.Take(Sampled).ConfigureAwait(false))
             {
-                if (await partition.Reader.WhyUnreadableAsync(stream.Value, partition.ViewOf(stream)!, aggregate, cancellationToken)
+                if (await partition.Reader.WhyUnreadableAsync(name, head.View, aggregate, cancellationToken)
                     .ConfigureAwait(false) is { } unreadable)
                     return unreadable;
             }

@@ -91,6 +91,11 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
                     LeaveOut(
                         $" in '{key}': the command ids of offsets {run.From} to {run.End}, because ledger {run.Layout.Ledger} is lost.");
             }
+            foreach (var run in (manifest.Heads?.Runs ?? []).Where((_, i) => manifest.WithOnly(manifest.Heads!.Take(i)) is null))
+            {
+                if (await FoundLedger.FindAsync(ledgers, run.Layout.Ledger, cancellationToken).ConfigureAwait(false) is null)
+                    LeaveOut($" in '{key}': the stream heads in the lost ledger {run.Layout.Ledger}. Restore the book from a backup.");
+            }
         }
         return _losses == before;
     }
@@ -117,9 +122,11 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
             next = frames.Last.Next;
         }
         var start = chain.Count == 0 ? default : chain[0].First;
-        var point = start == default ? null : await RecoveryPointAsync(own, start, cancellationToken).ConfigureAwait(false);
+        var heads = await HeadRepair.IndexAsync(ledgers, own, next ?? start, cancellationToken).ConfigureAwait(false);
+        var point = start == default ? null
+            : await HeadRepair.RecoveryPointAsync(ledgers, own, start, heads, cancellationToken).ConfigureAwait(false);
         if (start > default(JournalOffset) && point is null)
-            LeaveOut($" in '{key}': everything before offset {start}, because there is no recovery point.");
+            LeaveOut($" in '{key}': everything before offset {start}, because there is no recovery point with all its stream heads.");
         var known = now?.Start == start ? now.Timers : null;
         var timers = known is { IsPartial: false } ? known
             : await TimersAsync(key, own, start, next ?? start, cancellationToken).ConfigureAwait(false) ?? known;
@@ -128,8 +135,9 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
         var commands = await CommandsAsync(own, start, cancellationToken).ConfigureAwait(false);
         return new JournalManifest
         {
-            Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = timers, Commands = commands,
-            Level = now?.Level ?? await LevelRepair.FindAsync(ledgers, chain, cancellationToken).ConfigureAwait(false),
+            Epoch = epoch, Ledgers = chain, Start = start, RecoveryPoint = point, Timers = timers, Commands = commands, Heads = heads,
+            Level = now?.Level ?? (heads is not null || point?.Heads is not null ? BookLevels.V03
+                : await LevelRepair.FindAsync(ledgers, chain, cancellationToken).ConfigureAwait(false)),
         };
     }
 
@@ -198,19 +206,6 @@ internal sealed class ManifestRepair(ILedgerStore ledgers, ICoordinator coordina
                     await FrameAsync(ledger, ledger.Last, cancellationToken).ConfigureAwait(false))));
         }
         return [.. links.OrderBy(link => link.Frames.First.First.Value).ThenBy(link => link.Frames.First.Epoch.Value)];
-    }
-
-    private async ValueTask<RecoveryPoint?> RecoveryPointAsync(List<FoundLedger> own, JournalOffset start,
-        CancellationToken cancellationToken)
-    {
-        RecoveryPoint? newest = null;
-        foreach (var ledger in own.Where(ledger => ledger is { IsEmpty: false, Origin.Purpose: LedgerPurpose.RecoveryPoint }))
-        {
-            var offset = (await FrameAsync(ledger, new EntryId(0), cancellationToken).ConfigureAwait(false)).First;
-            if (offset >= start && (newest is null || offset > newest.Offset))
-                newest = new RecoveryPoint(ledger.Id, offset);
-        }
-        return newest;
     }
 
     private async ValueTask<EntryFrame> FrameAsync(FoundLedger ledger, EntryId id, CancellationToken cancellationToken)

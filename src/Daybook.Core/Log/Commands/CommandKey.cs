@@ -20,7 +20,7 @@ internal readonly record struct CommandKey(ulong Hash, long Time)
     }
 
     /// <summary>The finalizer of SplitMix64.</summary>
-    private static ulong Mix(ulong value)
+    public static ulong Mix(ulong value)
     {
         value = (value ^ value >> 30) * 0xBF58476D1CE4E5B9;
         value = (value ^ value >> 27) * 0x94D049BB133111EB;

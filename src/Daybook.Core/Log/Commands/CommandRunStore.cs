@@ -38,14 +38,8 @@ internal sealed class CommandRunStore(
     }
 
     /// <summary>The index with only the run in a ledger, from its last entry; null if the run was not finished.</summary>
-    public static async ValueTask<CommandIndex?> ReadSummaryAsync(ILedgerStore store, FoundLedger run, CancellationToken cancellationToken)
-    {
-        var reader = await store.OpenAsync(run.Id, cancellationToken).ConfigureAwait(false);
-        var entry = JournalReader.Verified(run.Id, await reader.ReadAsync(run.Last, cancellationToken).ConfigureAwait(false));
-        return entry.RecordAt(EntryFrame.HeaderBytes) is { Kind: RecordKind.RunSummary } summary
-            ? JsonSerializer.Deserialize(summary.Body, JournalManifestJson.Default.CommandIndex)
-            : null;
-    }
+    public static ValueTask<CommandIndex?> ReadSummaryAsync(ILedgerStore store, FoundLedger run, CancellationToken cancellationToken) =>
+        RunReader.ReadSummaryAsync(store, run, JournalManifestJson.Default.CommandIndex, cancellationToken);
 
     private async ValueTask<WrittenRun?> WriteAsync(
         long key, CommandRun run, RunSize size, Func<RunWriter, ValueTask> fill, CancellationToken cancellationToken)

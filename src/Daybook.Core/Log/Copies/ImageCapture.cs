@@ -26,6 +26,7 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
                 {
                     await ForClosedAsync(end.Manifest, copy, cancellationToken).ConfigureAwait(false);
                     await ForRunsAsync(end.Manifest, copy, cancellationToken).ConfigureAwait(false);
+                    await TryCopyHeadsAsync(end.Manifest, withPoint: false, cancellationToken).ConfigureAwait(false);
                 }
                 return await CutAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -66,8 +67,8 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
         // What a recovery point shows was durable before a manifest named it, and so before the cut.
         var before = await ends.MeasureAsync(cancellationToken).ConfigureAwait(false);
         var records = new Dictionary<string, JsonElement>();
-        foreach (var (ledger, _) in before.Select(end => end.Manifest.RecoveryPoint).OfType<RecoveryPoint>())
-            await AddAsync(ledger, await ends.OfAsync(ledger, null, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
+        for (var i = 0; i < before.Length; i++)
+            before[i] = await AddHeadsAsync(i, before[i], records, cancellationToken).ConfigureAwait(false);
         for (var i = 0; i < before.Length; i++)
         {
             var manifest = await ForRunsAsync(before[i].Manifest, AddAsync, cancellationToken).ConfigureAwait(false);
@@ -98,6 +99,45 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
             foreach (var record in await book.ReadCarriedAsync(kind, cancellationToken).ConfigureAwait(false))
                 records[record.Key] = JsonElement.Parse(record.Value.Span);
         }
+    }
+
+    /// <summary>Adds the recovery point of a journal and the runs of its heads. A busy partition soon replaces some of them, so each
+    /// partition is retried by itself.</summary>
+    /// <returns>The measurement whose ledgers were added.</returns>
+    private async ValueTask<JournalEnd> AddHeadsAsync(
+        int partition, JournalEnd end, Dictionary<string, JsonElement> records, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            if (await TryCopyHeadsAsync(end.Manifest, withPoint: true, cancellationToken).ConfigureAwait(false) is var copies
+                && copies.Lost is null)
+            {
+                copies.Copied.ForEach(each => records[BookKeys.OffloadedLedger(each.Ledger)] = JsonElement.Parse(each.Record));
+                return end;
+            }
+            end = attempt < Attempts ? (await ends.MeasureAsync(cancellationToken).ConfigureAwait(false))[partition] : throw copies.Lost;
+        }
+    }
+
+    /// <summary>The newest runs come first, because they are the next to be merged.</summary>
+    private async ValueTask<(List<(LedgerId Ledger, byte[] Record)> Copied, DaybookException? Lost)> TryCopyHeadsAsync(
+        JournalManifest journal, bool withPoint, CancellationToken cancellationToken)
+    {
+        var (copied, lost) = (new List<(LedgerId, byte[])>(), default(DaybookException));
+        foreach (var (ledger, _) in journal.SideLedgers.Reverse()
+            .Where(side => side.Purpose == LedgerPurpose.Heads || (withPoint && side.Purpose == LedgerPurpose.RecoveryPoint)))
+        {
+            try
+            {
+                var end = await ends.OfAsync(ledger, null, cancellationToken).ConfigureAwait(false);
+                copied.Add((ledger, await copy(ledger, end).ConfigureAwait(false)));
+            }
+            catch (DaybookException e) when (e.Code == ErrorCode.NoSuchLedger)
+            {
+                lost = e;
+            }
+        }
+        return (copied, lost);
     }
 
     /// <summary>A reaction that has started during the cut needs the events since its start, but its progress may be ahead of the

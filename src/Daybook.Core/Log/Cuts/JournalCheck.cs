@@ -60,8 +60,8 @@ internal static class JournalCheck
         for (var partition = 0; partition < partitions; partition++)
         {
             var identity = new JournalIdentity(book, partitions, new PartitionId(partition));
-            for (var attempt = 1; await InspectAsync(new JournalTakeover(ledgers, coordinator, identity, scheduler), identity.Partition)
-                .ConfigureAwait(false) is var (problem, isTransient); attempt++)
+            for (var attempt = 1; await InspectAsync(
+                new JournalTakeover(ledgers, coordinator, identity, scheduler), identity.Partition, scheduler).ConfigureAwait(false) is var (problem, isTransient); attempt++)
             {
                 if (!isTransient || attempt == Attempts)
                     return problem;
@@ -71,7 +71,8 @@ internal static class JournalCheck
         return null;
     }
 
-    private static async Task<(string Problem, bool IsTransient)?> InspectAsync(JournalTakeover takeover, PartitionId partition)
+    private static async Task<(string Problem, bool IsTransient)?> InspectAsync(
+        JournalTakeover takeover, PartitionId partition, Scheduler scheduler)
     {
         try
         {
@@ -79,7 +80,7 @@ internal static class JournalCheck
             await using var ending = journal.ConfigureAwait(false);
             var recovery = new PartitionRecovery(CommandWindow, warning => throw warning);
             var state = await recovery.RunAsync(journal.Reader, journal.RecoveredNext, CancellationToken.None).ConfigureAwait(false);
-            if (journal.Manifest.Start == default && await CompareAsync(journal, state).ConfigureAwait(false) is { } difference)
+            if (journal.Manifest.Start == default && await CompareAsync(journal, state, scheduler).ConfigureAwait(false) is { } difference)
                 return (difference, false);
             return state.Prepared.Count + state.Decided.Count == 0 ? null
                 : ($"partition {partition} still has prepared {string.Join(", ", state.Prepared.Keys)} and " +
@@ -91,7 +92,7 @@ internal static class JournalCheck
         }
     }
 
-    private static async Task<string?> CompareAsync(Journal journal, PartitionState recovered)
+    private static async Task<string?> CompareAsync(Journal journal, PartitionState recovered, Scheduler scheduler)
     {
         var whole = new PartitionState(CommandWindow);
         var (replay, chains) = (new Replay(whole), new ChainCheck());
@@ -100,16 +101,17 @@ internal static class JournalCheck
             replay.Apply(entry, default);
             chains.Add(entry);
         }
-        var (one, other) = (Describe(recovered), Describe(whole));
+        using var heads = new OpenHeads(journal.Reader.Store, () => journal.Manifest.Heads, HeadMemory.Default(scheduler));
+        var stored = await heads.ListAsync(recovered.Streams, "", CancellationToken.None).ToListAsync().ConfigureAwait(false);
+        var (one, other) = (Describe(recovered, stored), Describe(whole, whole.Streams.Unstored(new NameRange("", null, int.MaxValue))));
         return one.SequenceEqual(other) ? chains.Violation
-            : "a recovery point and the records after it give a different result than a full replay. Only the recovery point gives " +
+            : "a recovery point, the runs and the records after them give a different result than a full replay. Only the recovery point gives " +
                 $"{string.Join("; ", one.Except(other))}. Only the full replay gives {string.Join("; ", other.Except(one))}.";
     }
 
-    private static string[] Describe(PartitionState state) =>
+    private static string[] Describe(PartitionState state, List<NamedHead> streams) =>
     [
-        .. state.Streams.All.Where(head => head.Version > 0).OrderBy(head => head.Name, StringComparer.Ordinal)
-            .Select(head => $"{head.Name} {head.Version} at {head.Last}, snapshot {head.SnapshotVersion} at {head.Snapshot}"),
+        .. streams.Select(stream => $"{stream.Name} {stream.Head.View}"),
         .. state.Commands.InOrder().Select(command => $"{command.Key} at {command.Value}"),
         .. state.Prepared.Values.Select(prepared => $"prepared {prepared.Id} at {prepared.At}, follower: {prepared.IsFollower}"),
         .. state.Decided.Select(decided => $"decided {decided.Key} with {string.Join(", ", decided.Value)}").Order(StringComparer.Ordinal),

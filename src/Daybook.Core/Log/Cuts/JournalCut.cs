@@ -36,7 +36,8 @@ internal static class JournalCut
         if (end < journal.Manifest.States || !await ExpiredStates.AreKeptAsync(journal, end, cancellationToken).ConfigureAwait(false))
             return null;
         var (manifest, last) = await EndAsync(journal, end, cancellationToken).ConfigureAwait(false);
-        if (manifest.RecoveryPoint is { } point && point.Offset <= end
+        manifest = manifest with { Heads = manifest.Heads?.Before(end) };
+        if (manifest.RecoveryPoint is { } point && point.Offset <= end && !(point.Heads > manifest.HeadsEnd)
             && await HoldsAsync(manifest, last, journal, end, cancellationToken).ConfigureAwait(false))
             return (manifest, last);
         return manifest.Start.Value == 0 ? (manifest with { RecoveryPoint = null }, last) : null;
@@ -49,7 +50,8 @@ internal static class JournalCut
         var (state, point) = (PartitionState.ToFill(int.MaxValue), kept.RecoveryPoint!);
         try
         {
-            await new RecoveryPointRestore(state).ReadAsync(journal, point.Ledger, cancellationToken).ConfigureAwait(false);
+            await new RecoveryPointRestore(state) { SkipsStreams = kept.HeadsEnd.Value > 0 }
+                .ReadAsync(journal, point.Ledger, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Corrupted && kept.Start == default)
         {

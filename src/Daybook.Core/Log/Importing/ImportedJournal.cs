@@ -3,7 +3,7 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Log;
 
 /// <summary>A journal that a <see cref="JournalImport"/> has taken over. Records wait in its open entry until that is sent.</summary>
-internal sealed class ImportedJournal(PartitionId partition, Journal journal, PartitionState state) : IAsyncDisposable
+internal sealed class ImportedJournal(PartitionId partition, Journal journal, PartitionState state, HeadIndexer heads) : IAsyncDisposable
 {
     /// <summary>An open entry of this size takes no more records.</summary>
     private const int EntryBytes = 32 * 1024;
@@ -24,6 +24,14 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
 
     /// <summary>The largest record that fits into an entry. The margin covers the small records that may precede it.</summary>
     private int MaxRecordBytes => journal.MaxEntryBytes - (2 * EntryBytes);
+
+    /// <summary>Looks up the streams of a command. Call it before the command is recorded.</summary>
+    public ValueTask ResolveAsync(IEnumerable<StreamId> streams, CancellationToken cancellationToken) =>
+        heads.Open.ResolveAsync(state.Streams, streams.Select(stream => stream.Value), cancellationToken);
+
+    /// <summary>Moves the heads into the index. All records must be durable.</summary>
+    public async ValueTask SpillAsync(CancellationToken cancellationToken) =>
+        await heads.SpillAsync(state.Streams, _entry.Next, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Records a command whose events are all here.</summary>
     public void Accept(ImportedBranch branch) => Advance(branch, Write(RecordKind.Events, encoder => WriteCommand(encoder, branch)));
@@ -91,6 +99,7 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
     public ValueTask DisposeAsync()
     {
         _entry.Dispose();
+        heads.Dispose();
         return journal.DisposeAsync();
     }
 
@@ -102,8 +111,9 @@ internal sealed class ImportedJournal(PartitionId partition, Journal journal, Pa
 
     private void Advance(ImportedBranch branch, Location at)
     {
+        var time = branch.Header.Options.OriginalTime?.UtcTicks ?? 0;
         foreach (var events in branch.Streams)
-            state.Streams.GetOrAdd(events[0].Stream.Value).Advance(events[^1].Version.Value, at);
+            state.Streams.GetOrAdd(events[0].Stream.Value).Advance(events[^1].Version.Value, at, time);
     }
 
     private Location Write(RecordKind kind, Action<RecordEncoder> body)

@@ -25,12 +25,15 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     private long _number;
 
     /// <summary>Whether the book has no stream.</summary>
-    public bool IsEmpty => _journals.TrueForAll(journal => !journal.State.Streams.All.Any(head => head.Version > 0));
+    public bool IsEmpty =>
+        _journals.TrueForAll(journal => !journal.State.Streams.IsPartial && journal.State.Streams.All.All(head => head.IsEmpty));
 
     /// <summary>Takes every journal over, and resolves the transactions that earlier owners left in doubt.</summary>
     public async ValueTask TakeOverAsync(bool hasPreviewNames, Scheduler scheduler, CancellationToken cancellationToken)
     {
         _map = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false));
+        var shares = MemoryShares.Of(new DaybookOptions { Partitions = _map.Count });
+        var memory = new HeadMemory(shares, scheduler);
         for (var partition = new PartitionId(0); partition.Value < _map.Count; partition = new PartitionId(partition.Value + 1))
         {
             var lease = _parts.Own(await book.AcquireLeaseAsync(partition, cancellationToken).ConfigureAwait(false));
@@ -40,12 +43,13 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
             };
             var journal = _parts.Own(await new JournalTakeover(book.Ledgers, book.Coordinator, identity, scheduler)
                 .RunAsync(lease, cancellationToken).ConfigureAwait(false));
-            var state = await new PartitionRecovery(commandWindow: 1024, warn: static _ => { })
+            var heads = new HeadIndexer(new JournalHeads(journal), memory);
+            var state = await new PartitionRecovery(commandWindow: 1024, static _ => { }, shares.DirtyHeads) { Spill = heads }
                 .RunAsync(journal.Reader, journal.RecoveredNext, cancellationToken).ConfigureAwait(false);
             journal.Reader.Replayed.Clear();
-            _journals.Add(_parts.Own(new ImportedJournal(partition, journal, state)));
+            _journals.Add(_parts.Own(new ImportedJournal(partition, journal, state, heads)));
         }
-        await SettleAsync().ConfigureAwait(false);
+        await SettleAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Appends one command.</summary>
@@ -56,6 +60,8 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     {
         cancellationToken.ThrowIfCancellationRequested();
         var branches = ImportedBranch.Of(events, coordinator, _map, time.GetUtcNow());
+        foreach (var branch in branches)
+            await JournalOf(branch).ResolveAsync(branch.Streams.Select(each => each[0].Stream), cancellationToken).ConfigureAwait(false);
         if (branches is [var only])
             JournalOf(only).Accept(only);
         else
@@ -63,10 +69,11 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
         foreach (var journal in branches.Select(JournalOf))
         {
             await SendIfFullAsync(journal).ConfigureAwait(false);
-            if (journal.LedgerBytes < ledgerBytes)
+            if (journal.LedgerBytes < ledgerBytes && !journal.State.Streams.Changes.IsDue)
                 continue;
             await FlushAsync().ConfigureAwait(false);
-            await journal.RollAsync(cancellationToken).ConfigureAwait(false);
+            await (journal.LedgerBytes < ledgerBytes ? journal.SpillAsync(cancellationToken) : journal.RollAsync(cancellationToken))
+                .ConfigureAwait(false);
         }
         if (_unended.Count >= MostUnended)
             await EndTransactionsAsync().ConfigureAwait(false);
@@ -90,12 +97,13 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
     private ImportedJournal JournalOf(ImportedBranch branch) => _journals[branch.Partition.Value];
 
     /// <summary>No owner is left that could decide a transaction, so those without a decision are aborted (invariant T4).</summary>
-    private async ValueTask SettleAsync()
+    private async ValueTask SettleAsync(CancellationToken cancellationToken)
     {
         foreach (var journal in _journals)
         {
             foreach (var prepared in journal.State.Prepared.Values)
             {
+                await journal.ResolveAsync(prepared.Writes.Select(write => write.Stream), cancellationToken).ConfigureAwait(false);
                 journal.Resolve(prepared, _journals[prepared.Id.Coordinator.Value].State.Decided.ContainsKey(prepared.Id));
                 await SendIfFullAsync(journal).ConfigureAwait(false);
             }

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 
@@ -65,14 +66,14 @@ internal sealed class Journal(
     }
 
     /// <summary>Writes a recovery point, which replaces the one before.</summary>
-    /// <param name="fill">Writes and closes its ledger, and returns the offset at which replay continues.</param>
+    /// <param name="fill">Writes and closes its ledger.</param>
     /// <param name="cancellationToken">Stops it before the ledger is filled.</param>
-    public ValueTask TakeRecoveryPointAsync(Func<ILedgerWriter, ValueTask<JournalOffset>> fill, CancellationToken cancellationToken)
+    public ValueTask TakeRecoveryPointAsync(Func<ILedgerWriter, ValueTask<RecoveryPoint>> fill, CancellationToken cancellationToken)
     {
-        var offset = default(JournalOffset);
+        RecoveryPoint point = null!;
         return Side.ReplaceAsync(
-            Side.Origin(LedgerPurpose.RecoveryPoint), async writer => offset = await fill(writer).ConfigureAwait(false),
-            (r, ledger) => r with { RecoveryPoint = new RecoveryPoint(ledger, offset) }, cancellationToken);
+            Side.Origin(LedgerPurpose.RecoveryPoint), async writer => point = await fill(writer).ConfigureAwait(false),
+            (r, _) => r with { RecoveryPoint = point, Level = r.Level ?? (point.Heads is null ? null : BookLevels.V03) }, cancellationToken);
     }
 
     /// <summary>Names the timers that an earlier release left to the sink.</summary>

@@ -81,6 +81,13 @@ internal sealed record JournalManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CommandIndex? Commands { get; init; }
 
+    /// <summary>The heads of the streams; null before the first flush, and below level 0.3.0, where the recovery point has them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public HeadIndex? Heads { get; init; }
+
+    /// <inheritdoc cref="HeadIndex.End"/>
+    internal JournalOffset HeadsEnd => Heads?.End ?? default;
+
     /// <summary>Ledgers that were truncated and whose deletion may not be done; null when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LedgerId>? Truncated { get; init; }
@@ -123,6 +130,8 @@ internal sealed record JournalManifest
                 yield return new(timers, LedgerPurpose.Timers);
             foreach (var run in Runs)
                 yield return new(run, LedgerPurpose.Commands);
+            foreach (var run in Heads?.Runs ?? [])
+                yield return new(run.Layout.Ledger, LedgerPurpose.Heads);
         }
     }
 
@@ -131,6 +140,12 @@ internal sealed record JournalManifest
 
     /// <summary>A ledger of the chain; null for one that was truncated or never was in it.</summary>
     public JournalLedger? Find(LedgerId ledger) => Ledgers.IndexOf(ledger) is var at and >= 0 ? Ledgers[at] : null;
+
+    /// <summary>The manifest with fewer runs of heads, and without a recovery point that needs the others.</summary>
+    /// <returns>Null if no replay could make up for them, because the journal was truncated.</returns>
+    public JournalManifest? WithOnly(HeadIndex? heads) =>
+        this with { Heads = heads } is var fewer && !(RecoveryPoint?.Heads > fewer.HeadsEnd) ? fewer
+        : Start.Value == 0 ? fewer with { RecoveryPoint = null } : null;
 
     /// <summary>Whether no event was deleted, and no timers were adopted, since an earlier state of the manifest.</summary>
     public bool HasAllOf(JournalManifest earlier) => Start == earlier.Start && Timers == earlier.Timers
@@ -166,6 +181,8 @@ internal sealed record JournalManifest
             throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' has a damaged reference to older ledgers.");
         if (manifest.Commands is { IsValid: false })
             throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' has a damaged list of command runs.");
+        if (manifest.Heads is { IsValid: false })
+            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' has a damaged list of runs of heads.");
         return manifest;
     }
 }
@@ -188,7 +205,12 @@ internal sealed record JournalLedger(LedgerId Id, JournalOffset First)
 /// <summary>A recovery point: a closed ledger that holds everything an owner must know as of an offset.</summary>
 /// <param name="Ledger">The ledger it stands in.</param>
 /// <param name="Offset">Replay continues here.</param>
-internal sealed record RecoveryPoint(LedgerId Ledger, JournalOffset Offset);
+internal sealed record RecoveryPoint(LedgerId Ledger, JournalOffset Offset)
+{
+    /// <summary>How far the <see cref="HeadIndex"/> must reach; null for a recovery point that has the heads itself.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JournalOffset? Heads { get; init; }
+}
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
@@ -197,6 +219,7 @@ internal sealed record RecoveryPoint(LedgerId Ledger, JournalOffset Offset);
 [JsonSerializable(typeof(JournalManifest))]
 [JsonSerializable(typeof(ChainPage))]
 [JsonSerializable(typeof(CommandIndex))]
+[JsonSerializable(typeof(HeadIndex))]
 [JsonSerializable(typeof(LedgerOrigin))]
 internal sealed partial class JournalManifestJson : JsonSerializerContext;
 

@@ -23,6 +23,9 @@ internal enum LedgerPurpose
 
     /// <summary>A run of the command index. It counts only once the manifest names it.</summary>
     Commands,
+
+    /// <summary>A run of stream heads. It counts only once the manifest names it.</summary>
+    Heads,
 }
 
 /// <summary>

@@ -46,7 +46,7 @@ internal enum RecordKind : byte
     /// <summary>In a recovery point: nothing follows; a recovery point without it is not used.</summary>
     RecoveryEnd = 20,
 
-    /// <summary>In a run: items, sorted by hash.</summary>
+    /// <summary>In a run: items, sorted by hash or by key.</summary>
     RunItems = 32,
 
     /// <summary>In a run: a part of its filter.</summary>
@@ -54,4 +54,7 @@ internal enum RecordKind : byte
 
     /// <summary>In a run: its description, after which nothing follows.</summary>
     RunSummary = 34,
+
+    /// <summary>In a run that is sorted by key: where the keys of some entries begin.</summary>
+    RunKeys = 35,
 }

@@ -27,6 +27,9 @@ internal readonly ref struct RecordedCommand
     /// <summary>The time that readers see. It says nothing about the record's place in the journal.</summary>
     public DateTimeOffset Time => new RecordDecoder(_bytes[TimeAt..]).ReadTime();
 
+    /// <summary>The UTC ticks of <see cref="Time"/>.</summary>
+    public long Ticks => BinaryPrimitives.ReadInt64LittleEndian(_bytes[TimeAt..]);
+
     /// <summary>What the owner's clock showed when it decided the command. See <see cref="JournalClock"/> for their order.</summary>
     public DateTimeOffset Stamp => ImportedAt ?? Time;
 

@@ -7,9 +7,12 @@ namespace Daybook.Core.Log;
 /// Writes down what an owner knows, an entry at a time, while the partition goes on. First come the commands up to <see cref="Offset"/>,
 /// less those that newer ones have pushed out meanwhile; then, as they are by then, the transactions, and last the streams, which show what
 /// the transactions did. Replaying from the offset makes up for the rest, because a record applied twice changes nothing (invariant J6).
+/// From level 0.3.0 on, a flush of the heads takes the place of the streams.
 /// </summary>
 internal sealed class RecoveryPointCapture : IDisposable
 {
+    public const int StreamsPerSlice = 1000;
+
     private const int CommandsPerRecord = 2000;
 
     /// <summary>Larger arrays would live on the large object heap, whose collections stop the program for long.</summary>
@@ -21,6 +24,7 @@ internal sealed class RecoveryPointCapture : IDisposable
     private readonly LedgerId _ledger;
     private readonly long _lastCommand;
     private readonly int _places;
+    private readonly bool _hasHeads;
     private EntryBuilder _open;
     private long _command;
     private int _place;
@@ -34,12 +38,16 @@ internal sealed class RecoveryPointCapture : IDisposable
     public RecoveryPointCapture(PartitionState state, JournalOffset offset, LedgerId ledger)
     {
         (_state, Offset, _ledger) = (state, offset, ledger);
-        (_lastCommand, _places) = (state.Commands.Added, state.Streams.Places);
+        (_lastCommand, _hasHeads) = (state.Commands.Added, !state.Streams.IsTracked);
+        _places = _hasHeads ? state.Streams.Places : 0;
         _command = _lastCommand - state.Commands.Count;
         _open = NewEntry();
     }
 
     public JournalOffset Offset { get; }
+
+    /// <summary>Whether the level was raised while it took the streams, some of which may have left the table since.</summary>
+    public bool IsOutdated => _hasHeads && _state.Streams.IsTracked;
 
     /// <summary>Gives out the next entry, sealed, for the caller to write and dispose; null when everything has been taken.</summary>
     /// <param name="streams">The most streams in this slice.</param>
@@ -61,15 +69,33 @@ internal sealed class RecoveryPointCapture : IDisposable
         return entry;
     }
 
-    /// <summary>Writes all entries and closes the ledger; for a state that does not change meanwhile.</summary>
-    public async ValueTask WriteAsync(ILedgerWriter writer, int streams, Epoch epoch, CancellationToken cancellationToken)
+    /// <summary>Closes the ledger once all entries are written.</summary>
+    /// <param name="writer">The ledger.</param>
+    /// <param name="epoch">The owner's epoch.</param>
+    /// <param name="flush">Stores all dirty heads, and returns the <see cref="HeadIndex.End"/>.</param>
+    public async ValueTask<RecoveryPoint> EndAsync(ILedgerWriter writer, Epoch epoch, Func<ValueTask<JournalOffset>> flush)
     {
-        while (Next(streams, epoch) is { } entry)
+        var point = new RecoveryPoint(_ledger, Offset) { Heads = _hasHeads ? null : await flush().ConfigureAwait(false) };
+        if (point.Heads is { } heads)
+        {
+            WriteEnd(heads);
+            _open.Seal(epoch);
+            await writer.AppendAsync(_open.Bytes.ToArray()).ConfigureAwait(false);
+        }
+        await writer.CloseAsync().ConfigureAwait(false);
+        return point;
+    }
+
+    /// <summary>Writes all entries and closes the ledger; for a state that does not change meanwhile.</summary>
+    /// <inheritdoc cref="EndAsync"/>
+    public async ValueTask<RecoveryPoint> WriteAsync(ILedgerWriter writer, Epoch epoch, Func<ValueTask<JournalOffset>> flush)
+    {
+        while (Next(StreamsPerSlice, epoch) is { } entry)
         {
             await writer.AppendAsync(entry.Bytes).ConfigureAwait(false);
             entry.Dispose();
         }
-        await writer.CloseAsync(cancellationToken).ConfigureAwait(false);
+        return await EndAsync(writer, epoch, flush).ConfigureAwait(false);
     }
 
     public void Dispose()
@@ -114,10 +140,11 @@ internal sealed class RecoveryPointCapture : IDisposable
     {
         if (_place == 0)
             WriteTransactions();
-        if (_place < _places)
+        _isOver = _place == _places;
+        if (!_isOver)
             WriteStreams(streams);
-        else
-            WriteEnd();
+        else if (_hasHeads)
+            WriteEnd(null);
     }
 
     private void WriteTransactions()
@@ -169,11 +196,12 @@ internal sealed class RecoveryPointCapture : IDisposable
         _open.Complete();
     }
 
-    private void WriteEnd()
+    private void WriteEnd(JournalOffset? heads)
     {
-        _isOver = true;
         _open.Begin(RecordKind.RecoveryEnd);
         _open.Encoder.WriteVarint(_streams);
+        if (heads is { } end)
+            _open.Encoder.WriteVarint(end.Value);
         _open.Complete();
     }
 }

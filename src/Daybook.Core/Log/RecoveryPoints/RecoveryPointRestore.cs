@@ -12,6 +12,15 @@ internal sealed class RecoveryPointRestore(PartitionState state)
     /// <summary>True once the last record was seen; before that the recovery point is not whole.</summary>
     public bool IsComplete { get; private set; }
 
+    /// <summary>Whether to ignore the streams, because the <see cref="HeadIndex"/> has them as they were later.</summary>
+    public bool SkipsStreams { get; init; }
+
+    /// <summary>Is awaited between two entries while the heads are due for a flush.</summary>
+    public Func<CancellationToken, ValueTask>? Relieve { get; init; }
+
+    /// <inheritdoc cref="RecoveryPoint.Heads"/>
+    public JournalOffset? Heads { get; private set; }
+
     /// <summary>Reads a whole recovery point.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: it is damaged or incomplete.</exception>
     public async ValueTask<PartitionState> ReadAsync(JournalReader journal, LedgerId ledger, CancellationToken cancellationToken)
@@ -23,6 +32,8 @@ internal sealed class RecoveryPointRestore(PartitionState state)
             {
                 EntryFrame.Open(entry.Data.Span, ledger, entry.Id);
                 Apply(entry.Data.Span);
+                if (Relieve is not null && state.Streams.Changes.IsDue)
+                    await Relieve(cancellationToken).ConfigureAwait(false);
             }
         }
         return IsComplete ? state : throw new DaybookException(ErrorCode.Corrupted,
@@ -56,7 +67,7 @@ internal sealed class RecoveryPointRestore(PartitionState state)
                 break;
             case RecordKind.RecoveryEnd:
                 decoder.ReadCount(); // of the streams
-                IsComplete = true;
+                (IsComplete, Heads) = (true, decoder.AtEnd ? null : new JournalOffset(decoder.ReadVarint()));
                 break;
             default:
                 throw new DaybookException(ErrorCode.Corrupted, $"A record of unknown kind {(int)kind} was found in a recovery point.");
@@ -83,11 +94,11 @@ internal sealed class RecoveryPointRestore(PartitionState state)
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void ReadStreams(RecordDecoder decoder)
     {
-        while (!decoder.AtEnd)
+        while (!SkipsStreams && !decoder.AtEnd)
         {
             var head = state.Streams.GetOrAdd(decoder.ReadBytes());
-            (head.Version, head.Last) = (decoder.ReadVarint(), decoder.ReadLocation());
-            (head.SnapshotVersion, head.Snapshot) = (decoder.ReadVarint(), decoder.ReadLocation());
+            (head.Version, head.Last, head.IsResolved) = (decoder.ReadVarint(), decoder.ReadLocation(), true);
+            head.NoteSnapshot(decoder.ReadVarint(), decoder.ReadLocation());
         }
     }
 }

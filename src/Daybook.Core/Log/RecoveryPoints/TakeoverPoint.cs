@@ -9,10 +9,9 @@ internal static class TakeoverPoint
     /// <summary>No more than a manifest always holds itself.</summary>
     public const int Ledgers = 128;
 
-    private const int StreamsPerSlice = 1000;
-
     /// <summary>Takes a recovery point if many ledgers follow the last one. The partition must not serve yet.</summary>
-    public static async ValueTask TakeIfDueAsync(Journal journal, PartitionState state, CancellationToken cancellationToken)
+    public static async ValueTask TakeIfDueAsync(
+        Journal journal, PartitionState state, HeadIndexer heads, CancellationToken cancellationToken)
     {
         var manifest = journal.Manifest;
         if (manifest.Recent.Count <= Ledgers || manifest.Recent[^Ledgers].First <= (manifest.RecoveryPoint?.Offset ?? manifest.Start))
@@ -21,8 +20,8 @@ internal static class TakeoverPoint
             async writer =>
             {
                 using var capture = new RecoveryPointCapture(state, journal.RecoveredNext, writer.Id);
-                await capture.WriteAsync(writer, StreamsPerSlice, journal.Epoch, cancellationToken).ConfigureAwait(false);
-                return capture.Offset;
+                return await capture.WriteAsync(
+                    writer, journal.Epoch, () => heads.SpillAsync(state.Streams, capture.Offset, cancellationToken)).ConfigureAwait(false);
             },
             cancellationToken).ConfigureAwait(false);
     }

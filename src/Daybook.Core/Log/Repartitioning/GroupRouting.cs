@@ -20,6 +20,18 @@ internal sealed class GroupRouting(TargetJournal[] journals)
     /// <summary>The partitions that get a group of the record that was routed last.</summary>
     public IReadOnlyList<PartitionId> Partitions => _partitions;
 
+    /// <summary>Looks up streams in their new partitions, and those partitions' own. Call it before their records are placed.</summary>
+    public async ValueTask ResolveAsync(Func<IEnumerable<string>> streams, CancellationToken cancellationToken)
+    {
+        ILookup<PartitionId, string>? placed = null;
+        foreach (var journal in journals.Where(journal => journal.State.Streams is { IsPartial: true } or { Changes.IsDue: true }))
+        {
+            placed ??= streams().ToLookup(name => _map.Of(new StreamId(name)));
+            await journal.ResolveAsync(placed[journal.Partition].Append(_map.OwnStreamOf(journal.Partition).Value), cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Finds out where the groups of a record go.</summary>
     public void Route(EventGroups groups)
     {
@@ -61,12 +73,12 @@ internal sealed class GroupRouting(TargetJournal[] journals)
     }
 
     /// <summary>Advances a partition's streams to the record that makes their groups visible.</summary>
-    public void Advance(PartitionId partition, Location at)
+    public void Advance(PartitionId partition, Location at, RecordedCommand command)
     {
         foreach (var (target, head, last) in _groups)
         {
             if (target == partition)
-                head.Advance(last, at);
+                head.Advance(last, at, command.Ticks);
         }
     }
 
@@ -76,7 +88,7 @@ internal sealed class GroupRouting(TargetJournal[] journals)
         var snapshot = record.Read().Snapshot;
         var head = Fill(snapshot.Stream, snapshot.Version);
         var at = journals[_map.Of(snapshot.Stream).Value].Copy(record.Kind, record.Body, features);
-        (head.Snapshot, head.SnapshotVersion) = (at, snapshot.Version);
+        head.NoteSnapshot(snapshot.Version, at);
     }
 
     /// <summary>Pads a truncated stream up to a version, with events that count as expired.</summary>

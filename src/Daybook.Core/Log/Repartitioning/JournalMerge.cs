@@ -8,6 +8,7 @@ namespace Daybook.Core.Log;
 internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epoch epoch) : IAsyncDisposable
 {
     private const int RecordsToMark = 100;
+    private const int StreamsAtOnce = 1024;
     private const int RecordsToReport = 10_000;
 
     /// <summary>The coordinator has room for about half of them.</summary>
@@ -80,6 +81,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
             var (source, slice) = first;
             if (slice.HasEvents)
                 Starts.Reach(source.Partition, slice.First);
+            await _placement.ResolveAsync(source, cancellationToken).ConfigureAwait(false);
             _placement.Place(source, slice);
             _records += slice.Next.Value - slice.First.Value;
             foreach (var journal in to)
@@ -111,16 +113,28 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     /// <summary>Gives streams whose first events were truncated the versions that they had.</summary>
     /// <param name="journal">Their journal.</param>
     /// <param name="point">A recovery point that shows only records which are placed.</param>
+    /// <param name="catchUp">Places the records that have come since, which newer runs may show.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    public async ValueTask CompleteAsync(SourceJournal journal, RecoveryPoint point, CancellationToken cancellationToken) =>
-        _placement.Complete(journal, await journal.ReadStateAsync(point, cancellationToken).ConfigureAwait(false));
+    public async ValueTask CompleteAsync(SourceJournal journal, RecoveryPoint point, Func<Task> catchUp, CancellationToken cancellationToken)
+    {
+        var state = await journal.ReadStateAsync(point, cancellationToken).ConfigureAwait(false);
+        _placement.Decide(state.Decided.Keys);
+        await foreach (var streams in journal.ListAsync(state, cancellationToken).Chunk(StreamsAtOnce).ConfigureAwait(false))
+        {
+            if (journal.HasLaterHeads)
+                await catchUp().ConfigureAwait(false);
+            await _placement.CompleteAsync(journal, streams, cancellationToken).ConfigureAwait(false);
+            foreach (var target in to)
+                await target.WriteAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
 
-    /// <inheritdoc cref="RecordPlacement.End"/>
-    public void End()
+    /// <inheritdoc cref="RecordPlacement.EndAsync"/>
+    public async ValueTask EndAsync(CancellationToken cancellationToken)
     {
         foreach (var journal in from)
             Starts.Reach(journal.Partition, journal.Next);
-        _placement.End();
+        await _placement.EndAsync(cancellationToken).ConfigureAwait(false);
         Mark();
     }
 

@@ -31,6 +31,10 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
         [.. Enumerable.Range(0, before.Count)
             .Select(i => before.Overlapping(new PartitionId(i), new PartitionMap(journals.Length)).ToArray())];
 
+    /// <summary>Looks up the streams of a journal's entry, and of the transactions that it commits. Call it before each slice.</summary>
+    public ValueTask ResolveAsync(SourceJournal from, CancellationToken cancellationToken) =>
+        _routing.ResolveAsync(() => StreamsIn(from.Entry, from.Partition), cancellationToken);
+
     /// <summary>Places records of the entry that a journal has come to.</summary>
     public void Place(SourceJournal from, EntrySlice slice)
     {
@@ -73,27 +77,55 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
             Remember(from, KeptOutcome.KindOf(kept), KeptOutcome.BodyOf(kept), KeptOutcome.FeaturesOf(kept));
     }
 
+    /// <summary>Notes the decisions of a recovery point, whose records may be truncated.</summary>
+    public void Decide(IEnumerable<TransactionId> decided) => _decided.UnionWith(decided);
+
     /// <summary>Gives streams whose first events were truncated the versions that they had.
     /// Call it when all that was kept by then has been placed.</summary>
-    public void Complete(SourceJournal from, PartitionState truncated)
+    public async ValueTask CompleteAsync(SourceJournal from, NamedHead[] streams, CancellationToken cancellationToken)
     {
-        _decided.UnionWith(truncated.Decided.Keys);
-        foreach (var stream in truncated.Streams.All)
+        await _routing.ResolveAsync(() => streams.Select(stream => stream.Name), cancellationToken).ConfigureAwait(false);
+        foreach (var (name, head) in streams)
         {
-            if (!PartitionMap.IsOwnStream(Encoding.UTF8.GetBytes(stream.Name)))
-                _routing.Fill(Encoding.UTF8.GetBytes(stream.Name), stream.Version);
-            else if (from.IsUnchecked && stream.Version > 0 && !_wholeOwnStreams.Contains(from.Partition))
+            if (!PartitionMap.IsOwnStream(Encoding.UTF8.GetBytes(name)))
+                _routing.Fill(Encoding.UTF8.GetBytes(name), head.Version);
+            else if (from.IsUnchecked && !_wholeOwnStreams.Contains(from.Partition))
                 throw NotAdopted(from.Partition); // the events that are gone may have ended timers
         }
     }
 
     /// <summary>Ends the transactions that were in flight: no owner is left that could decide one,
     /// so those without a decision are aborted (invariant T4). The others may follow each other on a stream.</summary>
-    public void End()
+    public async ValueTask EndAsync(CancellationToken cancellationToken)
     {
+        await _routing.ResolveAsync(() => _prepared.Values.SelectMany(StreamsIn), cancellationToken).ConfigureAwait(false);
         foreach (var (_, prepared) in _prepared.Where(each => _decided.Contains(each.Key.Transaction)).OrderBy(each => each.Value.Order))
             Commit(prepared.Body, prepared.Features);
         _prepared.Clear();
+    }
+
+    private List<string> StreamsIn(JournalEntry entry, PartitionId partition)
+    {
+        var names = new List<string>();
+        for (var cursor = entry.Records; cursor.MoveNext();)
+        {
+            var record = cursor.Read();
+            AddStreams(record.Groups, names);
+            if (record.IsSnapshot)
+                names.Add(Encoding.UTF8.GetString(record.Snapshot.Stream));
+            if (record.Step == TransactionStep.Committed && _prepared.TryGetValue((partition, record.Transaction), out var prepared))
+                names.AddRange(StreamsIn(prepared));
+        }
+        return names;
+    }
+
+    private static List<string> StreamsIn(Pending prepared) => AddStreams(new JournalRecord(RecordKind.Prepared, prepared.Body).Groups, []);
+
+    private static List<string> AddStreams(EventGroups groups, List<string> names)
+    {
+        while (groups.Left > 0)
+            names.Add(Encoding.UTF8.GetString(groups.Next().Stream));
+        return names;
     }
 
     private void Place(SourceJournal from, RecordCursor cursor, EntryFeatures features)
@@ -155,7 +187,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
             EventsRecord.Write(encoder, events.Command, events.ResultVersion, _routing.CountIn(partition));
             _routing.Write(events.Groups, partition);
             journal.Complete();
-            _routing.Advance(partition, at);
+            _routing.Advance(partition, at, events.Command);
             journal.Remember(events.Command, at, isIndexed: isRemembered);
             if (!isWhole)
                 journal.Forget(transaction);
@@ -202,7 +234,7 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
             RecordBodies.WritePrepared(encoder, transaction, prepared.Command, _routing.CountIn(partition));
             _routing.Write(prepared.Groups, partition);
             journal.Complete();
-            _routing.Advance(partition, journal.Resolve(transaction, at));
+            _routing.Advance(partition, journal.Resolve(transaction, at), prepared.Command);
         }
     }
 

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -17,7 +18,10 @@ internal sealed class RepartitionAttempt(
     private readonly HashSet<(string Reaction, PartitionId Partition)> _expected = [];
     private readonly JournalEnds _ends = new(from.Ledgers, from.Coordinator, partitions, _ => null, scheduler, TimeProvider.System);
     private readonly SourceJournal[] _sources =
-        [.. Enumerable.Range(0, partitions).Select(i => new SourceJournal(from.Ledgers, from.Coordinator, new PartitionId(i)))];
+    [
+        .. Enumerable.Range(0, partitions)
+            .Select(i => new SourceJournal(from.Ledgers, from.Coordinator, new PartitionId(i), HeadMemory.Default(scheduler))),
+    ];
 
     /// <summary>Whether the book's partitions were told to stop, after which no other attempt may follow.</summary>
     public bool HasStoppedBook { get; private set; }
@@ -33,9 +37,14 @@ internal sealed class RepartitionAttempt(
         await Book.ClaimAsync(earlier, cancellationToken).ConfigureAwait(false);
         var epoch = await PrepareAsync(cancellationToken).ConfigureAwait(false);
         var naming = await from.ReadNamingAsync(cancellationToken).ConfigureAwait(false);
+        var level = (await StoredLevel.ReadAsync(from.Coordinator, cancellationToken).ConfigureAwait(false)).Level;
+        var memory = new HeadMemory(MemoryShares.Of(options), scheduler);
         var targets = Enumerable.Range(0, options.Partitions)
-            .Select(i => new JournalIdentity(_id, options.Partitions, new PartitionId(i)) { PreviewNames = naming.HasPreviewNames })
-            .Select(identity => new TargetJournal(to.Ledgers, identity, epoch, options, scheduler))
+            .Select(i => new JournalIdentity(_id, options.Partitions, new PartitionId(i))
+            {
+                PreviewNames = naming.HasPreviewNames, Level = level > BookLevels.V02 ? level : null,
+            })
+            .Select(identity => new TargetJournal(to.Ledgers, identity, epoch, options, memory))
             .ToArray();
         var merge = new JournalMerge(_sources, targets, epoch);
         await using var closing = merge.ConfigureAwait(false);
@@ -95,7 +104,7 @@ internal sealed class RepartitionAttempt(
                 try
                 {
                     if (point is not null)
-                        await merge.CompleteAsync(source, point, cancellationToken).ConfigureAwait(false);
+                        await merge.CompleteAsync(source, point, CatchUp, cancellationToken).ConfigureAwait(false);
                     left.Remove(source);
                 }
                 catch (DaybookException e) when (e.Code == ErrorCode.Truncated && attempt < Rounds)
@@ -104,12 +113,14 @@ internal sealed class RepartitionAttempt(
                 }
             }
         }
+
+        Task CatchUp() => CatchUpAsync(merge, cancellationToken).AsTask();
     }
 
     private async ValueTask CopyRestAsync(JournalMerge merge, TargetJournal[] targets, CancellationToken cancellationToken)
     {
         await CatchUpAsync(merge, cancellationToken).ConfigureAwait(false);
-        merge.End();
+        await merge.EndAsync(cancellationToken).ConfigureAwait(false);
         await EachAsync(targets, target => target.EndAsync(cancellationToken)).ConfigureAwait(false);
         await WriteManifestsAsync(targets, cancellationToken).ConfigureAwait(false);
     }

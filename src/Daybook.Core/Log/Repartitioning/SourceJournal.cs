@@ -7,7 +7,8 @@ namespace Daybook.Core.Log;
 /// <param name="ledgers">Where its ledgers are.</param>
 /// <param name="coordinator">Where its manifest is.</param>
 /// <param name="partition">Whose journal it is.</param>
-internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinator, PartitionId partition) : IAsyncDisposable
+/// <param name="memory">Bounds the reads of its heads.</param>
+internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinator, PartitionId partition, HeadMemory memory) : IAsyncDisposable
 {
     private const int Attempts = 10;
 
@@ -43,6 +44,12 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
 
     /// <summary>The epoch of its owner.</summary>
     public Epoch Epoch => _reader?.Manifest.Epoch ?? default;
+
+    /// <summary>Whether its runs of heads show records that were not taken yet.</summary>
+    public bool HasLaterHeads => Heads?.End > Next;
+
+    /// <summary>The runs count once a conversion is complete. Until then, the recovery point has all heads.</summary>
+    private HeadIndex? Heads => _reader?.Manifest is { HeadsEnd.Value: > 0 } manifest ? manifest.Heads : null;
 
     /// <summary>Whether the owner remembers a command of the entry, so that a retry gets the first outcome.</summary>
     public bool Remembers(RecordedCommand command) => Entry.Frame.Next > _remembered || command.CausedAt != 0;
@@ -103,10 +110,14 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     {
         var state = new PartitionState(1);
         await ReadReplaceableAsync("The recovery point", async () =>
-            await new RecoveryPointRestore(state).ReadAsync(_reader!, point.Ledger, cancellationToken).ConfigureAwait(false))
-            .ConfigureAwait(false);
+            await new RecoveryPointRestore(state) { SkipsStreams = Heads is not null }
+                .ReadAsync(_reader!, point.Ledger, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
         return state;
     }
+
+    /// <summary>The streams of such a state and of the runs, which may have become newer meanwhile.</summary>
+    public IAsyncEnumerable<NamedHead> ListAsync(PartitionState point, CancellationToken cancellationToken) =>
+        new OpenHeads(ledgers, () => Heads, memory) { Reload = RefreshAsync }.ListAsync(point.Streams, "", cancellationToken);
 
     /// <summary>Hands over the entries of the <see cref="TimerLedger"/>, with the manifest that names it.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: a later truncation has replaced the ledger.</exception>

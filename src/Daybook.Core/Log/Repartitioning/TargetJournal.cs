@@ -1,6 +1,5 @@
 using Daybook.Core.Common;
 using Daybook.Ledgers;
-using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
@@ -12,18 +11,18 @@ namespace Daybook.Core.Log;
 /// <param name="identity">Which journal of which book.</param>
 /// <param name="epoch">The epoch of its entries.</param>
 /// <param name="options">The options of the new book.</param>
-/// <param name="scheduler">Makes the key of its command index, and runs what waits.</param>
+/// <param name="memory">Bounds the runs of its heads, and has the scheduler.</param>
 internal sealed class TargetJournal(
-    ILedgerStore ledgers, JournalIdentity identity, Epoch epoch, DaybookOptions options, Scheduler scheduler)
+    ILedgerStore ledgers, JournalIdentity identity, Epoch epoch, DaybookOptions options, HeadMemory memory)
     : IAsyncDisposable
 {
     private const int EntryBytes = 128 * 1024;
-    private const int StreamsPerSlice = 10_000;
 
     private readonly List<JournalLedger> _ledgers = [];
     private readonly Queue<Page> _full = [];
     private readonly Queue<Task> _writing = [];
-    private readonly TargetRuns _index = new(ledgers, identity.Origin(LedgerPurpose.Commands, epoch), scheduler);
+    private readonly TargetRuns _index = new(ledgers, identity.Origin(LedgerPurpose.Commands, epoch), memory.Scheduler);
+    private readonly HeadIndexer _heads = new(new TargetHeads(ledgers, identity.Origin(LedgerPurpose.Heads, epoch)), memory);
     private RecoveryPoint? _recoveryPoint;
     private ILedgerWriter? _writer;
     private Page _open = null!;
@@ -32,12 +31,14 @@ internal sealed class TargetJournal(
     public PartitionId Partition => identity.Partition;
 
     /// <summary>What its owner will remember. Commands are only added to it.</summary>
-    public PartitionState State { get; } = PartitionState.ToFill(options.CommandWindow);
+    public PartitionState State { get; } =
+        PartitionState.ToFill(options.CommandWindow, identity.Level is null ? 0 : MemoryShares.Of(options).DirtyHeads);
 
     /// <summary>Names its ledgers.</summary>
     public JournalManifest Manifest => new()
     {
         Epoch = epoch, Ledgers = [.. _ledgers], States = HasGaps ? Next : default, RecoveryPoint = _recoveryPoint, Commands = _index.Index,
+        Heads = _heads.Open.Current.Index, Level = identity.Level,
     };
 
     /// <summary>The offset of the next record.</summary>
@@ -141,6 +142,14 @@ internal sealed class TargetJournal(
         await BeginLedgerAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Makes room in the table if it is full, and looks up the streams that the next records need.</summary>
+    public async ValueTask ResolveAsync(IEnumerable<string> streams, CancellationToken cancellationToken)
+    {
+        if (State.Streams.Changes.IsDue)
+            await _heads.SpillAsync(State.Streams, Next, cancellationToken).ConfigureAwait(false);
+        await _heads.Open.ResolveAsync(State.Streams, streams, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Saves the first owner from replaying the whole journal.</summary>
     public async ValueTask TakeRecoveryPointAsync(CancellationToken cancellationToken)
     {
@@ -150,8 +159,8 @@ internal sealed class TargetJournal(
             cancellationToken).ConfigureAwait(false);
         await using var closing = writer.ConfigureAwait(false);
         using var capture = new RecoveryPointCapture(State, Next, writer.Id);
-        await capture.WriteAsync(writer, StreamsPerSlice, epoch, cancellationToken).ConfigureAwait(false);
-        _recoveryPoint = new RecoveryPoint(writer.Id, capture.Offset);
+        _recoveryPoint = await capture.WriteAsync(writer, epoch, () => _heads.SpillAsync(State.Streams, Next, cancellationToken))
+            .ConfigureAwait(false);
     }
 
     /// <summary>Writes the rest, and ends the last ledger.</summary>
@@ -166,6 +175,7 @@ internal sealed class TargetJournal(
     {
         await Task.WhenAll(_writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _index.Dispose();
+        _heads.Dispose();
         foreach (var page in _full.Append(_open))
             page?.Entry.Dispose();
         if (_writer is not null)

@@ -20,7 +20,8 @@ internal sealed class TargetRuns(ILedgerStore ledgers, LedgerOrigin origin, Sche
 
     public bool IsFull => _builder is { IsFull: true };
 
-    private CommandRunStore Store => field ??= new(origin, WriteLedgerAsync, scheduler);
+    private CommandRunStore Store =>
+        field ??= new(origin, (metadata, fill, token) => WriteLedgerAsync(ledgers, metadata, fill, token), scheduler);
 
     public void Add(RecordedCommand command, JournalOffset offset) =>
         (_builder ??= new CommandRunBuilder(_key, Index?.End ?? default, horizon: long.MinValue, notBefore: 0))
@@ -51,8 +52,8 @@ internal sealed class TargetRuns(ILedgerStore ledgers, LedgerOrigin origin, Sche
     }
 
     /// <summary>There is no manifest to note the ledger in. The next attempt deletes all ledgers of an interrupted one.</summary>
-    private async ValueTask<LedgerId> WriteLedgerAsync(
-        LedgerOrigin metadata, Func<ILedgerWriter, ValueTask> fill, CancellationToken cancellationToken)
+    public static async ValueTask<LedgerId> WriteLedgerAsync(
+        ILedgerStore ledgers, LedgerOrigin metadata, Func<ILedgerWriter, ValueTask> fill, CancellationToken cancellationToken)
     {
         var writer = await ledgers.CreateAsync(metadata.ToBytes(), cancellationToken).ConfigureAwait(false);
         await using var closing = writer.ConfigureAwait(false);

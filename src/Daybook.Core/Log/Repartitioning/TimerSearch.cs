@@ -19,11 +19,10 @@ internal sealed class TimerSearch(SourceJournal source, CancellationToken cancel
         if (_categories is not null || !IsNeeded(entry))
             return;
         await source.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        var state = source.PointIfTruncated is { } point
-            ? await source.ReadStateAsync(point, cancellationToken).ConfigureAwait(false)
-            : null;
-        _categories = state is null ? [] : [.. state.Streams.All
-            .GroupBy(head => head.Name.Split('/')[0], head => (new StreamId(head.Name), head.Version), StringComparer.Ordinal)
+        var streams = source.PointIfTruncated is not { } point ? []
+            : await source.ListAsync(await source.ReadStateAsync(point, cancellationToken).ConfigureAwait(false), cancellationToken)
+                .Select(each => (Stream: new StreamId(each.Name), each.Head.Version)).ToListAsync(cancellationToken).ConfigureAwait(false);
+        _categories = [.. streams.GroupBy(each => each.Stream.Value.Split('/')[0], StringComparer.Ordinal)
             .Select(category => category.ToArray())];
     }
 

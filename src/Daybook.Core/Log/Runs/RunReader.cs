@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
@@ -11,6 +13,18 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
 
     /// <summary>Whether a read has failed in a way that no retry will fix.</summary>
     public bool IsDamaged => _isDamaged;
+
+    /// <summary>The description in the last entry of a run; null if the run was not finished.</summary>
+    public static async ValueTask<T?> ReadSummaryAsync<T>(
+        ILedgerStore store, FoundLedger run, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+        where T : class
+    {
+        var reader = await store.OpenAsync(run.Id, cancellationToken).ConfigureAwait(false);
+        var entry = JournalReader.Verified(run.Id, await reader.ReadAsync(run.Last, cancellationToken).ConfigureAwait(false));
+        return entry.RecordAt(EntryFrame.HeaderBytes) is { Kind: RecordKind.RunSummary } summary
+            ? JsonSerializer.Deserialize(summary.Body, type)
+            : null;
+    }
 
     /// <summary>The items with a hash. It usually reads one entry.</summary>
     public async ValueTask<IReadOnlyList<RunItem>> FindAsync(ulong hash, CancellationToken cancellationToken)
@@ -49,7 +63,7 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
         throw new DaybookException(ErrorCode.Corrupted, $"The filter in ledger {layout.Ledger} does not have {layout.Filter} bytes.");
     }
 
-    private async ValueTask<JournalEntry> ReadAsync(int entry, CancellationToken cancellationToken)
+    public async ValueTask<JournalEntry> ReadAsync(int entry, CancellationToken cancellationToken)
     {
         try
         {
@@ -64,9 +78,11 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
         }
     }
 
-    private async IAsyncEnumerable<JournalEntry> ReadAsync(int first, int? last, [EnumeratorCancellation] CancellationToken token)
+    /// <summary>Some entries, both ends included; up to the last one if no end is given.</summary>
+    public async IAsyncEnumerable<JournalEntry> ReadAsync(int first, int? last, [EnumeratorCancellation] CancellationToken token)
     {
-        await ReadAsync(first, token).ConfigureAwait(false); // opens the ledger
+        if (_ledger is null)
+            await ReadAsync(first, token).ConfigureAwait(false); // opens it
         var end = last is { } entry ? new EntryId(entry) : _ledger!.LastAddConfirmed;
         var entries = _ledger!.ReadAsync(new EntryId(first), end, token).GetAsyncEnumerator(token);
         await using var disposing = entries.ConfigureAwait(false);

@@ -5,7 +5,8 @@ using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Writes a run from items that arrive in the order of their hashes. Only the filter is held in memory.</summary>
+/// <summary>Writes a run from items that arrive in the order of their hashes, or for a <see cref="KeyedRunWriter"/>. Only the filter is
+/// held in memory.</summary>
 internal sealed class RunWriter : IDisposable
 {
     private const int BucketBytes = 4096;
@@ -45,6 +46,12 @@ internal sealed class RunWriter : IDisposable
     /// <summary>True when <see cref="DrainAsync"/> should be awaited before more is added.</summary>
     public bool IsBusy => _writing.Count >= EntriesInFlight;
 
+    /// <summary>The open entry, for a writer with its own layout of items.</summary>
+    public RecordEncoder Items => _open.Encoder;
+
+    /// <summary>The number of the open entry.</summary>
+    public int NextEntry => (int)_open.Entry;
+
     public void Add(in RunItem item)
     {
         for (var bucket = RunLayout.RangeOf(item.Hash, _buckets); _open.Entry < bucket;)
@@ -53,9 +60,17 @@ internal sealed class RunWriter : IDisposable
             TurnPage(overflows: true);
         var before = _open.Encoder.Length;
         RunBlock.Write(_open.Encoder, item, _open.First);
-        Filter?.Add(item.Hash);
-        _bytes += _open.Encoder.Length - before;
+        Note(item.Hash, _open.Encoder.Length - before);
         _permanent += item.IsPermanent ? 1 : 0;
+    }
+
+    /// <summary>Accounts for an item that was written to <see cref="Items"/>. One without a hash adds only its bytes.</summary>
+    public void Note(ulong? hash, int bytes)
+    {
+        _bytes += bytes;
+        if (hash is not { } filtered)
+            return;
+        Filter?.Add(filtered);
         Count++;
     }
 
@@ -103,14 +118,16 @@ internal sealed class RunWriter : IDisposable
         _open.Encoder.WriteByte(0);
     }
 
-    private void TurnPage(bool overflows)
+    /// <summary>Ends the open entry of items, and begins the next.</summary>
+    public void TurnPage(bool overflows)
     {
         _open.Encoder.Slice(OverflowAt, 1)[0] = overflows ? (byte)1 : (byte)0;
         Append();
         BeginItems();
     }
 
-    private void Append(RecordKind kind, ReadOnlySpan<byte> body)
+    /// <summary>Writes an entry after the items.</summary>
+    public void Append(RecordKind kind, ReadOnlySpan<byte> body)
     {
         _open.Begin(kind);
         _open.Encoder.WriteRaw(body);

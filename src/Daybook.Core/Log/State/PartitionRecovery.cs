@@ -1,19 +1,42 @@
+using Daybook.Coordination;
+
 namespace Daybook.Core.Log;
 
 /// <summary>Rebuilds a partition's state: from its recovery point and the records since, or from all records (invariant J6). It needs no
-/// ownership, and may stop at the end of what is known and go on later.</summary>
-internal sealed class PartitionRecovery(int commandWindow, Action<DaybookException> warn)
+/// ownership, and may stop at the end of what is known and go on later. Of the heads it has only those that the runs lack.</summary>
+/// <param name="commandWindow">The size of the window.</param>
+/// <param name="warn">Receives the failure of a recovery point.</param>
+/// <param name="dirtyHeads">The <see cref="HeadChanges.Limit"/>; 0 for a reader that will not write the journal.</param>
+internal sealed class PartitionRecovery(int commandWindow, Action<DaybookException> warn, int dirtyHeads = 0)
 {
-    private PartitionState? _state;
+    /// <summary>The end of each replayed entry that has changed heads, with the number of its last change.</summary>
+    private readonly Queue<(JournalOffset End, long Change)> _marks = [];
+
+    private PartitionState _state = null!;
     private Replay? _replay;
     private JournalCursor? _cursor;
     private JournalOffset _from;
+    private long _marked;
+    private bool _hasLaterHeads;
 
     /// <summary>The offset after the last record that was replayed.</summary>
     public JournalOffset Next => _cursor?.Next ?? default;
 
+    /// <summary>The level of the book, to which the journal may not have been raised yet.</summary>
+    public Version Level { get; init; } = BookLevels.V02;
+
+    /// <summary>Takes the heads when there are too many. Only the owner of the journal has one.</summary>
+    public HeadIndexer? Spill { get; set; }
+
+    /// <summary>Without <see cref="Spill"/>, it is awaited instead. It may give the reader a manifest with more runs.</summary>
+    public Func<CancellationToken, ValueTask>? Refresh { get; set; }
+
     /// <summary>Reports a recovery point that failed.</summary>
     public void Warn(DaybookException failure) => warn(failure);
+
+    /// <summary>Whether what it has replayed fits the runs of a later manifest.</summary>
+    public bool CanContinueWith(JournalManifest manifest) =>
+        _replay is null || (_state.Streams.IsTracked ? manifest.HeadsEnd >= _replay.HeadsFrom : manifest.Heads is null);
 
     /// <summary>Replays the rest.</summary>
     /// <param name="journal">The records.</param>
@@ -23,7 +46,9 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
     {
         await ContinueAsync(journal, end, cancellationToken).ConfigureAwait(false);
         await _cursor!.DisposeAsync().ConfigureAwait(false);
-        _state!.Commands.EndFilling();
+        if (Spill is not null && journal.Manifest.Heads?.End.Value == 0) // completes a conversion
+            await Spill.SpillAsync(_state.Streams, Next, cancellationToken).ConfigureAwait(false);
+        _state.Commands.EndFilling();
         return _state;
     }
 
@@ -33,13 +58,20 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
     {
         if (_cursor is null)
         {
-            (_state, _from) = await RestoreAsync(journal, cancellationToken).ConfigureAwait(false);
+            _from = await RestoreAsync(journal, cancellationToken).ConfigureAwait(false);
             (_replay, _cursor) = (new Replay(_state), new JournalCursor(journal, _from));
+            Mark();
         }
+        Follow(journal.Manifest);
         while (await _cursor.ReadAsync(end, cancellationToken).ConfigureAwait(false) is { } entry)
         {
             _replay!.Apply(entry, _from);
             journal.Replayed.Add(entry);
+            if (Mark() && _state.Streams.Changes.IsDue)
+            {
+                await RelieveAsync(cancellationToken).ConfigureAwait(false);
+                Follow(journal.Manifest);
+            }
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
@@ -48,23 +80,66 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
     /// <returns>False when the ledger has ended, so that only a longer chain can have more.</returns>
     public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) => _cursor!.WaitAsync(cancellationToken);
 
+    private bool Mark()
+    {
+        if (_marked == _state.Streams.Changes.Added)
+            return false;
+        _marks.Enqueue((Next, _marked = _state.Streams.Changes.Added));
+        return true;
+    }
+
+    /// <summary>Drops the heads that the runs have, and skips the records that they stand for.</summary>
+    private void Follow(JournalManifest manifest)
+    {
+        if (manifest.HeadsEnd is var end && end <= _replay!.HeadsFrom)
+            return;
+        (_replay.HeadsFrom, _state.Streams.IsPartial, _hasLaterHeads) = (end, true, false);
+        while (_marks.TryPeek(out var mark) && mark.End <= end)
+            _state.Streams.Release(_marks.Dequeue().Change);
+    }
+
+    private async ValueTask RelieveAsync(CancellationToken cancellationToken)
+    {
+        if (Spill is not null)
+        {
+            await Spill.SpillAsync(_state.Streams, _hasLaterHeads ? default : Next, cancellationToken).ConfigureAwait(false);
+            _marks.Clear();
+        }
+        else if (Refresh is not null && _cursor is not null)
+        {
+            await Refresh(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>A recovery point that cannot be read is passed over while the records are all there;
     /// it never decides what is true.</summary>
-    private async ValueTask<(PartitionState State, JournalOffset From)> RestoreAsync(JournalReader journal,
-        CancellationToken cancellationToken)
+    /// <returns>Where the replay begins.</returns>
+    private async ValueTask<JournalOffset> RestoreAsync(JournalReader journal, CancellationToken cancellationToken)
     {
-        if (journal.Manifest.RecoveryPoint is { } point)
+        var manifest = journal.Manifest;
+        var limit = Level >= BookLevels.V03 || manifest.WritesAt >= BookLevels.V03 ? dirtyHeads : 0;
+        _hasLaterHeads = manifest.HeadsEnd.Value == 0 && (manifest.Heads is not null || manifest.RecoveryPoint is { Heads: null });
+        if (manifest.RecoveryPoint is { } point)
         {
             try
             {
-                var restore = new RecoveryPointRestore(PartitionState.ToFill(commandWindow));
-                return (await restore.ReadAsync(journal, point.Ledger, cancellationToken).ConfigureAwait(false), point.Offset);
+                var restore = new RecoveryPointRestore(_state = PartitionState.ToFill(commandWindow, limit))
+                {
+                    SkipsStreams = manifest.HeadsEnd.Value > 0, Relieve = RelieveAsync,
+                };
+                await restore.ReadAsync(journal, point.Ledger, cancellationToken).ConfigureAwait(false);
+                return restore.Heads > manifest.HeadsEnd ? throw LacksRuns(point, restore.Heads.Value) : point.Offset;
             }
-            catch (DaybookException e) when (journal.Manifest.Start == default && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
+            catch (DaybookException e) when (manifest.Start == default && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
             {
                 warn(e);
             }
         }
-        return (PartitionState.ToFill(commandWindow), journal.Manifest.Start);
+        _state = PartitionState.ToFill(commandWindow, limit);
+        return manifest.Start;
     }
+
+    private static DaybookException LacksRuns(RecoveryPoint point, JournalOffset needed) => new(ErrorCode.Corrupted,
+        $"The recovery point in ledger {point.Ledger} needs the heads of the streams up to offset {needed}, but their runs are missing. " +
+        "Restore the book from a backup.");
 }

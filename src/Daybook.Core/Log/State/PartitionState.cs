@@ -15,6 +15,9 @@ internal sealed class PartitionState(int commandWindow)
     /// <summary>The commands that have left the window, as the owner knows them. They are not part of a replay.</summary>
     public CommandRuns Runs { get; set; } = CommandRuns.None;
 
+    /// <summary>The heads that have left <see cref="Streams"/>, as the owner knows them. They are not part of a replay.</summary>
+    public HeadRuns Heads { get; set; } = HeadRuns.None;
+
     /// <summary>Transactions this partition voted yes for and does not yet know the end of.</summary>
     public PreparedTransactions Prepared { get; } = new();
 
@@ -26,9 +29,11 @@ internal sealed class PartitionState(int commandWindow)
     public EntryFeatures RecoveryFeatures { get; private set; }
 
     /// <summary>An empty state whose commands are only added, not looked up, until <see cref="CommandWindow.EndFilling"/>.</summary>
-    public static PartitionState ToFill(int commandWindow)
+    /// <param name="commandWindow">The size of the window.</param>
+    /// <param name="dirtyHeads">The <see cref="HeadChanges.Limit"/>.</param>
+    public static PartitionState ToFill(int commandWindow, int dirtyHeads = 0)
     {
-        var state = new PartitionState(commandWindow);
+        var state = new PartitionState(commandWindow) { Streams = { Changes = { Limit = dirtyHeads } } };
         state.Commands.BeginFilling();
         return state;
     }

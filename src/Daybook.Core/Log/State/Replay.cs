@@ -10,6 +10,10 @@ namespace Daybook.Core.Log;
 internal sealed class Replay(PartitionState state)
 {
     private readonly StreamUpdates _updates = new(state.Streams);
+    private bool _movesHeads;
+
+    /// <summary>The records before this offset leave the heads alone, because the <see cref="HeadIndex"/> has their effect.</summary>
+    public JournalOffset HeadsFrom { get; set; }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Apply(JournalEntry entry, JournalOffset from)
@@ -20,6 +24,7 @@ internal sealed class Replay(PartitionState state)
         while (cursor.MoveNext())
         {
             var at = new Location(entry.Ledger, entry.Entry, cursor.Start);
+            _movesHeads = offset >= HeadsFrom;
             if (offset >= from && cursor.Kind == RecordKind.Events)
                 Apply(EventsRecord.Read(cursor.Body), at);
             else if (offset >= from)
@@ -38,7 +43,7 @@ internal sealed class Replay(PartitionState state)
     private void Apply(in EventsRecord events, Location at)
     {
         state.Commands.Add(events.Command.Id, at);
-        Advance(events.Groups, at);
+        Advance(events.Groups, at, events.Command);
     }
 
     /// <summary>Applies any record. It is not inlined, because its variables would slow the fast path down.</summary>
@@ -50,9 +55,9 @@ internal sealed class Replay(PartitionState state)
         if (record.HasOutcome)
             state.Commands.Add(record.Command.Id, at);
         if (record.IsAccepted)
-            Advance(record.Groups, at);
-        if (record.IsSnapshot)
-            Keep(record.Snapshot, at);
+            Advance(record.Groups, at, record.Command);
+        if (record.IsSnapshot && _movesHeads)
+            state.Streams.GetOrAdd(record.Snapshot.Stream).NoteSnapshot(record.Snapshot.Version, at);
         switch (record.Step)
         {
             case TransactionStep.Prepared:
@@ -75,26 +80,21 @@ internal sealed class Replay(PartitionState state)
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Advance(EventGroups groups, Location at)
+    private void Advance(EventGroups groups, Location at, RecordedCommand command)
     {
-        while (groups.Left > 0)
+        while (_movesHeads && groups.Left > 0)
         {
             var group = groups.Next();
-            _updates.Add(group.Stream, group.LastVersion, at);
+            _updates.Add(group.Stream, group.LastVersion, at, command.Ticks, isFirst: group.FirstVersion == 1);
         }
-    }
-
-    private void Keep(SnapshotRecord snapshot, Location at)
-    {
-        var head = state.Streams.GetOrAdd(snapshot.Stream);
-        (head.SnapshotVersion, head.Snapshot) = (snapshot.Version, at);
     }
 
     /// <summary>Advances the streams of a prepared transaction. Readers find its events through the committing record.</summary>
     private void Commit(TransactionId transaction, Location at)
     {
-        if (!state.Prepared.Remove(transaction, out var prepared))
+        if (!state.Prepared.Remove(transaction, out var prepared) || !_movesHeads)
             return;
+        _updates.Apply(); // the places of a stream are noted in order
         foreach (var write in prepared.Writes)
             state.Streams.GetOrAdd(write.Stream.Value).Advance(write.LastVersion, at);
     }

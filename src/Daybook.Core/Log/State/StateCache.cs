@@ -3,7 +3,9 @@ using Daybook.Core.Model;
 namespace Daybook.Core.Log;
 
 /// <summary>Folded states in memory, the most used kept (a clock: second chance for those touched since the hand last came by).</summary>
-internal sealed class StateCache(int capacity)
+/// <param name="capacity">How many are kept.</param>
+/// <param name="streams">Loses a clean head together with its state.</param>
+internal sealed class StateCache(int capacity, StreamTable? streams = null)
 {
     private readonly List<StreamHead> _cached = [];
     private int _hand;
@@ -25,7 +27,7 @@ internal sealed class StateCache(int capacity)
             state = hot.State;
             return true;
         }
-        return head.Version == 0;
+        return head.IsEmpty;
     }
 
     /// <summary>Keeps the state of the stream's present version; null when it is not known.</summary>
@@ -103,6 +105,7 @@ internal sealed class StateCache(int capacity)
         if (hot.IsLocked || hot.ChangedIn > Durable)
             return false;
         head.Hot = null;
+        streams?.Forget(head);
         return true;
     }
 }

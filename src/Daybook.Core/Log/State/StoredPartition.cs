@@ -1,5 +1,6 @@
 using Daybook.Coordination;
 using Daybook.Ledgers;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
@@ -11,9 +12,10 @@ internal sealed class StoredPartition
 
     private readonly JournalReader _journal;
     private readonly PartitionState _state;
+    private readonly OpenHeads _heads;
 
-    private StoredPartition(PartitionId id, JournalReader journal, PartitionState state) =>
-        (Id, _journal, _state, Reader) = (id, journal, state, new EventStreamReader(id, journal));
+    private StoredPartition(PartitionId id, JournalReader journal, PartitionState state, OpenHeads heads) =>
+        (Id, _journal, _state, _heads, Reader) = (id, journal, state, heads, new EventStreamReader(id, journal));
 
     public PartitionId Id { get; }
 
@@ -28,35 +30,30 @@ internal sealed class StoredPartition
 
     /// <returns>Null for a partition that never had an owner.</returns>
     public static async ValueTask<StoredPartition?> ReplayAsync(
-        ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, CancellationToken cancellationToken)
+        ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, CancellationToken cancellationToken, Scheduler? scheduler = null)
     {
         if (await new StoredBook(ledgers, coordinator).ReadJournalAsync(id, cancellationToken).ConfigureAwait(false)
             is not { Reader: var journal })
             return null;
-        var recovery = new PartitionRecovery(MostCommands, warning => throw warning);
-        return new StoredPartition(id, journal,
-            await recovery.RunAsync(journal, new JournalOffset(long.MaxValue), cancellationToken).ConfigureAwait(false));
+        var state = await new PartitionRecovery(MostCommands, warning => throw warning)
+            .RunAsync(journal, new JournalOffset(long.MaxValue), cancellationToken).ConfigureAwait(false);
+        var memory = HeadMemory.Default(scheduler ?? Scheduler.ThreadPool);
+        return new(id, journal, state, new OpenHeads(ledgers, () => journal.Manifest.Heads, memory) { Reload = ReloadAsync });
+
+        async ValueTask ReloadAsync(CancellationToken token) => journal.Manifest =
+            await new ManifestRecord(coordinator, BookKeys.Manifest(id)).ReadWholeAsync(token).ConfigureAwait(false) ?? journal.Manifest;
     }
 
-    /// <summary>The streams that have events and whose names begin with a prefix.</summary>
-    public IEnumerable<(string Name, long Version)> Streams(string prefix) => _state.Streams.All
-        .Where(head => head.Version > 0 && head.Name.StartsWith(prefix, StringComparison.Ordinal))
-        .Select(head => (head.Name, head.Version));
+    /// <summary>The streams that have events and whose names begin with a prefix, in the order of their names.</summary>
+    public IAsyncEnumerable<NamedHead> StreamsAsync(string prefix, CancellationToken cancellationToken) =>
+        _heads.ListAsync(_state.Streams, prefix, cancellationToken);
 
-    /// <summary>Null for a stream without events.</summary>
-    public StreamView? ViewOf(StreamId stream) => _state.Streams.Find(stream.Value) is { Version: > 0 } head
-        ? new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, null)
-        : null;
-
-    public long VersionOf(StreamId stream) => ViewOf(stream)?.Version ?? 0;
-
-    /// <summary>A stream's events from a version on, oldest first.</summary>
-    public IAsyncEnumerable<RecordedEvent> ReadAsync(StreamId stream, long from, CancellationToken cancellationToken) =>
-        Reader.ForwardsAsync(stream.Value, ViewOf(stream) ?? StreamView.Empty, from, cancellationToken);
-
-    /// <summary>A stream's events, newest first.</summary>
-    public IAsyncEnumerable<RecordedEvent> ReadBackwardsAsync(StreamId stream, CancellationToken cancellationToken) =>
-        Reader.BackwardsAsync(stream.Value, ViewOf(stream) ?? StreamView.Empty, long.MaxValue, cancellationToken);
+    public async ValueTask<StreamView> ViewOfAsync(StreamId stream, CancellationToken cancellationToken)
+    {
+        var replayed = _state.Streams.Find(stream.Value)?.Stored ?? default;
+        return (replayed.IsComplete || !_state.Streams.IsPartial ? replayed
+            : replayed.Over(await _heads.FindAsync(stream.Value, cancellationToken).ConfigureAwait(false))).View;
+    }
 
     /// <summary>Null for a command that the partition does not remember.</summary>
     public async ValueTask<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken)

@@ -3,24 +3,39 @@ using Daybook.Core.Common;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// What a partition knows of every stream, idle ones included, so it is kept small: name, version, where its last events and its last
-/// snapshot stand. Everything else is in <see cref="Hot"/> while the stream is in use.
+/// What a partition must know to continue a stream: its version, and where its last events and its last snapshot are. Everything else is
+/// in <see cref="Hot"/> while the stream is in use.
 /// </summary>
-internal sealed class StreamHead(string name)
+/// <param name="name">The stream.</param>
+/// <param name="changes">Is told when it advances.</param>
+internal sealed class StreamHead(string name, HeadChanges? changes = null)
 {
+    private long _version;
+    private long _time;
+
     public string Name { get; } = name;
 
+    /// <summary>False while the <see cref="HeadIndex"/> may know more of the stream. It can be locked meanwhile, but not used.</summary>
+    public bool IsResolved { get; set; } = true;
+
     /// <summary>How many events the stream has, those in flight included.</summary>
-    public long Version { get; set; }
+    public long Version
+    {
+        get => IsResolved ? _version : throw Unresolved();
+        set => _version = value;
+    }
 
     /// <summary>The record that holds the event of that version.</summary>
     public Location Last { get; set; }
 
     /// <summary>The newest snapshot record.</summary>
-    public Location Snapshot { get; set; }
+    public Location Snapshot { get; private set; }
 
     /// <summary>The version that snapshot folds; 0 when there is none.</summary>
-    public long SnapshotVersion { get; set; }
+    public long SnapshotVersion { get; private set; }
+
+    /// <summary>The number of its last change in the <see cref="HeadChanges"/>; 0 for none.</summary>
+    public long Change { get; set; }
 
     /// <summary>What is known while the stream is in use; null when idle.</summary>
     public HotStream? Hot { get; set; }
@@ -28,10 +43,38 @@ internal sealed class StreamHead(string name)
     /// <summary>Whether somebody holds the stream's lock or waits for it.</summary>
     public bool IsLocked => Hot is { IsLocked: true };
 
+    /// <summary>Whether it is known to have no events.</summary>
+    public bool IsEmpty => _version == 0 && IsResolved;
+
+    /// <summary>What it knows so far.</summary>
+    public StoredHead Stored => new(_version, Last, _time, SnapshotVersion, Snapshot) { IsComplete = IsResolved };
+
+    public StreamView ViewWith(object? state) => new(Version, Last, Snapshot, SnapshotVersion, state);
+
     /// <summary>Notes a record with later events; does nothing for an earlier one.</summary>
-    public void Advance(long version, Location at)
+    /// <param name="version">The version of the last of them.</param>
+    /// <param name="at">The record.</param>
+    /// <param name="time">Their time in UTC ticks; 0 if it is not at hand.</param>
+    public void Advance(long version, Location at, long time = 0)
     {
-        if (version > Version)
-            (Version, Last) = (version, at);
+        if (version <= _version)
+            return;
+        (_version, Last, _time) = (version, at, time);
+        changes?.Add(this, version, at);
     }
+
+    public void NoteSnapshot(long version, Location at)
+    {
+        (SnapshotVersion, Snapshot) = (version, at);
+        changes?.Add(this);
+    }
+
+    /// <summary>Completes it with what the index has.</summary>
+    public void Resolve(in StoredHead found)
+    {
+        (_version, Last, _time, SnapshotVersion, Snapshot) = Stored.Over(found);
+        IsResolved = true;
+    }
+
+    private InvalidOperationException Unresolved() => new($"The head of stream '{Name}' was not looked up.");
 }

@@ -4,15 +4,25 @@ using System.Text;
 namespace Daybook.Core.Log;
 
 /// <summary>
-/// The streams of a partition by name, found by text or by UTF-8 without making a string. Each keeps its place while it exists, so that
-/// they can be gone through a slice at a time while others come and go.
+/// The heads that a partition has in memory, found by text or by UTF-8 without making a string. Once its changes are tracked, those are
+/// the heads that are dirty or in use, and the <see cref="HeadIndex"/> has the others. Below level 0.3.0 it has all. Each keeps its place,
+/// so that they can be gone through a slice at a time while others come and go.
 /// </summary>
 internal sealed class StreamTable
 {
     private const int InitialPlaces = 16;
+    private static readonly Comparer<string> s_order = Comparer<string>.Create(HeadKeys.Compare);
     private readonly Stack<int> _unused = [];
     private StreamHead?[] _heads = new StreamHead?[InitialPlaces];
     private PlaceIndex _index = new(InitialPlaces);
+
+    public HeadChanges Changes { get; } = new();
+
+    /// <summary>Whether its changes go into runs.</summary>
+    public bool IsTracked => Changes.Limit > 0;
+
+    /// <summary>Whether a stream that it lacks may be in a run. New heads are then unresolved.</summary>
+    public bool IsPartial { get; set; }
 
     /// <summary>The places that are or were taken; a stream that comes later may take one of them.</summary>
     public int Places { get; private set; }
@@ -29,7 +39,7 @@ internal sealed class StreamTable
     public StreamHead GetOrAdd(string name)
     {
         var hash = Hash(name);
-        return PlaceOf(name, hash) is var place and >= 0 ? _heads[place]! : Add(new StreamHead(name), hash);
+        return PlaceOf(name, hash) is var place and >= 0 ? _heads[place]! : Add(name, hash);
     }
 
     [SkipLocalsInit]
@@ -43,7 +53,7 @@ internal sealed class StreamTable
     /// <param name="name">The name.</param>
     /// <param name="hash">Its <see cref="Hash"/>.</param>
     public StreamHead GetOrAdd(ReadOnlySpan<char> name, uint hash) =>
-        PlaceOf(name, hash) is var place and >= 0 ? _heads[place]! : Add(new StreamHead(name.ToString()), hash);
+        PlaceOf(name, hash) is var place and >= 0 ? _heads[place]! : Add(name.ToString(), hash);
 
     /// <summary>A stream whose name has this hash, which is nearly always the only one; null when there is none.</summary>
     public StreamHead? Likely(uint hash) => _index.First(hash).Place is var place and >= 0 ? _heads[place] : null;
@@ -59,13 +69,27 @@ internal sealed class StreamTable
             ? length
             : throw TooLong(utf8.Length);
 
-    /// <summary>Forgets a stream that got no event after all.</summary>
-    public void RemoveIfEmpty(StreamHead head)
+    /// <summary>The first heads of a range that the runs do not have as they are now, in the order of their names.</summary>
+    public List<NamedHead> Unstored(NameRange range) =>
+    [
+        .. All.Where(head => IsDirty(head) && !head.IsEmpty && range.Includes(head.Name)).OrderBy(head => head.Name, s_order)
+            .Take(range.Most).Select(head => new NamedHead(head.Name, head.Stored)),
+    ];
+
+    /// <summary>Notes that the runs have the changes up to a number, and removes the idle heads that have no later one.</summary>
+    public void Release(long last)
     {
-        if (head.Version != 0 || head.Hot is { IsLocked: true })
+        IsPartial |= last > 0;
+        Changes.Release(last, Forget);
+    }
+
+    /// <summary>Removes a head unless it is locked, dirty or cached. One without events is always removed once it is free.</summary>
+    public void Forget(StreamHead head)
+    {
+        if (head.IsLocked || (!head.IsEmpty && (IsDirty(head) || (head.Hot is not null && head.IsResolved))))
             return;
         var hash = Hash(head.Name);
-        if (PlaceOf(head.Name, hash) is not (var place and >= 0))
+        if (PlaceOf(head.Name, hash) is not (var place and >= 0) || _heads[place] != head)
             return;
         _index.Remove(hash, place);
         _heads[place] = null;
@@ -88,8 +112,11 @@ internal sealed class StreamTable
         return -1;
     }
 
-    private StreamHead Add(StreamHead head, uint hash)
+    private bool IsDirty(StreamHead head) => head.Change > Changes.Released;
+
+    private StreamHead Add(string name, uint hash)
     {
+        var head = new StreamHead(name, Changes) { IsResolved = !IsPartial, Change = IsTracked ? 0 : HeadChanges.Untracked };
         if (!_unused.TryPop(out var place))
         {
             if (Places == _heads.Length)

@@ -19,19 +19,21 @@ internal sealed class StreamUpdates(StreamTable streams)
     /// <param name="stream">The stream's name in UTF-8.</param>
     /// <param name="version">The version of the last of the events.</param>
     /// <param name="at">The record.</param>
+    /// <param name="time">The time of the events, in UTC ticks.</param>
+    /// <param name="isFirst">Whether the stream begins with them, so that no run can know more of it.</param>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)] // a takeover ends before the runtime would find it worth optimizing
-    public void Add(ReadOnlySpan<byte> stream, long version, Location at)
+    public void Add(ReadOnlySpan<byte> stream, long version, Location at, long time = 0, bool isFirst = false)
     {
         if (_count == Most || _names.Length - _end < StreamId.MaxLength)
             Apply();
         var length = StreamTable.Decode(stream, _names.AsSpan(_end));
         var hash = StreamTable.Hash(_names.AsSpan(_end, length));
         streams.Prefetch(hash);
-        _updates[_count++] = new Update(hash, _end, length, version, at);
+        _updates[_count++] = new Update(hash, _end, length, version, at) { Time = time, IsFirst = isFirst };
         _end += length;
     }
 
-    /// <summary>Carries out what was noted. The order does not matter: a stream only ever moves forwards.</summary>
+    /// <summary>Carries out what was noted.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Apply()
     {
@@ -47,7 +49,8 @@ internal sealed class StreamUpdates(StreamTable streams)
         {
             var name = _names.AsSpan(update.Start, update.Length);
             var head = update.Head is { } likely && name.SequenceEqual(likely.Name) ? likely : streams.GetOrAdd(name, update.Hash);
-            head.Advance(update.Version, update.At);
+            head.IsResolved |= update.IsFirst;
+            head.Advance(update.Version, update.At, update.Time);
         }
         (_count, _end) = (0, 0);
     }
@@ -59,6 +62,8 @@ internal sealed class StreamUpdates(StreamTable streams)
         public readonly int Length = length;
         public readonly long Version = version;
         public readonly Location At = at;
+        public long Time;
+        public bool IsFirst;
         public StreamHead? Head;
     }
 }

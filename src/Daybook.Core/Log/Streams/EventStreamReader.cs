@@ -47,6 +47,12 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
     public async ValueTask<object?> FoldAsync(
         string stream, StreamView view, AggregateModel model, long version, CancellationToken cancellationToken, FoldWatch? watch = null)
     {
+        if (view.Inline is { } inline && inline.Version <= version
+            && Read(stream, model, new(inline.Fingerprint, inline.Bytes.ToArray()), watch) is { } small)
+        {
+            return inline.Version == version ? small
+                : await FoldAsync(stream, view, model, small, inline.Version, version, watch, cancellationToken).ConfigureAwait(false);
+        }
         var snapshot = await SnapshotAsync(view, version, cancellationToken).ConfigureAwait(false);
         if (snapshot is not { } stored)
             return await FoldAsync(stream, view, model, null, 0, version, watch, cancellationToken).ConfigureAwait(false);

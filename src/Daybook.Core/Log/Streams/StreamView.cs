@@ -10,6 +10,9 @@ namespace Daybook.Core.Log;
 /// <param name="State">The fold, when a model was given.</param>
 internal sealed record StreamView(long Version, Location Last, Location Snapshot, long SnapshotVersion, object? State)
 {
+    /// <summary>A stored state that the model trusts, and that is no older than the snapshot; null if none is known.</summary>
+    public InlineState? Inline { get; init; }
+
     /// <summary>A stream without events.</summary>
     public static StreamView Empty { get; } = new(0, Location.None, Location.None, 0, null);
 }

@@ -42,7 +42,7 @@ internal sealed class ApplicationModel(string path, BookModel code)
         var model = code.AggregateOf(stream)
             ?? throw new DaybookException(ErrorCode.InvalidArgument,
                 $"'{path}' has no aggregate for the stream '{stream}'. Specify the assembly that contains its handlers.");
-        if (partition?.ViewOf(stream) is not { } view)
+        if (partition is null || await partition.ViewOfAsync(stream, cancellationToken).ConfigureAwait(false) is not { Version: > 0 } view)
             throw StateHistory.NoStream(stream);
         var (shapes, records) = await CompareAsync(book, model, cancellationToken).ConfigureAwait(false);
         if (shapes.Refusal is { } refusal)

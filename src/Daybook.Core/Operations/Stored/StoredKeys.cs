@@ -71,7 +71,9 @@ internal sealed class StoredKeys(StoredBook book, StoredPartition? partition, Ke
         foreach (var erased in CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses)?.Erased ?? [])
             erasures[erased.Subject] = erased.At;
         var own = new PartitionMap(await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).OwnStreamOf(partition!.Id);
-        await foreach (var e in partition.ReadBackwardsAsync(own, cancellationToken).UntilTruncated().ConfigureAwait(false))
+        var view = await partition.ViewOfAsync(own, cancellationToken).ConfigureAwait(false);
+        await foreach (var e in partition.Reader.BackwardsAsync(own.Value, view, long.MaxValue, cancellationToken).UntilTruncated()
+            .ConfigureAwait(false))
         {
             if (e.Type == DataSubjectForgotten.Type
                 && JsonSerializer.Deserialize(e.Data.Span, ErasureJson.Default.DataSubjectForgotten) is { } forgotten)

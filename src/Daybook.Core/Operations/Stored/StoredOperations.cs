@@ -34,16 +34,17 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
         new LevelRaise(book, Scheduler.ThreadPool, TimeProvider.System).RunAsync(cancellationToken).AsTask();
 
     public override IAsyncEnumerable<StreamReport> StreamsAsync(string prefix, CancellationToken cancellationToken) =>
-        _source.ReplayAllAsync(cancellationToken).SelectMany(partition =>
-            partition.Streams(prefix).Select(stream => new StreamReport(stream.Name, stream.Version, partition.Id.Value)));
+        _source.ReplayAllAsync(cancellationToken).SelectMany(partition => partition.StreamsAsync(prefix, cancellationToken)
+            .Select(stream => new StreamReport(stream.Name, stream.Head.Version, partition.Id.Value)));
 
     public override async IAsyncEnumerable<RecordedEvent> EventsAsync(
         StreamId stream, long from, int? last, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         if (await _source.ReplayAsync(stream, cancellationToken).ConfigureAwait(false) is not { } partition)
             yield break;
-        var first = Math.Max(from, partition.VersionOf(stream) - last + 1 ?? 1);
-        await foreach (var recorded in partition.ReadAsync(stream, first, cancellationToken).ConfigureAwait(false))
+        var view = await partition.ViewOfAsync(stream, cancellationToken).ConfigureAwait(false);
+        var first = Math.Max(from, view.Version - last + 1 ?? 1);
+        await foreach (var recorded in partition.Reader.ForwardsAsync(stream.Value, view, first, cancellationToken).ConfigureAwait(false))
             yield return recorded;
     }
 

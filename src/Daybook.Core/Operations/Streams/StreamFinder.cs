@@ -1,4 +1,7 @@
+using System.Buffers.Text;
 using System.Globalization;
+using System.Text;
+using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
@@ -24,14 +27,14 @@ internal sealed class StreamFinder(BookClient book, TimeProvider time)
         var ((partition, place), began) = (PlaceOf(from), time.GetTimestamp());
         while (partition < book.Partitions.Map.Count)
         {
-            if (found.Count >= Enough || (time.GetElapsedTime(began) > s_timeout && place + partition > 0))
-                return new FoundStreams(found, string.Create(CultureInfo.InvariantCulture, $"{partition}.{place}"));
+            if (found.Count >= Enough || (time.GetElapsedTime(began) > s_timeout && (partition > 0 || place != default)))
+                return new FoundStreams(found, TextOf(partition, place));
             var page = await book.Partitions.ListStreamsAsync(new PartitionId(partition), text, place,
                 cancellationToken).ConfigureAwait(false);
             found.AddRange(page.Streams.Select(stream => new StreamRow(stream.Stream.Value, stream.Version.Value, stream.LastEventAt))
                 .Where(stream => !found.Exists(other => other.Stream == stream.Stream)).OrderBy(stream => stream.Stream,
                     StringComparer.Ordinal));
-            (partition, place) = page.Next == 0 ? (partition + 1, 0) : (partition, page.Next);
+            (partition, place) = page.Next == default ? (partition + 1, default) : (partition, page.Next);
         }
         return new FoundStreams(found, null);
     }
@@ -51,8 +54,13 @@ internal sealed class StreamFinder(BookClient book, TimeProvider time)
         return found;
     }
 
-    private static (int Partition, int Place) PlaceOf(string? from) =>
-        from?.Split('.') is [var partition, var place]
+    private static string TextOf(int partition, ListCursor place) => string.Create(CultureInfo.InvariantCulture,
+        $"{partition}.{place.Place}{(place.After is { } name ? $".{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name))}" : "")}");
+
+    private static (int Partition, ListCursor Place) PlaceOf(string? from) =>
+        from?.Split('.') is [var partition, var place, .. var rest]
             && int.TryParse(partition, NumberStyles.None, CultureInfo.InvariantCulture, out var p)
-            && int.TryParse(place, NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? (p, n) : (0, 0);
+            && int.TryParse(place, NumberStyles.None, CultureInfo.InvariantCulture, out var n)
+            ? (p, new(n, rest is [var name] && Base64Url.IsValid(name) ? Encoding.UTF8.GetString(Base64Url.DecodeFromChars(name)) : null))
+            : default;
 }

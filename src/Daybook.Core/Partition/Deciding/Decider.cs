@@ -74,7 +74,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     {
         var at = recorder.Events(request, result, writes, resultVersion, time);
         Accept(request, at, resultVersion);
-        Apply(writes, at);
+        Apply(writes, at, time);
     }
 
     /// <summary>Notes a command as accepted by the record just written.</summary>
@@ -85,11 +85,10 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     }
 
     /// <summary>Advances streams of this partition by a record just written.</summary>
-    public void Apply(LockedWrites writes, Location at)
+    public void Apply(LockedWrites writes, Location at, long time)
     {
-        var batch = context.Batches.Open.Number;
         while (writes.TryNext(out var head, out var write))
-            Apply(head, write, at, batch);
+            Apply(head, write, at, time);
     }
 
     /// <summary>Advances streams by the prepared record that a record just written commits. It writes no snapshot.</summary>
@@ -101,7 +100,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
     {
         while (writes.TryNext(out var head, out var write))
         {
-            Advance(head, write.LastVersion, at, context.Batches.Open.Number, write.Model, write.State, write.StateIsKnown);
+            Advance(head, write.LastVersion, at, time: 0, write.Model, write.State, write.StateIsKnown);
             if (isDurable)
                 head.Hot!.SafeAfter = 0;
         }
@@ -170,32 +169,32 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         Conclude(request, at, new Outcome.Conflict(request.Id, request.First.Stream, new StreamVersion(head.Version)));
     }
 
-    private void Apply(StreamHead head, in StreamWrite write, Location at, long batch)
+    private void Apply(StreamHead head, in StreamWrite write, Location at, long time)
     {
-        Advance(head, write.LastVersion, at, batch, write.Model, write.State, write.StateIsKnown);
+        Advance(head, write.LastVersion, at, time, write.Model, write.State, write.StateIsKnown);
         if (write.StateIsKnown && write.State is { } state)
             recorder.SnapshotIfDue(head, write.Model!, state);
     }
 
-    private void Advance(StreamHead head, long version, Location at, long batch, AggregateModel? model, object? state, bool isKnown)
+    private void Advance(StreamHead head, long version, Location at, long time, AggregateModel? model, object? state, bool isKnown)
     {
-        (head.Version, head.Last) = (version, at);
+        head.Advance(version, at, time);
         var hot = context.Cache.Put(head, model, state, isKnown);
-        (hot.ChangedIn, hot.SafeAfter) = (batch, batch);
+        hot.ChangedIn = hot.SafeAfter = context.Batches.Open.Number;
     }
 
     private void Record(RawAppend request, StreamHead head)
     {
         var (at, version) = (recorder.Events(request, head), head.Version + request.Count);
         Accept(request, at, version);
-        Advance(head, version, at, context.Batches.Open.Number, model: null, state: null, isKnown: false);
+        Advance(head, version, at, context.Now, model: null, state: null, isKnown: false);
     }
 
     private void Record(WriteRequest request, object? result, StreamHead head, in StreamWrite write)
     {
         var at = recorder.Events(request, result, head, write);
         Accept(request, at, write.LastVersion);
-        Apply(head, write, at, context.Batches.Open.Number);
+        Apply(head, write, at, context.Now);
     }
 
     private static StreamId? Absent(ReadOnlySpan<Target> targets, ReadOnlySpan<StreamState> states)

@@ -17,7 +17,7 @@ internal sealed class PartitionContext
     public PartitionContext(Ownership ownership, PartitionState state, BookModel model, PartitionLimits limits, HandlerWatch watch)
     {
         (_ownership, State, Model, Limits, Watch) = (ownership, state, model, limits, watch);
-        Cache = new StateCache(limits.CachedStates);
+        Cache = new StateCache(limits.CachedStates, state.Streams);
         Locks = new LockTable(Cache);
         Batches = new BatchQueue(ownership.Ledger, ownership.Next) { Level = ownership.Level };
         Outbox = new Outbox(ownership, Batches, limits);
@@ -73,9 +73,27 @@ internal sealed class PartitionContext
         Watch.Leave();
     }
 
-    /// <summary>Asks for a state. Its lock is held, so nothing changes it meanwhile.</summary>
-    public void Load(StreamHead head, AggregateModel model) =>
-        Outbox.Load(new StateLoad(head, new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, null), model));
+    /// <summary>The head of a stream. It is unresolved if a run may have it. Pass it to <see cref="Leave"/> when done.</summary>
+    public StreamHead HeadOf(StreamId stream)
+    {
+        var head = State.Streams.GetOrAdd(stream.Value);
+        if (!head.IsResolved && !State.Heads.MayContain(head.Name))
+            head.IsResolved = true;
+        return head;
+    }
+
+    /// <summary>Asks for a head, and for its state if a model is given. Its lock is held, so nothing changes it meanwhile.</summary>
+    public void Load(StreamHead head, AggregateModel? model) => Outbox.Load(new StateLoad(head, head.Stored, model));
+
+    /// <summary>Takes in what was loaded.</summary>
+    public void Adopt(StateLoaded loaded)
+    {
+        loaded.Head.Resolve(loaded.Found);
+        if (loaded.Model is not null)
+            Cache.Put(loaded.Head, loaded.Model, loaded.State, isKnown: true);
+        if (loaded.IsWorthStoring)
+            State.Streams.Changes.Add(loaded.Head);
+    }
 
     /// <summary>Asks for what the transform needs to store the values of a command.</summary>
     public void Load(WriteRequest request, LoadNeededException missing)
@@ -84,13 +102,13 @@ internal sealed class PartitionContext
         Outbox.Load(new TransformLoad(request, missing));
     }
 
-    /// <summary>Releases a stream, and forgets it if it has no events.</summary>
+    /// <summary>Releases a stream, and forgets it if nothing is known of it.</summary>
     public void Leave(StreamHead head, LockHolder holder)
     {
         if (head.IsLocked)
             Locks.Release(head, holder);
-        if (head.Version == 0)
-            State.Streams.RemoveIfEmpty(head);
+        if (head.Hot is null || !head.IsResolved || head.IsEmpty)
+            State.Streams.Forget(head);
     }
 
     /// <summary>Raises the format of the open entry if it has sealed values outside events, and has later recovery points state

@@ -38,6 +38,9 @@ internal sealed record PartitionLimits
     /// <summary>How many states are kept in memory.</summary>
     public int CachedStates { get; init; } = 100_000;
 
+    /// <summary>How many changed heads are written to the index together.</summary>
+    public int DirtyHeads { get; init; } = 32 * 1024;
+
     /// <summary>The number of records after which a recovery point is taken.</summary>
     public int RecoveryPointEvery { get; init; } = 500_000;
 

@@ -149,7 +149,7 @@ internal sealed class Recorder(PartitionContext context)
         context.Outbox.ReportSnapshotSize(head.Name, bytes);
         if (isOptional && head.Version < SnapshotSpacing.Next(head.SnapshotVersion, bytes))
             return bytes;
-        (head.Snapshot, head.SnapshotVersion) = (record.Commit(), head.Version);
+        head.NoteSnapshot(head.Version, record.Commit());
         head.Hot!.ChangedIn = context.Batches.Open.Number; // the snapshot may have gone into the entry after that of its events
         return bytes;
     }

@@ -54,8 +54,8 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
             context.Outbox.ReplyFromMemory(probe, probe.NotRecorded);
             return true;
         }
-        if (write.NeedsState && !StateCache.TryGet(head, write.First.Model, out state))
-            return Load(write, head, write.First.Model);
+        if (write.NeedsState ? !StateCache.TryGet(head, write.First.Model, out state) : !head.IsResolved)
+            return Load(write, head, write.NeedsState ? write.First.Model : null);
         if (decider.TryDecide(write, head, state))
             return true;
         if (!head.IsLocked)
@@ -67,16 +67,15 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
     private bool TryRead(ReadRequest read, StreamHead head)
     {
         object? state = null;
-        if (read.Model is not null && !StateCache.TryGet(head, read.Model, out state))
+        if (read.Model is not null ? !StateCache.TryGet(head, read.Model, out state) : !head.IsResolved)
             return Load(read, head, read.Model);
-        var view = new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, state);
-        context.Outbox.ReplyFromMemory(read, view, head.Hot?.ChangedIn ?? 0);
+        context.Outbox.ReplyFromMemory(read, head.ViewWith(state), head.Hot?.ChangedIn ?? 0);
         return true;
     }
 
     private bool TryWriteSnapshot(SnapshotRequest request, StreamHead head)
     {
-        if (request.Replaces is { } outdated && head.Snapshot != outdated)
+        if (head.IsResolved && request.Replaces is { } outdated && head.Snapshot != outdated)
         {
             context.Outbox.ReplyWhenDurable(request, head.Snapshot);
             return true;
@@ -112,7 +111,7 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
         return false;
     }
 
-    private bool Load(Request request, StreamHead head, AggregateModel model)
+    private bool Load(Request request, StreamHead head, AggregateModel? model)
     {
         if (!head.IsLocked)
             context.Locks.TryTake(head, request);

@@ -29,12 +29,19 @@ internal sealed class LevelRaised(Version level) : PartitionInput
     public Version Level { get; } = level;
 }
 
-/// <summary>A state was folded, or could not be.</summary>
-internal sealed class StateLoaded(StreamHead head, AggregateModel model, object? state, DaybookException? error) : PartitionInput
+/// <summary>A head was looked up and its state folded, or that has failed.</summary>
+internal sealed class StateLoaded(StreamHead head, AggregateModel? model, object? state, DaybookException? error) : PartitionInput
 {
     public StreamHead Head { get; } = head;
 
-    public AggregateModel Model { get; } = model;
+    /// <summary>Null if only the head was needed.</summary>
+    public AggregateModel? Model { get; } = model;
+
+    /// <summary>What the index has of the stream.</summary>
+    public StoredHead Found { get; init; }
+
+    /// <summary>Whether the next load would be faster if the state were stored with the head.</summary>
+    public bool IsWorthStoring { get; init; }
 
     public object? State { get; } = state;
 

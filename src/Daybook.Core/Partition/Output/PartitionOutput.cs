@@ -56,11 +56,11 @@ internal sealed record LargeState(string Stream, int Bytes);
 /// <param name="Record">Where the record is.</param>
 internal readonly record struct RecordLookup(Request<Outcome> Request, Location Record);
 
-/// <summary>A state to be folded.</summary>
+/// <summary>A head to be looked up, or a state to be folded, or both.</summary>
 /// <param name="Head">The stream.</param>
-/// <param name="View">What to fold: nothing changes it meanwhile.</param>
-/// <param name="Model">How it folds.</param>
-internal readonly record struct StateLoad(StreamHead Head, StreamView View, AggregateModel Model);
+/// <param name="Known">What the owner knows of it: nothing changes that meanwhile.</param>
+/// <param name="Model">How it folds; null if only the head is needed.</param>
+internal readonly record struct StateLoad(StreamHead Head, StoredHead Known, AggregateModel? Model);
 
 /// <summary>A command that waits for something that the <see cref="IValueTransform"/> needs and does not have in memory.</summary>
 internal readonly record struct TransformLoad(WriteRequest Request, LoadNeededException Missing);

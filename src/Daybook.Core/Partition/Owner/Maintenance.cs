@@ -10,6 +10,11 @@ internal sealed class Maintenance(PartitionContext context)
     {
         context.NoteFormat(); // the state already shows the records of the open entry
         var capture = request.Capture ?? new RecoveryPointCapture(context.State, context.Batches.Open.Entry.Next, request.Ledger);
+        if (capture.IsOutdated)
+        {
+            context.Outbox.Fail(request, new DaybookException(ErrorCode.Unavailable, "The level was raised meanwhile; another one follows."));
+            return;
+        }
         var slice = new CapturedSlice(capture, capture.Next(request.Streams, context.Epoch));
         if (slice.Entry is null)
             context.Outbox.ReplyWhenDurable(request, slice);
@@ -20,18 +25,7 @@ internal sealed class Maintenance(PartitionContext context)
     public void Plan(TruncationRequest request)
     {
         var start = request.Ledgers.Holding(Limit(request)).First;
-        context.Outbox.ReplyWhenDurable(request, new TruncationPlan(start, context.Batches.Open.Entry.Next, context.State.Streams.Places));
-    }
-
-    public void List(KeptStreamsRequest request)
-    {
-        var kept = new List<KeptStream>(KeptStreamsRequest.Most);
-        foreach (var head in context.State.Streams.Slice(request.From, KeptStreamsRequest.Most))
-        {
-            if (head is { Version: > 0 })
-                kept.Add(new KeptStream(new StreamId(head.Name), head.Version, head.Last, head.Snapshot));
-        }
-        context.Outbox.ReplyWhenDurable(request, new KeptStreams(kept, context.State.Streams.Places));
+        context.Outbox.ReplyWhenDurable(request, new TruncationPlan(start, context.Batches.Open.Entry.Next));
     }
 
     private JournalOffset Limit(TruncationRequest request)

@@ -7,12 +7,19 @@ namespace Daybook.Core.Partition;
 /// <param name="partition">The partition.</param>
 /// <param name="journal">Its journal.</param>
 /// <param name="runs">Its command index.</param>
+/// <param name="heads">Its index of heads.</param>
 /// <param name="services">What the partitions share.</param>
 /// <param name="post">Gives the owner a request.</param>
 /// <param name="ended">Cancelled with the ownership.</param>
 internal sealed class OwnerReads(
-    PartitionId partition, Journal journal, OpenRuns runs, PartitionServices services, Action<Request> post, CancellationToken ended)
+    PartitionId partition, Journal journal, OpenRuns runs, HeadWorker heads, PartitionServices services, Action<Request> post,
+    CancellationToken ended)
 {
+    private StateLoader? _states;
+
+    /// <summary>Lists the streams.</summary>
+    public OwnerHeads Heads { get; } = new(heads, post);
+
     /// <summary>The events of single streams.</summary>
     public EventStreamReader Streams { get; } = new(partition, journal.Reader) { Outdated = new OutdatedSnapshots(services, post) };
 
@@ -28,20 +35,8 @@ internal sealed class OwnerReads(
     public Task<object?> OpenAsync(string stream, StateForm form, object kept) =>
         WatchAsync(watch => new(EventStreamReader.Open(stream, form, kept, watch)));
 
-    /// <summary>Folds a state that the machine asked for. Never throws.</summary>
-    public async Task<StateLoaded> LoadAsync(StateLoad load)
-    {
-        try
-        {
-            var state = await FoldAsync(load.Head.Name, load.View, load.Model, load.View.Version, ended).ConfigureAwait(false);
-            return new StateLoaded(load.Head, load.Model, state, null);
-        }
-        catch (Exception e)
-        {
-            return new StateLoaded(load.Head, load.Model, null, e as DaybookException
-                ?? new DaybookException(ErrorCode.StoreFailed, $"The stream '{load.Head.Name}' cannot be read: {ExceptionText.Of(e)}", e));
-        }
-    }
+    /// <inheritdoc cref="StateLoader.LoadAsync"/>
+    public Task<StateLoaded> LoadAsync(StateLoad load) => (_states ??= new(heads, Streams, services, ended)).LoadAsync(load);
 
     /// <summary>Loads what the transform is missing. Never throws.</summary>
     public async Task<TransformLoaded> LoadAsync(TransformLoad[] loads)

@@ -48,6 +48,28 @@ internal static class PartitionErrors
     public static DaybookException IndexLags(PartitionId partition) => new(ErrorCode.Overloaded,
         $"The command index of partition {partition} has fallen behind, so it cannot record more command ids. {SendAgain}");
 
+    public static DaybookException HeadsLag(PartitionId partition) => new(ErrorCode.Overloaded,
+        $"Partition {partition} cannot write its stream index, and has no memory for more changes; its log has the cause. {SendAgain}");
+
+    /// <summary>For a request whose stream may be in a run that cannot be read.</summary>
+    public static DaybookException HeadsUnreadable(PartitionId partition, Exception why) => new(ErrorCode.Unavailable,
+        $"Partition {partition} cannot read its stream index, so it cannot tell which streams exist. This attempt wrote nothing; try " +
+        $"again. If the error persists, run 'daybook doctor'. The read failed with: {ExceptionText.Of(why)}", why);
+
+    public static DaybookException HeadsDamaged(PartitionId partition, LedgerId ledger) => new(ErrorCode.Unavailable,
+        $"Ledger {ledger} of the stream index of partition {partition} is damaged or lost. The next owner rebuilds it from the journal.");
+
+    public static DaybookException HeadsLost(PartitionId partition, LedgerId ledger, ErrorCode code, Exception why) => new(code,
+        $"Ledger {ledger} of the stream index of partition {partition} is damaged or lost, and cannot be rebuilt because the journal " +
+        $"was truncated. Restore the book from a backup. The read failed with: {ExceptionText.Of(why)}", why);
+
+    public static DaybookException HeadsAhead(PartitionId partition, JournalOffset end) => new(ErrorCode.Corrupted,
+        $"The journal of partition {partition} ends at offset {end}, but its stream index shows later records. Restore the book from a " +
+        "backup.");
+
+    public static DaybookException ListedDuringUpgrade(PartitionId partition) => new(ErrorCode.NotOwner,
+        $"The level of partition {partition} was raised while its streams were being listed; list them again.");
+
     /// <summary>For a request whose id may be in a part of the index that cannot be read.</summary>
     public static DaybookException IndexUnreadable(PartitionId partition, Exception why) => new(ErrorCode.Unavailable,
         $"Partition {partition} cannot read its command index, so it cannot tell whether the id was used before. This attempt wrote " +

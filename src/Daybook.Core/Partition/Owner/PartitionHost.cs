@@ -142,7 +142,8 @@ internal sealed partial class PartitionHost(
                 if (lease is { Lost.IsCancellationRequested: true } || book.Lost.IsCancellationRequested)
                     lease = await ReleaseAsync(lease).ConfigureAwait(false);
                 using var taking = BookTelemetry.TakeOver(id);
-                var standby = new PartitionStandby(book.Storage, IdentityIn(book), NewRecovery, () => _caughtUp.TrySetResult(true));
+                var standby = new PartitionStandby(
+                    book.Storage, IdentityIn(book), () => NewRecovery(book), () => _caughtUp.TrySetResult(true));
                 lease ??= await standby.AwaitAsync(book.AcquireLeaseAsync(id, stopping), services.Scheduler, services.Time)
                     .ConfigureAwait(false);
                 taking?.AddEvent(new("leased"));
@@ -223,12 +224,14 @@ internal sealed partial class PartitionHost(
         await CheckpointBounds.RecordAsync(journal, services.Consumers, stopping).ConfigureAwait(false);
         if (services.Arriving is { } arriving)
             await arriving(id, journal.Epoch, journal.RecoveredNext, stopping).ConfigureAwait(false);
-        var state = await services.FilterLoader.ReplayAsync(() => standby.CompleteAsync(journal, stopping)).ConfigureAwait(false);
+        using var heads = new HeadWorker(id, journal, services);
+        var state = await heads.PrepareAsync(indexer => standby.CompleteAsync(journal, indexer, stopping), stopping).ConfigureAwait(false);
         using var index = new IndexWorker(id, journal, services);
         await index.PrepareAsync(state, stopping).ConfigureAwait(false);
         taking?.Stop(); // here, since the owner's work is no part of it
         var ended = new Promise<DaybookException>(services.Scheduler);
-        var owner = new PartitionOwner(id, lease, journal, state, index, services, send, e => ended.TrySetResult(e), RecoveryPointFailed);
+        var owner = new PartitionOwner(
+            id, lease, journal, state, index, heads, services, send, e => ended.TrySetResult(e), RecoveryPointFailed);
         _takeoverFails.End(out _); // the next line in the log is its end
         _former.Keep(null);
         LastFailure = null;
@@ -259,8 +262,8 @@ internal sealed partial class PartitionHost(
         _owner = null;
         if (stopping.IsCancellationRequested)
         {
-            if (index.IsRunning) // a promotion copies the manifest next
-                await IsDoneWithinAsync(s_grace, index.IdleAsync()).ConfigureAwait(false);
+            if (index.IsRunning || heads.IsRunning) // a promotion copies the manifest next
+                await IsDoneWithinAsync(s_grace, Task.WhenAll(index.IdleAsync(), heads.IdleAsync())).ConfigureAwait(false);
             await CloseAsync(journal).ConfigureAwait(false);
             if (services.Leaving is { } left)
                 await left(id).ConfigureAwait(false);
@@ -290,6 +293,7 @@ internal sealed partial class PartitionHost(
             owner.Stop(PartitionErrors.Unfit(refusal));
         owner.EndIfStuck();
         owner.Index.Tick();
+        owner.Heads.Tick();
         owner.Journal.Reader.Replayed.Clear();
         if (_recoveryPointFails.IsActive && owner.Journal.Manifest.RecoveryPoint != _pointAtFailure && _recoveryPointFails.End(out _))
             LogRecoveryPointTaken(id);
@@ -308,7 +312,8 @@ internal sealed partial class PartitionHost(
             PreviewNames = book.Storage.Naming.HasPreviewNames, Level = book.Storage.Level > BookLevels.V02 ? book.Storage.Level : null,
         };
 
-    private PartitionRecovery NewRecovery() => new(services.CommandWindow, e => LogRecoveryPointFailed(id, e));
+    private PartitionRecovery NewRecovery(OwnedBook book) =>
+        new(services.CommandWindow, e => LogRecoveryPointFailed(id, e), services.Limits.DirtyHeads) { Level = book.Storage.Level };
 
     /// <summary>A ledger that cannot be closed soon is left to the next owner, which recovers it.</summary>
     private async ValueTask CloseAsync(Journal journal)

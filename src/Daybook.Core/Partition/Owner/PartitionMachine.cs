@@ -20,6 +20,7 @@ internal sealed class PartitionMachine
     private readonly Coordinator _coordinator;
     private readonly Participant _participant;
     private readonly Maintenance _maintenance;
+    private readonly HeadKeeper _heads;
     private TimeSpan? _checkedAt;
 
     public PartitionMachine(PartitionContext context)
@@ -33,6 +34,7 @@ internal sealed class PartitionMachine
         _coordinator = new Coordinator(context, _branches, _decider, recorder);
         _participant = new Participant(context, _branches, _decider, recorder);
         _maintenance = new Maintenance(context);
+        _heads = new HeadKeeper(context);
     }
 
     /// <inheritdoc cref="Participant.InDoubtSince"/>
@@ -47,6 +49,9 @@ internal sealed class PartitionMachine
 
     /// <summary>Whether no transaction is in flight here, and every record is durable.</summary>
     public bool IsSettled => !NeedsTicks && _context.Batches.Last is null;
+
+    /// <inheritdoc cref="HeadKeeper.IsDue"/>
+    public bool IsFlushDue => _heads.IsDue;
 
     /// <summary>The offset that the next record will have.</summary>
     public JournalOffset Next => _context.Batches.Open.Entry.Next;
@@ -100,6 +105,7 @@ internal sealed class PartitionMachine
             .. _context.Locks.Holders.Select(holder => holder.Request),
             .. _roll.Held.OfType<Request>(),
             .. _context.PendingRedecisions.Select(pending => pending.Request),
+            .. _heads.Held,
             .. _context.AwaitingLoad,
             .. _context.History.Parked,
             _requests.Running,
@@ -110,7 +116,7 @@ internal sealed class PartitionMachine
 
     private void Process(PartitionInput input)
     {
-        if (_roll.Holds(input))
+        if (_roll.Holds(input) || (input is WriteRequest write && _heads.Holds(write)))
             return;
         Take(input);
         while (true)
@@ -119,7 +125,11 @@ internal sealed class PartitionMachine
                 Admit(grant);
             else if (_context.PendingRedecisions.TryDequeue(out var pending))
                 Redecide(pending.Request, pending.Held);
-            else if (!_coordinator.TryBeginNext())
+            else if (_coordinator.TryBeginNext())
+                continue;
+            else if (_heads.Take() is { } held)
+                Begin(held);
+            else
                 return;
         }
     }
@@ -141,19 +151,23 @@ internal sealed class PartitionMachine
             case UnindexedRequest request: _context.History.Plan(request); break;
             case OutcomeRequest request: _context.History.Find(request); break;
             case ResolutionRequest request: Find(request); break;
-            case SnapshotRequest snapshot: _requests.Begin(snapshot, _context.State.Streams.GetOrAdd(snapshot.Stream.Value)); break;
+            case SnapshotRequest snapshot: _requests.Begin(snapshot, _context.HeadOf(snapshot.Stream)); break;
             case CaptureRequest capture: _maintenance.Capture(capture); break;
             case TruncationRequest truncation: _maintenance.Plan(truncation); break;
-            case KeptStreamsRequest kept: _maintenance.List(kept); break;
+            case FlushRequest flush: _heads.Capture(flush); break;
+            case HeadsChanged changed: _heads.Adopt(changed); break;
+            case FlushFailed: _heads.Fail(); break;
+            case PlacesRequest places: _heads.Find(places); break;
+            case ListRequest list: _heads.List(list); break;
             case IInspection inspection: inspection.Run(new PartitionInspector(_context, _coordinator, _participant), _outbox); break;
             case PeerUp up: _coordinator.PeerUp(up.Peer, up.Epoch); _participant.PeerUp(up.Peer, up.Epoch); break;
             case PeerDown down: _coordinator.PeerDown(down.Peer, down.Ended); _participant.PeerDown(down.Peer, down.Ended); break;
             case LedgerAged: _roll.Begin(); break;
             case LedgerChanged changed: Continue(changed.Ledger); break;
-            case LevelRaised raised: _context.Batches.Level = raised.Level; break;
+            case LevelRaised raised: _context.Batches.Level = raised.Level; _heads.Convert(); break;
             case ModelChanged changed: _context.Adopt(changed.Model); _decider.Forget(); break;
             case DependencyChanged: _context.Cache.Invalidate(); break;
-            case OwnershipBegan: _participant.Start(); _coordinator.Start(); break;
+            case OwnershipBegan: _heads.Convert(); _participant.Start(); _coordinator.Start(); break;
             case Tick: break;
             default: throw new InvalidOperationException($"No step for {input.GetType().Name}.");
         }
@@ -165,7 +179,7 @@ internal sealed class PartitionMachine
         if (write.All is { } targets)
             _coordinator.Begin(write, targets);
         else
-            _requests.Begin(write, _context.State.Streams.GetOrAdd(write.First.Stream.Value));
+            _requests.Begin(write, _context.HeadOf(write.First.Stream));
     }
 
     private void Redecide(WriteRequest request, StreamHead? held)
@@ -200,18 +214,19 @@ internal sealed class PartitionMachine
 
     private void Read(ReadRequest read)
     {
-        if (_context.State.Streams.Find(read.Stream.Value) is not { } head)
+        var head = _context.State.Streams.Find(read.Stream.Value);
+        if (head is null && !_context.State.Heads.MayContain(read.Stream.Value))
             _outbox.ReplyFromMemory(read, StreamView.Empty);
-        else if (read.SkipsLock)
-            _outbox.ReplyWhenDurable(read, new StreamView(head.Version, head.Last, head.Snapshot, head.SnapshotVersion, null));
+        else if (read.SkipsLock && head is { IsResolved: true }) // whoever holds a lock and needs this read has resolved the head
+            _outbox.ReplyWhenDurable(read, head.ViewWith(null));
         else
-            _requests.Begin(read, head);
+            _requests.Begin(read, _context.HeadOf(read.Stream));
     }
 
     private void Find(ResolutionRequest request)
     {
         if (_context.State.Prepared.TryGetValue(request.Transaction, out var prepared))
-            _requests.Begin(request, _context.State.Streams.GetOrAdd(prepared.Writes[0].Stream.Value));
+            _requests.Begin(request, _context.HeadOf(prepared.Writes[0].Stream));
         else
             _outbox.ReplyWhenDurable(request, _context.Batches.Open.Entry.Next.Plus(-1));
     }
@@ -222,7 +237,7 @@ internal sealed class PartitionMachine
         if (holder.IsNobody)
             throw new InvalidOperationException($"No request is waiting for the state of '{loaded.Head.Name}'.");
         if (loaded.Error is null)
-            _context.Cache.Put(loaded.Head, loaded.Model, loaded.State, isKnown: true);
+            _context.Adopt(loaded);
         if (holder.Branch is { } branch)
             Settle(branch, _branches.Loaded(branch, loaded.Error));
         else if (loaded.Error is { } error)

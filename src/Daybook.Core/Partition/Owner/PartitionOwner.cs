@@ -15,12 +15,16 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     /// <summary>The most inputs of one turn: a millisecond or two of work. The threads serve other partitions too.</summary>
     private const int MostInputs = 512;
 
+    /// <summary>A book that is closed leaves fewer changes of heads than this to the next replay.</summary>
+    private const int FewChanges = 1024;
+
     private static readonly TimeSpan s_preparation = TimeSpan.FromSeconds(2);
 
     private readonly Mailbox _mailbox = new();
     private readonly PartitionOutput _output = new();
     private readonly PartitionServices _services;
     private readonly CommandWindow _window;
+    private readonly HeadChanges _changes;
     private readonly OutputSender _sender;
     private readonly OwnerGauges _gauges;
     private readonly Action<DaybookException> _failed;
@@ -39,16 +43,17 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private volatile bool _takenAway;
 
     public PartitionOwner(
-        PartitionId id, ILease lease, Journal journal, PartitionState state, IndexWorker index, PartitionServices services,
+        PartitionId id, ILease lease, Journal journal, PartitionState state, IndexWorker index, HeadWorker heads, PartitionServices services,
         Action<TransactionMessage> send, Action<DaybookException> failed, Action<DaybookException> warn)
     {
         var next = journal.RecoveredNext;
         (Id, Journal, Index, _window, _services, _failed) = (id, journal, index, state.Commands, services, failed);
+        (Heads, _changes) = (heads, state.Streams.Changes);
         (_sender, _gauges) = (new OutputSender(id, lease, services, send), new OwnerGauges(services.Time));
-        Reads = new OwnerReads(id, journal, index.Runs, services, Post, _ended.Token);
+        Reads = new OwnerReads(id, journal, index.Runs, heads, services, Post, _ended.Token);
         Feed = new PartitionFeed(id, journal, next, services.Scheduler) { Fenced = Stop };
         if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
-            OwnStreamAtTakeover = new StreamView(own.Version, own.Last, own.Snapshot, own.SnapshotVersion, null);
+            OwnStreamAtTakeover = own.ViewWith(null);
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
             _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers) { Level = journal.Manifest.WritesAt };
         _watch = new HandlerWatch();
@@ -56,7 +61,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         {
             Naming = services.Models.Naming ?? BookNaming.Exact,
         });
-        _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler);
+        _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler) { FlushHeads = heads.FlushAsync };
         _drain = new TransactionDrain(services);
         _entries = new EntryWriter(journal, Feed, index.Appended, new AppendsInFlight(services.Time, () => Post(_settled)));
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));
@@ -68,6 +73,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     public Journal Journal { get; }
 
     public IndexWorker Index { get; }
+
+    public HeadWorker Heads { get; }
 
     public OldestCommand OldestCommand => field ??= new(this, _services.Time);
 
@@ -99,6 +106,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     public void Start()
     {
         Index.Start(this);
+        Heads.Start(this);
         Schedule();
     }
 
@@ -119,8 +127,11 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         await Task.WhenAny(taken, _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token)).ConfigureAwait(false);
     }
 
-    /// <summary>Takes the next recovery point early if it is at least half due, so that the next opening replays less.</summary>
-    public Task PrepareToCloseAsync() => _recoveryPoints.IsDueAtClose(Feed.Head) ? PrepareToLeaveAsync().AsTask() : Task.CompletedTask;
+    /// <summary>Takes the next recovery point early if it is at least half due, so that the next opening replays less. Otherwise it stores
+    /// the dirty heads, whose states the next owner would have to fold.</summary>
+    public Task PrepareToCloseAsync() => _recoveryPoints.IsDueAtClose(Feed.Head) ? PrepareToLeaveAsync().AsTask()
+        : _changes.Added - _changes.Released < FewChanges ? Task.CompletedTask
+        : Task.WhenAny(Heads.TryFlushAsync(), _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token));
 
     /// <summary>Takes no new commands, and waits a limited time until its transactions are complete and durable. Stop it
     /// afterwards.</summary>
@@ -216,6 +227,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             _ticks.Arm();
         _recoveryPoints.StartIfDue(_machine.Next);
         Index.EndTurn(_window, _machine.Next);
+        if (_machine.IsFlushDue)
+            Heads.Wake();
     }
 
     /// <summary>Carries out all but the messages.</summary>
@@ -311,6 +324,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             return;
         _failure = failure;
         Index.Dispose();
+        Heads.Dispose();
         _output.Messages.Clear();
         _machine.Abandon(failure, _output);
         if (own is { } reply)

@@ -27,6 +27,8 @@ internal sealed record PartitionServices
 
     public required FilterBudget Filters { get; init; }
 
+    public required HeadMemory HeadMemory { get; init; }
+
     public required FilterLoader FilterLoader { get; init; }
 
     public required TimeProvider Time { get; init; }

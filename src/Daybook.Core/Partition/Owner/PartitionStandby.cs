@@ -15,9 +15,12 @@ namespace Daybook.Core.Partition;
 /// <param name="caughtUp">Called when it has reached the end for the first time.</param>
 internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journal, Func<PartitionRecovery> newRecovery, Action caughtUp)
 {
+    private const int EntriesPerRefresh = 16;
+
     private static readonly TimeSpan s_freeLease = TimeSpan.FromMilliseconds(20);
 
     private PartitionRecovery _recovery = newRecovery();
+    private long _refreshes;
 
     /// <summary>What has read the journal; the takeover goes on with it.</summary>
     public JournalReader Reader { get; private set; } = storage.NewReader(journal.Partition);
@@ -39,15 +42,15 @@ internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journ
 
     /// <summary>Replays what is left. When ledgers that were to come next have been deleted meanwhile, everything is replayed.</summary>
     /// <exception cref="DaybookException">The journal cannot be read to its end.</exception>
-    public async ValueTask<PartitionState> CompleteAsync(Journal taken, CancellationToken cancellationToken)
+    public async ValueTask<PartitionState> CompleteAsync(Journal taken, HeadIndexer heads, CancellationToken cancellationToken)
     {
-        var state = await RunAsync(taken, cancellationToken).ConfigureAwait(false);
+        var state = await RunAsync(taken, heads, cancellationToken).ConfigureAwait(false);
         if (_recovery.Next < taken.RecoveredNext)
             throw new DaybookException(ErrorCode.StoreFailed,
                 $"The journal '{journal.Key}' could be read up to offset {_recovery.Next} only; it ends at {taken.RecoveredNext}.");
         try
         {
-            await TakeoverPoint.TakeIfDueAsync(taken, state, cancellationToken).ConfigureAwait(false);
+            await TakeoverPoint.TakeIfDueAsync(taken, state, heads, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code != ErrorCode.VersionMismatch)
         {
@@ -56,8 +59,11 @@ internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journ
         return state;
     }
 
-    private async ValueTask<PartitionState> RunAsync(Journal taken, CancellationToken cancellationToken)
+    private async ValueTask<PartitionState> RunAsync(Journal taken, HeadIndexer heads, CancellationToken cancellationToken)
     {
+        if (!_recovery.CanContinueWith(taken.Manifest))
+            _recovery = newRecovery();
+        _recovery.Spill = heads;
         try
         {
             return await _recovery.RunAsync(taken.Reader, taken.RecoveredNext, cancellationToken).ConfigureAwait(false);
@@ -65,6 +71,7 @@ internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journ
         catch (DaybookException e) when (e.Code is ErrorCode.NoSuchLedger or ErrorCode.Truncated)
         {
             _recovery = newRecovery();
+            _recovery.Spill = heads;
             return await _recovery.RunAsync(taken.Reader, taken.RecoveredNext, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -76,6 +83,9 @@ internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journ
         {
             while (await ReadManifestAsync(leased).ConfigureAwait(false))
             {
+                if (!_recovery.CanContinueWith(Reader.Manifest))
+                    _recovery = newRecovery();
+                _recovery.Refresh = RefreshAsync;
                 do
                 {
                     await _recovery.ContinueAsync(Reader, new JournalOffset(long.MaxValue), leased).ConfigureAwait(false);
@@ -92,6 +102,14 @@ internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journ
         {
             (Reader, _recovery) = (storage.NewReader(journal.Partition), newRecovery());
         }
+    }
+
+    /// <summary>Looks for the run that lets the replay drop its heads. The owner writes it a little later, so it does not look at every
+    /// entry.</summary>
+    private async ValueTask RefreshAsync(CancellationToken cancellationToken)
+    {
+        if (++_refreshes % EntriesPerRefresh == 0)
+            await ReadManifestAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Reads how the chain goes on.</summary>

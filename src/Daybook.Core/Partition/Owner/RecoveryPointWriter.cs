@@ -19,7 +19,6 @@ internal sealed class RecoveryPointWriter(
     Journal journal, PartitionLimits limits, Action<PartitionInput> post, Action<DaybookException> warn, Action<DaybookException> stop,
     Scheduler scheduler)
 {
-    private const int StreamsPerSlice = 1000;
     private const int EntriesInFlight = 16;
 
     /// <summary>Fewer records than this are replayed faster than a recovery point is written and read.</summary>
@@ -28,6 +27,10 @@ internal sealed class RecoveryPointWriter(
     private JournalOffset _last = journal.Manifest.ReplayStart;
     private volatile Promise<bool>? _lastOne;
     private volatile bool _running;
+    private bool _hasReplacedHeads;
+
+    /// <inheritdoc cref="HeadWorker.FlushAsync()"/>
+    public required Func<ValueTask<JournalOffset>> FlushHeads { private get; init; }
 
     /// <summary>Whether a book that is being closed should wait for one. One that is still being written does not count yet.</summary>
     public bool IsDueAtClose(JournalOffset head) =>
@@ -38,18 +41,20 @@ internal sealed class RecoveryPointWriter(
     /// <returns>Completes when it has been taken, or has failed.</returns>
     public Task TakeLastAsync() => (_lastOne ??= new Promise<bool>(scheduler)).Task;
 
-    /// <summary>Starts a recovery point when enough records have come since the last. Called at the end of a turn.</summary>
+    /// <summary>Starts a recovery point when enough records have come since the last, or when that still has the heads that are in runs by
+    /// now. Called at the end of a turn.</summary>
     public void StartIfDue(JournalOffset next)
     {
         if (_running || _lastOne is { IsSettled: true })
             return;
-        if (next.Value - _last.Value < (_lastOne is null ? limits.RecoveryPointEvery : Few))
+        var replacesHeads = !_hasReplacedHeads && journal.Manifest is { RecoveryPoint.Heads: null, HeadsEnd.Value: > 0 };
+        if (!replacesHeads && next.Value - _last.Value < (_lastOne is null ? limits.RecoveryPointEvery : Few))
         {
             _lastOne?.TrySetResult(false);
             return;
         }
         _running = true;
-        _last = next;
+        (_last, _hasReplacedHeads) = (next, _hasReplacedHeads || replacesHeads);
         _ = RunAsync();
     }
 
@@ -73,7 +78,7 @@ internal sealed class RecoveryPointWriter(
     }
 
     /// <summary>Has the owner fill entries and writes them, until all is taken and what they show is durable.</summary>
-    private async ValueTask<JournalOffset> WriteAsync(ILedgerWriter writer)
+    private async ValueTask<RecoveryPoint> WriteAsync(ILedgerWriter writer)
     {
         var slice = await CaptureAsync(null, writer.Id).ConfigureAwait(false);
         using var capture = slice.Capture;
@@ -86,8 +91,7 @@ internal sealed class RecoveryPointWriter(
             slice = await CaptureAsync(capture, writer.Id).ConfigureAwait(false);
         }
         await Task.WhenAll(writing).ConfigureAwait(false);
-        await writer.CloseAsync().ConfigureAwait(false);
-        return capture.Offset;
+        return await capture.EndAsync(writer, journal.Epoch, FlushHeads).ConfigureAwait(false);
     }
 
     private static async Task AppendAsync(ILedgerWriter writer, EntryBuilder entry)
@@ -98,7 +102,7 @@ internal sealed class RecoveryPointWriter(
 
     private ValueTask<CapturedSlice> CaptureAsync(RecoveryPointCapture? capture, LedgerId ledger)
     {
-        var request = new CaptureRequest(capture, ledger, StreamsPerSlice);
+        var request = new CaptureRequest(capture, ledger, RecoveryPointCapture.StreamsPerSlice);
         post(request);
         return request.Task;
     }

@@ -49,7 +49,7 @@ internal sealed class BranchLocks(PartitionContext context)
         for (var i = 0; i < heads.Length; i++)
         {
             if (heads[i] is null)
-                context.Locks.TryTake(heads[i] = context.State.Streams.GetOrAdd(targets.Span[i].Stream.Value), branch);
+                context.Locks.TryTake(heads[i] = context.HeadOf(targets.Span[i].Stream), branch);
         }
         branch.Widen(targets, heads);
         return true;
@@ -95,7 +95,7 @@ internal sealed class BranchLocks(PartitionContext context)
 
     private bool TryTakeNext(Branch branch)
     {
-        var head = branch.Heads[branch.Taken] = context.State.Streams.GetOrAdd(branch.Targets.Span[branch.Taken].Stream.Value);
+        var head = branch.Heads[branch.Taken] = context.HeadOf(branch.Targets.Span[branch.Taken].Stream);
         var holdsOthers = branch.Taken > 0 || branch.FirstPartition < context.Id;
         return context.Locks.TryTake(head, branch,
             holdsOthers ? WaiterKind.TransactionHoldingOthers : WaiterKind.TransactionHoldingNothing);

@@ -74,30 +74,27 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
     }
 
     /// <summary>Keeps the states of all streams. One that comes meanwhile has no events before the plan.</summary>
-    private async Task KeepAllAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken)
-    {
-        for (var from = 0; from < plan.Places; from += KeptStreamsRequest.Most)
-        {
-            var request = new KeptStreamsRequest(from);
-            owner.Post(request);
-            var streams = (await request.AnswerAsync(cancellationToken).ConfigureAwait(false)).Streams;
-            var keeping = streams.Select(kept => KeepAsync(owner, kept, plan.Start)).Where(task => !task.IsCompletedSuccessfully);
-            foreach (var some in keeping.Chunk(SnapshotsAtOnce))
-                await Task.WhenAll(some).WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-    }
+    private ValueTask KeepAllAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken) =>
+        owner.Reads.Heads.VisitAsync(
+            async streams =>
+            {
+                var keeping = streams.Select(kept => KeepAsync(owner, new StreamId(kept.Name), kept.Head.Snapshot, plan.Start));
+                foreach (var some in keeping.Where(task => !task.IsCompletedSuccessfully).Chunk(SnapshotsAtOnce))
+                    await Task.WhenAll(some).WaitAsync(cancellationToken).ConfigureAwait(false);
+            },
+            cancellationToken);
 
     /// <summary>Sees to it that a stream's state can be folded from what is kept. A stream of no aggregate has none.</summary>
-    private async Task KeepAsync(PartitionOwner owner, KeptStream kept, JournalOffset start)
+    private async Task KeepAsync(PartitionOwner owner, StreamId stream, Location snapshot, JournalOffset start)
     {
-        if (services.Models.Now.AggregateOf(kept.Stream) is not { } model)
+        if (services.Models.Now.AggregateOf(stream) is not { } model)
         {
-            CheckRawStream?.Invoke(kept.Stream);
+            CheckRawStream?.Invoke(stream);
             return;
         }
-        var stays = !kept.Snapshot.IsNone
-            && await owner.Journal.Reader.FindLinkAsync(kept.Snapshot.Ledger, CancellationToken.None).ConfigureAwait(false) is { } ledger
+        var stays = !snapshot.IsNone
+            && await owner.Journal.Reader.FindLinkAsync(snapshot.Ledger, CancellationToken.None).ConfigureAwait(false) is { } ledger
             && ledger.First >= start;
-        await KeptState.KeepAsync(owner, kept.Stream, model, stays ? kept.Snapshot : Location.None).ConfigureAwait(false);
+        await KeptState.KeepAsync(owner, stream, model, stays ? snapshot : Location.None).ConfigureAwait(false);
     }
 }

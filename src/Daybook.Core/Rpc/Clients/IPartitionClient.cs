@@ -71,9 +71,9 @@ internal interface IPartitionClient : ISubscriptionRecords
     /// <summary>Lists some streams of a partition.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="prefix">What their names begin with.</param>
-    /// <param name="from">0, then <see cref="StreamPage.Next"/>.</param>
+    /// <param name="from">The default, then <see cref="StreamPage.Next"/>.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken) =>
+    ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, ListCursor from, CancellationToken cancellationToken) =>
         QueryAsync(new StreamsRpc(partition, prefix, from), cancellationToken);
 
     /// <summary>Runs a request on the owner of its partition. All queries and actions of operators share this call.</summary>
@@ -96,7 +96,7 @@ internal interface IPartitionClient : ISubscriptionRecords
 internal sealed record DecidedTransaction(TransactionId Id, IReadOnlyList<PartitionId> Participants);
 
 /// <summary>Some streams of a partition.</summary>
-/// <param name="Epoch">The owner that has listed them. Another one has them in another order.</param>
+/// <param name="Epoch">The owner that has listed them. Below level 0.3.0, another one has them in another order.</param>
 /// <param name="Streams">The streams.</param>
-/// <param name="Next">Where the next page begins; 0 when there is none.</param>
-internal sealed record StreamPage(Epoch Epoch, IReadOnlyList<StreamSummary> Streams, int Next);
+/// <param name="Next">Where the next page begins; the default when there is none.</param>
+internal sealed record StreamPage(Epoch Epoch, IReadOnlyList<StreamSummary> Streams, ListCursor Next);

@@ -141,16 +141,16 @@ internal sealed class LocalPartitionClient(
             },
             from, CancellationToken.None);
 
-    public ValueTask<StreamPage> ListStreamsAsync(PartitionId partition, string prefix, int from, CancellationToken cancellationToken) =>
+    public ValueTask<StreamPage> ListStreamsAsync(
+        PartitionId partition, string prefix, ListCursor from, CancellationToken cancellationToken) =>
         router.Closing.EndsAsync(
             async (request, token) =>
             {
                 var owner = router.OwnerOf(partition);
                 request.Enter(admission);
-                owner.Post(request);
-                return await StreamListing.PageAsync(owner, request, prefix, token).ConfigureAwait(false);
+                return await StreamListing.PageAsync(owner, request, token).ConfigureAwait(false);
             },
-            new KeptStreamsRequest(from), cancellationToken);
+            new ListRequest(prefix, from), cancellationToken);
 
     public ValueTask ProjectedAsync(string projection, Position position, CancellationToken cancellationToken) =>
         projections.WaitForAsync(projection, position, cancellationToken);

@@ -6,16 +6,17 @@ namespace Daybook.Core.Rpc;
 internal static class PartitionReads
 {
     /// <summary>The streams whose names have a prefix, partition by partition.</summary>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: an owner has changed meanwhile.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: below level 0.3.0, an owner has changed meanwhile.</exception>
     public static async IAsyncEnumerable<StreamSummary> StreamsAsync(
         this IPartitionClient partitions, string prefix, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         for (var partition = new PartitionId(0); partition.Value < partitions.Map.Count; partition = new PartitionId(partition.Value + 1))
         {
-            for (StreamPage? page = null; page?.Next != 0;)
+            for (StreamPage? page = null; page is null || page.Next != default;)
             {
-                var owner = page?.Epoch;
-                page = await partitions.ListStreamsAsync(partition, prefix, page?.Next ?? 0, cancellationToken).ConfigureAwait(false);
+                var owner = page is { Next.After: null } ? page.Epoch : default(Epoch?);
+                page = await partitions.ListStreamsAsync(partition, prefix, page?.Next ?? default, cancellationToken)
+                    .ConfigureAwait(false);
                 if (owner is not null && page.Epoch != owner)
                     throw new DaybookException(ErrorCode.NotOwner,
                         $"Partition {partition} changed owner while its streams were being listed; list them again.");

@@ -3,32 +3,33 @@ using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
-/// <summary>Lists streams as their owner knows them. The time of the last event stands in its record, which is read.</summary>
+/// <summary>Lists streams as their owner knows them. If a head lacks the time of its last event, that event's record is read.</summary>
 internal static class StreamListing
 {
-    /// <param name="owner">The owner of the partition.</param>
-    /// <param name="request">What was posted to it.</param>
-    /// <param name="prefix">What the names of the wanted streams begin with.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    public static async ValueTask<StreamPage> PageAsync(PartitionOwner owner, KeptStreamsRequest request, string prefix,
-        CancellationToken cancellationToken)
+    public static async ValueTask<StreamPage> PageAsync(PartitionOwner owner, ListRequest request, CancellationToken cancellationToken)
     {
-        var (streams, places) = await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
-        var (found, records) = (new List<StreamSummary>(), new RecordReader(owner.Journal.Reader));
-        var wanted = streams.Where(kept => kept.Stream.Value.StartsWith(prefix, StringComparison.Ordinal))
-            .OrderBy(kept => kept.Last.Ledger.Value).ThenBy(kept => kept.Last.Entry); // neighbours share entries
-        foreach (var kept in wanted)
-            found.Add(new StreamSummary(kept.Stream, new StreamVersion(kept.Version),
-                await TimeAsync(records, kept, cancellationToken).ConfigureAwait(false)));
-        var next = request.From + KeptStreamsRequest.Most;
-        return new StreamPage(owner.Journal.Epoch, found, next < places ? next : 0);
+        var (streams, next) = await owner.Reads.Heads.ListAsync(request, cancellationToken).ConfigureAwait(false);
+        var (found, records) = (new StreamSummary[streams.Count], new RecordReader(owner.Journal.Reader));
+        var byPlace = streams.Index().OrderBy(each => each.Item.Head.Last.Ledger.Value).ThenBy(each => each.Item.Head.Last.Entry);
+        foreach (var (i, stream) in byPlace) // neighbours share entries
+        {
+            found[i] = new StreamSummary(new StreamId(stream.Name), new StreamVersion(stream.Head.Version),
+                await TimeAsync(owner.Journal.Reader, records, stream, cancellationToken).ConfigureAwait(false));
+        }
+        return new StreamPage(owner.Journal.Epoch, found, next);
     }
 
-    private static async ValueTask<DateTimeOffset?> TimeAsync(RecordReader records, KeptStream kept, CancellationToken cancellationToken)
+    /// <returns>Null if the event was truncated.</returns>
+    private static async ValueTask<DateTimeOffset?> TimeAsync(
+        JournalReader journal, RecordReader records, NamedHead stream, CancellationToken cancellationToken)
     {
+        var (name, head) = stream;
+        if (journal.Manifest.Start.Value > 0 && await journal.FindLinkAsync(head.Last.Ledger, cancellationToken).ConfigureAwait(false) is null)
+            return null;
         try
         {
-            return (await records.ReadSliceAsync(kept.Last, kept.Stream.Value, cancellationToken).ConfigureAwait(false)).Metadata.Time;
+            return head.Time != 0 ? new DateTimeOffset(head.Time, TimeSpan.Zero)
+                : (await records.ReadSliceAsync(head.Last, name, cancellationToken).ConfigureAwait(false)).Metadata.Time;
         }
         catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
         {

@@ -19,13 +19,13 @@ internal sealed class TimerStreams(IReadOnlyList<StreamId> streams)
     public static async ValueTask<TimerStreams> ListAsync(PartitionOwner owner, CancellationToken cancellationToken)
     {
         var streams = new List<StreamId>();
-        for (var (from, places) = (0, 1); from < places; from += KeptStreamsRequest.Most)
-        {
-            var request = new KeptStreamsRequest(from);
-            owner.Post(request);
-            (var kept, places) = await request.AnswerAsync(cancellationToken).ConfigureAwait(false);
-            streams.AddRange(kept.Select(each => each.Stream));
-        }
+        await owner.Reads.Heads.VisitAsync(
+            page =>
+            {
+                streams.AddRange(page.Select(each => new StreamId(each.Name)));
+                return default;
+            },
+            cancellationToken).ConfigureAwait(false);
         return new TimerStreams(streams);
     }
 

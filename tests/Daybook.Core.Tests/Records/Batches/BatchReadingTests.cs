@@ -18,7 +18,7 @@ public sealed class BatchReadingTests
         book.Participant.Prepare(3, Alice, Carol).Commit(1, 2).Abort(3).Prepare(4, Carol).Prepare(5, Alice, Carol).Commit(4, 5);
         var replayed = await (await book.CloseAsync()).ReplayAsync();
         string[] alice = ["alice 1 at 3", "alice 2 at 4", "alice 3 at 9"], carol = ["carol 3 at 9", "carol 2 at 8", "carol 1 at 4"];
-        Assert.Equal(alice, await replayed.ReadAsync(s_alice, 1, default).Select(Describe).ToArrayAsync());
+        Assert.Equal(alice, await replayed.ReadAsync(s_alice, 1).Select(Describe).ToArrayAsync());
         Assert.Equal(carol, await replayed.ReadBackwardsAsync(new StreamId(Carol), default).Select(Describe).ToArrayAsync());
 
         await using var feed = new FeedCursor(replayed.Id, book.Participant.Reader, default);
@@ -46,9 +46,9 @@ public sealed class BatchReadingTests
             book.Participant.Commit(batch);
         }
         var replayed = await (await book.CloseAsync()).ReplayAsync();
-        Assert.Equal(Enumerable.Range(from, Versions - from + 1), await VersionsAsync(replayed.ReadAsync(s_alice, from, default)));
+        Assert.Equal(Enumerable.Range(from, Versions - from + 1), await VersionsAsync(replayed.ReadAsync(s_alice, from)));
         Assert.Equal(Enumerable.Range(1, from).Reverse(),
-            await VersionsAsync(replayed.Reader.BackwardsAsync(Alice, replayed.ViewOf(s_alice)!, from, default)));
+            await VersionsAsync(replayed.Reader.BackwardsAsync(Alice, await replayed.ViewOfAsync(s_alice, default), from, default)));
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class BatchReadingTests
         if (fromRecoveryPoint)
             await book.Participant.TakePointAsync();
         Assert.Equal((5, 5), await AmountsAsync((await book.CloseAsync()).Stored));
-        Assert.Equal(Enumerable.Range(1, 3), await VersionsAsync((await book.ReplayAsync()).ReadAsync(s_alice, 1, default)));
+        Assert.Equal(Enumerable.Range(1, 3), await VersionsAsync((await book.ReplayAsync()).ReadAsync(s_alice, 1)));
     }
 
     private static string Describe(RecordedEvent e) => $"{e.Stream.Value["wallet/".Length..]} {e.Version} at {e.Position.Offset}";

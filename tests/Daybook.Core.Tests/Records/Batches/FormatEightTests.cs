@@ -75,7 +75,7 @@ public sealed class FormatEightTests
             await book.Participant.TakePointAsync(new JournalOffset(offset));
         var replayed = await (await book.CloseAsync()).ReplayAsync();
         Assert.Equal([(9L, false), (4L, true), (3L, false)], replayed.Prepared.Select(each => (each.Id.Number, each.IsFollower)));
-        Assert.Equal(2, replayed.VersionOf(new StreamId(Alice)));
+        Assert.Equal(2, (await replayed.ViewOfAsync(new StreamId(Alice), default)).Version);
     }
 
     [Fact]

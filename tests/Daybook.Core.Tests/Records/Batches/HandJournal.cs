@@ -107,8 +107,7 @@ internal sealed class HandJournal(Journal journal)
                 ReplayInto(state, default, offset);
                 using var capture = new RecoveryPointCapture(state, offset, writer.Id);
                 ReplayInto(state, offset, Next);
-                await capture.WriteAsync(writer, 100, Epoch, default);
-                return capture.Offset;
+                return await capture.WriteAsync(writer, Epoch, () => default);
             },
             default);
         return (await (await Reader.OpenAsync(journal.Manifest.RecoveryPoint!.Ledger, default)).ReadAsync(new EntryId(0))).Data.ToArray();

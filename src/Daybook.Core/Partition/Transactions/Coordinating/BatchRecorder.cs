@@ -85,7 +85,7 @@ internal sealed class BatchRecorder(PartitionContext context, Decider decider, R
             member.EventCount);
         committed.Add(member.Id, member.Participants);
         decider.Accept(request, at, version);
-        decider.Apply(own, at);
+        decider.Apply(own, at, time);
     }
 
     /// <summary>The events of earlier commands may have caused the error, so it is reported only once they are durable.</summary>

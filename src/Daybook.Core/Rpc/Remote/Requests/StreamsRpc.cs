@@ -1,25 +1,29 @@
 using Daybook.Core.Common;
+using Daybook.Core.Partition;
 
 namespace Daybook.Core.Rpc;
 
 /// <summary>Some streams of a partition.</summary>
 /// <param name="partition">The partition.</param>
 /// <param name="prefix">What their names begin with.</param>
-/// <param name="from">0, or what the page before has named.</param>
-internal sealed class StreamsRpc(PartitionId partition, string prefix, int from) : RpcRequest<StreamPage>(RpcKind.Streams, partition)
+/// <param name="from">The default, or what the page before has named. A name comes last, and only from level 0.3.0 on.</param>
+internal sealed class StreamsRpc(PartitionId partition, string prefix, ListCursor from)
+    : RpcRequest<StreamPage>(RpcKind.Streams, partition)
 {
     private const int LeastStreamBytes = 11;
 
     public override bool MayBeSlow => true;
 
     public static StreamsRpc Read(ref RecordDecoder decoder) =>
-        new(new PartitionId(decoder.ReadCount()), decoder.ReadText(), decoder.ReadCount());
+        new(new PartitionId(decoder.ReadCount()), decoder.ReadText(), new ListCursor(decoder.ReadCount(), ReadAfter(ref decoder)));
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
         encoder.WriteText(prefix);
-        encoder.WriteVarint(from);
+        encoder.WriteVarint(from.Place);
+        if (from.After is not null)
+            encoder.WriteText(from.After);
     }
 
     public override ValueTask<StreamPage> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
@@ -34,13 +38,13 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, int from)
             var (stream, version, time) = (decoder.ReadStream(), new StreamVersion(decoder.ReadVarint()), decoder.ReadTime());
             streams[i] = new StreamSummary(stream, version, time.Ticks == 0 ? null : time);
         }
-        return new StreamPage(epoch, streams, next);
+        return new StreamPage(epoch, streams, new ListCursor(next, ReadAfter(ref decoder)));
     }
 
     protected override void WriteResponse(RecordEncoder encoder, StreamPage response)
     {
         encoder.WriteVarint(response.Epoch.Value);
-        encoder.WriteVarint(response.Next);
+        encoder.WriteVarint(response.Next.Place);
         encoder.WriteVarint(response.Streams.Count);
         foreach (var (stream, version, time) in response.Streams)
         {
@@ -48,5 +52,9 @@ internal sealed class StreamsRpc(PartitionId partition, string prefix, int from)
             encoder.WriteVarint(version.Value);
             encoder.WriteInt64(time?.UtcTicks ?? 0);
         }
+        if (response.Next.After is not null)
+            encoder.WriteText(response.Next.After);
     }
+
+    private static string? ReadAfter(ref RecordDecoder decoder) => decoder.AtEnd ? null : decoder.ReadText();
 }

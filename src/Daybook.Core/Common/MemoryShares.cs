@@ -1,0 +1,47 @@
+namespace Daybook;
+
+/// <summary>Divides <see cref="DaybookOptions.MemoryBudget"/>. An option that is not at its default is taken as it is.</summary>
+internal sealed class MemoryShares
+{
+    private const int BytesPerCommand = 40;
+
+    /// <summary>A head with its name, its changes, and a small state.</summary>
+    private const int BytesPerHead = 500;
+
+    private const int LeastHeads = 256;
+    private const int MostDirtyHeads = 32 * 1024;
+
+    /// <param name="options">The options.</param>
+    /// <param name="available">The limit of the heap, or else the memory of the machine.</param>
+    public MemoryShares(DaybookOptions options, long available)
+    {
+        var (defaults, budget) = (new DaybookOptions(), options.MemoryBudget ?? available / 5 * 3);
+        CommandWindow = (int)Fit(options.CommandWindow, defaults.CommandWindow, budget / 3 / options.Partitions / BytesPerCommand, 1000);
+        var rest = budget - Math.Min(budget / 2, (long)CommandWindow * options.Partitions * BytesPerCommand);
+        CommandFilterBytes = Fit(options.CommandFilterBytes, defaults.CommandFilterBytes, rest / 6, 0);
+        (HeadFilterBytes, KeyPageBytes) = (rest / 3, Math.Min(rest / 16, 256L << 20));
+        var heads = rest / 16 * 7 / options.Partitions / BytesPerHead;
+        CachedStates = (int)Fit(options.CachedStates, defaults.CachedStates, heads / 4 * 3, 4 * LeastHeads);
+        DirtyHeads = (int)Math.Clamp(heads / 3, LeastHeads, MostDirtyHeads);
+
+        static long Fit(long value, long standard, long share, long least) => value != standard ? value : Math.Clamp(share, least, value);
+    }
+
+    /// <summary>The shares in this process.</summary>
+    public static MemoryShares Of(DaybookOptions options) => new(options, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+
+    /// <summary>For each partition.</summary>
+    public int CommandWindow { get; }
+
+    /// <inheritdoc cref="CommandWindow"/>
+    public int CachedStates { get; }
+
+    /// <inheritdoc cref="CommandWindow"/>
+    public int DirtyHeads { get; }
+
+    public long CommandFilterBytes { get; }
+
+    public long HeadFilterBytes { get; }
+
+    public long KeyPageBytes { get; }
+}

@@ -1,0 +1,111 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using Daybook.Core.Common;
+
+namespace Daybook.Core.Log;
+
+/// <summary>One version of a journal's <see cref="HeadIndex"/>, ready for lookups.</summary>
+/// <param name="index">The index; null for a journal without one.</param>
+/// <param name="runs">Its runs, newest first.</param>
+internal sealed class HeadRuns(HeadIndex? index, HeadRunReader[] runs)
+{
+    /// <summary>A reader of a history needs only the next stretch of it.</summary>
+    private const int MostPlaces = 16 * 1024;
+
+    public static HeadRuns None { get; } = new(null, []);
+
+    public HeadIndex? Index => index;
+
+    public IReadOnlyList<HeadRunReader> All => runs;
+
+    /// <summary>False if a stream is certainly in no run. It reads nothing.</summary>
+    public bool MayContain(string name) => runs.Length > 0 && Next(HashOf(name), 0) < runs.Length;
+
+    /// <summary>Reads the runs that may have a stream, newest first, until its head is complete. Those without a filter are read
+    /// together, because most of them do not have it.</summary>
+    /// <returns>A complete head, with version 0 if there is no such stream.</returns>
+    public async ValueTask<StoredHead> FindAsync(string name, CancellationToken cancellationToken)
+    {
+        var (key, hash, head) = (Encoding.UTF8.GetBytes(name), HashOf(name), default(StoredHead));
+        for (var at = Next(hash, 0); at < runs.Length && !head.IsComplete; at = Next(hash, at + 1))
+        {
+            if (runs[at].Filter is not null)
+            {
+                head = head.Over(await runs[at].FindAsync(key, cancellationToken).ConfigureAwait(false));
+                continue;
+            }
+            List<Task<StoredHead>> reads = [runs[at].FindAsync(key, cancellationToken).AsTask()];
+            while (runs[at].Filter is null && Next(hash, at + 1) is var next && next < runs.Length)
+                reads.Add(runs[at = next].FindAsync(key, cancellationToken).AsTask());
+            foreach (var found in await Task.WhenAll(reads).ConfigureAwait(false))
+                head = head.Over(found);
+        }
+        return head with { IsComplete = true };
+    }
+
+    /// <summary>Some streams in the order of their names.</summary>
+    /// <param name="range">Which.</param>
+    /// <param name="newer">The first heads of that range that are newer than the runs, in order.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async ValueTask<List<NamedHead>> ListAsync(NameRange range, IReadOnlyList<NamedHead> newer, CancellationToken cancellationToken)
+    {
+        var (prefix, found, taken) = (Encoding.UTF8.GetBytes(range.Prefix), new List<NamedHead>(), 0);
+        var stored = await MergedHeads.OpenAsync(runs, range.After is null ? prefix : Encoding.UTF8.GetBytes(range.After + '\0'),
+            cancellationToken).ConfigureAwait(false);
+        while (found.Count < range.Most && await stored.MoveNextAsync(cancellationToken).ConfigureAwait(false)
+            && HeadKeys.IsHead(stored.Key) && stored.Key.StartsWith(prefix))
+        {
+            var (name, head) = (Encoding.UTF8.GetString(stored.Key), stored.Head);
+            while (taken < newer.Count && HeadKeys.Compare(newer[taken].Name, name) < 0)
+                found.Add(newer[taken++]);
+            found.Add(new(name, taken < newer.Count && newer[taken].Name == name ? newer[taken++].Head.Over(head) : head));
+        }
+        return [.. found.Concat(newer.Skip(taken)).Take(range.Most)];
+    }
+
+    /// <summary>The places of a stream's records from a version to another, and perhaps some more, in no order.</summary>
+    public async ValueTask<IEnumerable<(long Version, Location At)>> PlacesAsync(
+        string name, long from, long to, CancellationToken cancellationToken)
+    {
+        var (key, hash) = (HeadKeys.OfPlaces(name, from, new byte[HeadKeys.MostBytes]).ToArray(), HashOf(name));
+        var lists = await Task.WhenAll(runs.Where(run => run.Filter?.MayContain(hash) != false).Select(ReadAsync)).ConfigureAwait(false);
+        return lists.SelectMany(list => list);
+
+        async Task<List<(long Version, Location At)>> ReadAsync(HeadRunReader run)
+        {
+            var places = new List<(long Version, Location At)>();
+            var cursor = await HeadCursor.SeekAsync(run, key, cancellationToken).ConfigureAwait(false);
+            while (cursor is not null && HeadKeys.AreOfOneStream(cursor.Key, key))
+            {
+                PlaceList.Read(cursor.Value.Span, places);
+                if (places[^1].Version > to || places.Count >= MostPlaces
+                    || !await cursor.MoveNextAsync(cancellationToken).ConfigureAwait(false))
+                    break;
+            }
+            return places;
+        }
+    }
+
+    [SkipLocalsInit]
+    private ulong HashOf(string name) => HeadKeys.Hash(HeadKeys.OfHead(name, stackalloc byte[HeadKeys.MostBytes]), index?.Key ?? 0);
+
+    private int Next(ulong hash, int from)
+    {
+        while (from < runs.Length && runs[from].Filter?.MayContain(hash) == false)
+            from++;
+        return from;
+    }
+}
+
+/// <summary>A stream and its head.</summary>
+internal readonly record struct NamedHead(string Name, StoredHead Head);
+
+/// <summary>One page of the streams whose names begin with a prefix.</summary>
+/// <param name="Prefix">The prefix.</param>
+/// <param name="After">The last name of the page before; null for the first page.</param>
+/// <param name="Most">The size of a page. A shorter one is the last.</param>
+internal readonly record struct NameRange(string Prefix, string? After, int Most = 1024)
+{
+    public bool Includes(string name) =>
+        name.StartsWith(Prefix, StringComparison.Ordinal) && (After is null || HeadKeys.Compare(name, After) > 0);
+}

@@ -1,0 +1,53 @@
+using Daybook.Core.Common;
+using Daybook.Core.Log;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>Asks for the dirty heads; null if none are wanted. Answered once all that they show is durable.</summary>
+/// <param name="isOptional">Whether they are wanted only if a flush is due.</param>
+internal sealed class FlushRequest(bool isOptional) : Request<HeadFlush?>
+{
+    public bool IsOptional => isOptional;
+
+    /// <summary>Whether a conversion has more heads left.</summary>
+    public bool HasMore { get; set; }
+}
+
+/// <summary>The index of heads has other runs.</summary>
+/// <param name="runs">The runs.</param>
+/// <param name="flushed">They have the changes up to this number; 0 after a merge.</param>
+internal sealed class HeadsChanged(HeadRuns runs, long flushed) : PartitionInput
+{
+    public HeadRuns Runs => runs;
+
+    public long Flushed => flushed;
+}
+
+/// <summary>A flush has failed, and the next may be long in coming.</summary>
+internal sealed class FlushFailed : PartitionInput;
+
+/// <summary>Asks for the places of a stream's records that no run has yet. Answered once they are durable.</summary>
+internal sealed class PlacesRequest(string stream) : Request<List<(long Version, Location At)>>
+{
+    public string Stream => stream;
+}
+
+/// <summary>Asks for the heads of a page that the runs do not have as they are now. Answered once they are durable.</summary>
+/// <param name="prefix">What their names begin with.</param>
+/// <param name="from">Where the page begins.</param>
+internal sealed class ListRequest(string prefix, ListCursor from) : Request<HeadPage>
+{
+    public NameRange Range { get; } = new(prefix, from.After);
+
+    public ListCursor From => from;
+}
+
+/// <summary>Where a listing of a partition's streams continues. The default value is its beginning, and stands for its end too.</summary>
+/// <param name="Place">Below level 0.3.0, the next place in the owner's table.</param>
+/// <param name="After">From that level on, the last name so far. It holds for any owner.</param>
+internal readonly record struct ListCursor(int Place, string? After);
+
+/// <summary>Some streams with events.</summary>
+/// <param name="Streams">The streams.</param>
+/// <param name="Next">Where the next page begins; null if that depends on the runs.</param>
+internal sealed record HeadPage(List<NamedHead> Streams, ListCursor? Next);

@@ -1,0 +1,244 @@
+using Daybook.Core.Log;
+using Daybook.Diagnostics;
+using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>Keeps the index of heads of one ownership up to date in the background, and tells the machine what it covers. It works in two
+/// lanes, so that a long merge never delays a flush.</summary>
+internal sealed partial class HeadWorker : IDisposable
+{
+    private readonly Lock _publishing = new();
+    private readonly CancellationTokenSource _ended = new();
+    private readonly PartitionId _partition;
+    private readonly Journal _journal;
+    private readonly PartitionServices _services;
+    private readonly InlineStates _states;
+    private readonly AsyncLock _flushing;
+    private readonly IndexJob _flushes;
+    private readonly IndexJob _merges;
+    private readonly IndexJob _filters;
+    private readonly ConditionLog _fails;
+    private PartitionOwner? _owner;
+
+    public HeadWorker(PartitionId partition, Journal journal, PartitionServices services)
+    {
+        (_partition, _journal, _services, _fails) = (partition, journal, services, new ConditionLog(services.Time));
+        (Indexer, _states, _flushing) = (new(new JournalHeads(journal), services.HeadMemory), new(services), new(services.Scheduler));
+        _flushes = new IndexJob(FlushIfDueAsync, Failed, services, _ended.Token);
+        _merges = new IndexJob(() => MergeAsync(long.MaxValue), Failed, services, _ended.Token);
+        _filters = new IndexJob(() => Indexer.Open.LoadFilterAsync(_ended.Token), Failed, services, _ended.Token);
+    }
+
+    public HeadIndexer Indexer { get; }
+
+    public bool IsRunning => _flushes.IsRunning || _merges.IsRunning;
+
+    /// <summary>Runs the replay of a takeover, and looks up the streams that an owner uses before it takes any request.</summary>
+    public async ValueTask<PartitionState> PrepareAsync(Func<HeadIndexer, ValueTask<PartitionState>> replay, CancellationToken stopping)
+    {
+        if (_journal.Manifest.HeadsEnd > _journal.RecoveredNext) // the store has lost records that the runs show
+        {
+            var fewer = _journal.Manifest.WithOnly(_journal.Manifest.Heads!.Before(_journal.RecoveredNext))
+                ?? throw PartitionErrors.HeadsAhead(_partition, _journal.RecoveredNext);
+            await _journal.Side.CommitAsync(null, (_, _) => new(fewer)).ConfigureAwait(false);
+        }
+        PartitionState state;
+        try
+        {
+            state = await _services.FilterLoader.ReplayAsync(() => replay(Indexer)).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (Indexer.Open.Current.All.Any(open => open.IsDamaged))
+        {
+            throw await ExplainAsync(e).ConfigureAwait(false);
+        }
+        var prepared = state.Prepared.Values.SelectMany(transaction => transaction.Writes).Select(write => write.Stream);
+        foreach (var stream in state.Streams.IsPartial ? prepared.Append(_services.Map.OwnStreamOf(_partition)) : [])
+        {
+            if (state.Streams.GetOrAdd(stream.Value) is { IsResolved: false } head)
+                head.Resolve(await FindAsync(head.Name, stopping).ConfigureAwait(false));
+        }
+        state.Heads = state.Streams.IsPartial ? Indexer.Open.Current : HeadRuns.None;
+        return state;
+    }
+
+    public void Start(PartitionOwner owner)
+    {
+        _owner = owner;
+        if (_journal.Manifest.Heads is not null)
+            _merges.Wake();
+    }
+
+    /// <summary>Starts a flush unless one is running.</summary>
+    public void Wake() => _flushes.Wake();
+
+    /// <summary>Called at intervals: other partitions may need a share of the memory.</summary>
+    public void Tick()
+    {
+        if (_services.HeadMemory.Filters.IsExceeded)
+            Indexer.Open.Refresh();
+    }
+
+    /// <summary>What the runs know of a stream.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: they cannot be read.</exception>
+    public ValueTask<StoredHead> FindAsync(string stream, CancellationToken cancellationToken) =>
+        ReadAsync(stream, static (runs, name, token) => runs.FindAsync(name, token), cancellationToken);
+
+    /// <inheritdoc cref="OpenHeads.ReadAsync"/>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: they cannot be read.</exception>
+    public async ValueTask<T> ReadAsync<TArgument, T>(
+        TArgument argument, Func<HeadRuns, TArgument, CancellationToken, ValueTask<T>> read, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var result = await Indexer.Open.ReadAsync(argument, read, cancellationToken).ConfigureAwait(false);
+            if (!_filters.IsRunning && Indexer.Open.MayLoadFilter)
+                _filters.Wake();
+            return result;
+        }
+        catch (Exception e) when (e is not OperationCanceledException)
+        {
+            Log(e);
+            throw await ExplainAsync(e).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Stores all dirty heads.</summary>
+    /// <returns>The <see cref="HeadIndex.End"/>.</returns>
+    public async ValueTask<JournalOffset> FlushAsync()
+    {
+        for (var hasMore = true; hasMore; _merges.Wake())
+            hasMore = await FlushAsync(isOptional: false).ConfigureAwait(false);
+        return Indexer.End;
+    }
+
+    /// <summary>The same, for a caller that can do without. Never throws.</summary>
+    public async Task TryFlushAsync()
+    {
+        try
+        {
+            await FlushAsync().ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            Failed(e);
+        }
+    }
+
+    /// <summary>Completes when no background work is left, or what was cancelled has ended.</summary>
+    public async Task IdleAsync()
+    {
+        await _flushes.IdleAsync().ConfigureAwait(false);
+        await _merges.IdleAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Cancels the background work. The source has no timer, and work that is ending still looks at it.</summary>
+    public void Dispose()
+    {
+        _ended.Cancel();
+        Indexer.Dispose();
+    }
+
+    /// <summary>Small merges run in this lane too, so that flushes cannot outrun them.</summary>
+    private async ValueTask<bool> FlushIfDueAsync()
+    {
+        var hasMore = await FlushAsync(isOptional: true).ConfigureAwait(false);
+        if (_merges.IsRunning)
+            await MergeAsync(HeadIndexer.SmallMerge).ConfigureAwait(false);
+        _merges.Wake();
+        return hasMore;
+    }
+
+    /// <returns>Whether a conversion has more heads left.</returns>
+    private async ValueTask<bool> FlushAsync(bool isOptional)
+    {
+        var request = new FlushRequest(isOptional);
+        try
+        {
+            using var turn = await _flushing.EnterAsync(_ended.Token).ConfigureAwait(false);
+            _owner!.Post(request);
+            if (await request.Task.ConfigureAwait(false) is not { } flush)
+                return false;
+            await _states.AddAsync(flush).ConfigureAwait(false);
+            await Indexer.WriteAsync(flush, _ended.Token).ConfigureAwait(false);
+            Publish(flush.Last);
+            return request.HasMore;
+        }
+        catch (Exception e)
+        {
+            _owner!.Post(new FlushFailed());
+            if (e is OperationCanceledException)
+                throw PartitionErrors.NoOwner(_partition, null);
+            throw;
+        }
+    }
+
+    private async ValueTask<bool> MergeAsync(long mostBytes)
+    {
+        if (!await Indexer.MergeAsync(mostBytes, _ended.Token).ConfigureAwait(false))
+            return false;
+        Publish(flushed: 0);
+        return true;
+    }
+
+    /// <summary>Under a lock, so that the machine never gets older runs after newer ones.</summary>
+    private void Publish(long flushed)
+    {
+        lock (_publishing)
+            _owner!.Post(new HeadsChanged(Indexer.Open.Current, flushed));
+    }
+
+    /// <summary>The error for a read that has failed. A takeover that can never succeed fails for good.</summary>
+    private async ValueTask<DaybookException> ExplainAsync(Exception failure)
+    {
+        if (await DropDamagedAsync().ConfigureAwait(false) is not { } lost)
+            return PartitionErrors.HeadsUnreadable(_partition, failure);
+        return PartitionErrors.HeadsLost(_partition, lost, _owner is null ? ErrorCode.Corrupted : ErrorCode.Unavailable, failure);
+    }
+
+    /// <summary>Takes a damaged run and all later ones out of the manifest, and ends the ownership: the next one replays their records.
+    /// If those were truncated, lookups in the run keep failing. Never throws.</summary>
+    /// <returns>The ledger of a run that cannot be rebuilt; null if there is none.</returns>
+    private async ValueTask<LedgerId?> DropDamagedAsync()
+    {
+        if (_ended.IsCancellationRequested || Indexer.Open.Current.All.LastOrDefault(open => open.IsDamaged) is not { Run: var damaged })
+            return null;
+        if (Without(_journal.Manifest) is null)
+            return damaged.Layout.Ledger;
+        await _services.Scheduler.CancelAsync(_ended).ConfigureAwait(false); // no flush may continue the shorter index
+        try
+        {
+            await _journal.Side.CommitAsync(null, (manifest, _) => new(Without(manifest) ?? manifest)).ConfigureAwait(false);
+        }
+        catch (DaybookException e)
+        {
+            Log(e);
+        }
+        _owner?.Stop(PartitionErrors.HeadsDamaged(_partition, damaged.Layout.Ledger));
+        return null;
+
+        JournalManifest? Without(JournalManifest manifest) =>
+            manifest.WithOnly(manifest.Heads?.Take(manifest.Heads.Runs.Count(run => run.Last < damaged.First))?.Before(manifest.HeadsEnd));
+    }
+
+    private void Failed(Exception failure)
+    {
+        if (failure is DaybookException { Code: ErrorCode.VersionMismatch } overtaken)
+        {
+            _owner?.Stop(overtaken); // there is a later owner (invariant J2)
+            return;
+        }
+        Log(failure);
+        _ = DropDamagedAsync().AsTask();
+    }
+
+    private void Log(Exception failure)
+    {
+        if (!_ended.IsCancellationRequested && _fails.Observe(out _))
+            LogFailed(_services.Logging.CreateLogger(LogCategories.Partitions), _partition, failure);
+    }
+
+    [LoggerMessage(1351, LogLevel.Warning, "The stream index of partition {Partition} could not be written or read")]
+    private static partial void LogFailed(ILogger logger, PartitionId partition, Exception failure);
+}

@@ -1,0 +1,76 @@
+using System.Buffers;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Core.Partition;
+
+/// <summary>Serializes the small states of a flush, outside the owner's turn.</summary>
+internal sealed class InlineStates(PartitionServices services)
+{
+    private bool _hasHung;
+
+    /// <summary>Whether the states of an aggregate are stored with their heads. Without a known fold, nothing would notice when
+    /// <c>Apply</c> changes, not even for a stream that is too short for a snapshot.</summary>
+    public static bool Suit(AggregateModel model, PartitionLimits limits) =>
+        limits.SnapshotEvery > 0 && model is { Dependency: null, Form.IsStored: true, Fold.Written: not 0 };
+
+    /// <summary>Gives the heads their states. One that cannot be written is left out, which costs only speed.</summary>
+    public async ValueTask AddAsync(HeadFlush flush)
+    {
+        var heads = flush.Heads.FindAll(head => head is { Model: { } model, State: { } state } && Suit(model, services.Limits)
+            && model.Form.IsStorable(state));
+        if (_hasHung || heads.Count == 0)
+            return;
+        try
+        {
+            await FoldWatch.RunAsync(services.Scheduler, services.Time, services.Limits.HandlerTimeout, watch =>
+            {
+                var buffer = new SmallBuffer();
+                heads.ForEach(head => Add(head, buffer, watch));
+                return default;
+            }).ConfigureAwait(false);
+        }
+        catch (DaybookException) // each further attempt would lose another thread
+        {
+            _hasHung = true;
+        }
+    }
+
+    private static void Add(CapturedHead head, SmallBuffer buffer, FoldWatch watch)
+    {
+        buffer.Length = 0;
+        watch.Enter(head.Name);
+        try
+        {
+            head.Model!.Form.Write(head.State!, buffer);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            return;
+        }
+        finally
+        {
+            watch.Leave();
+        }
+        if (buffer.Length <= InlineState.MostBytes)
+            head.Head = head.Head with { State = new(head.Head.Version, head.Model.Fingerprint, buffer.ToArray()) };
+    }
+
+    /// <summary>Stops the serializer of a large state early.</summary>
+    private sealed class SmallBuffer : IBufferWriter<byte>
+    {
+        private readonly byte[] _bytes = new byte[32 * 1024];
+
+        public int Length { get; set; }
+
+        public byte[] ToArray() => _bytes[..Length];
+
+        public void Advance(int count) => Length += count;
+
+        public Memory<byte> GetMemory(int sizeHint = 0) => Length + Math.Max(sizeHint, 1) <= _bytes.Length
+            ? _bytes.AsMemory(Length)
+            : throw new DaybookException(ErrorCode.TooLarge, "The state is too large to be stored with its head.");
+
+        public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+    }
+}

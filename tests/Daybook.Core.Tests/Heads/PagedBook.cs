@@ -1,0 +1,60 @@
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Core.Tests.Engine;
+using Daybook.Memory;
+using Daybook.Testing.Faults;
+
+namespace Daybook.Core.Tests.Heads;
+
+/// <summary>A book of wallets with one partition, whose owner keeps only a few heads in memory.</summary>
+internal sealed class PagedBook
+{
+    public const int DirtyHeads = 20;
+    public const int CachedStates = 60;
+
+    public PagedBook() => Ledgers = new FaultyLedgerStore(Stored);
+
+    public MemoryLedgerStore Stored { get; } = new();
+
+    public FaultyLedgerStore Ledgers { get; }
+
+    public MemoryCoordinator Records { get; } = new();
+
+    public DaybookBuilder Builder()
+    {
+        var builder = Books.Builder(Ledgers, Records, options => (options.Partitions, options.CommandWindow) = (1, 1000));
+        builder.Setup.UseSeams(_ => new()
+        {
+            Limits = limits => limits with
+            {
+                DirtyHeads = DirtyHeads, CachedStates = CachedStates, LedgerBytes = 20_000, RecoveryPointEvery = 300,
+            },
+        });
+        return builder;
+    }
+
+    public ValueTask<Book> OpenAsync() => Builder().OpenAsync();
+
+    public async Task<JournalManifest> ManifestAsync() => (await LedgerAudit.ReadManifestsAsync(Records, default)).Values.Single();
+
+    /// <summary>Opens wallets, each with its number as the amount.</summary>
+    public static async Task FillAsync(Book book, int first, int count)
+    {
+        foreach (var some in Enumerable.Range(first, count).Chunk(50))
+            await Task.WhenAll(some.Select(async i => Assert.IsType<Outcome.Accepted>(await book.Insist(new Open($"w{i}", i)))));
+    }
+
+    public static async Task ExpectAsync(Book book, int count)
+    {
+        for (var i = 1; i <= count; i++)
+            Assert.Equal(i, await book.AmountOf($"w{i}"));
+        Assert.Equal(count, await book.Streams.ListAsync("wallet").CountAsync());
+    }
+
+    public static async Task<int> HeadsInMemoryAsync(Book book)
+    {
+        var request = new InspectRequest<int>(partition => partition.State.Streams.Count);
+        book.Router.Post(default, request);
+        return await request.Task;
+    }
+}

@@ -1,0 +1,186 @@
+using Daybook.Core.Log;
+using Daybook.Core.Tests.Engine;
+using Daybook.Scheduling;
+using Daybook.Servers;
+using static Daybook.Core.Tests.Heads.PagedBook;
+
+namespace Daybook.Core.Tests.Heads;
+
+public sealed class PagedBookTests
+{
+    private const int MostHeads = CachedStates + 3 * DirtyHeads;
+
+    private readonly PagedBook _book = new();
+
+    [Fact]
+    public async Task Owner_keeps_a_bounded_number_of_heads_and_finds_all_after_a_restart()
+    {
+        await using (var book = await _book.OpenAsync())
+        {
+            await FillAsync(book, 1, 2000);
+            await ExpectAsync(book, 2000);
+            Assert.InRange(await HeadsInMemoryAsync(book), 1, MostHeads);
+        }
+        await using (var again = await _book.OpenAsync())
+        {
+            Assert.InRange(await HeadsInMemoryAsync(again), 0, MostHeads);
+            await ExpectAsync(again, 2000);
+            Assert.Equal(2, Assert.IsType<Outcome.Accepted>(await again.Send(new Change("w7", 1))).Version.Value);
+        }
+        Assert.Null(await JournalCheck.FindViolationAsync(_book.Ledgers, _book.Records, 1, Scheduler.ThreadPool, TimeProvider.System));
+    }
+
+    [Fact]
+    public async Task Lookup_that_fails_is_unavailable_and_never_a_new_stream()
+    {
+        await using var book = await _book.OpenAsync();
+        await FillAsync(book, 1, 500);
+        _book.Ledgers.ThrowFromReads = _ => new DaybookException(ErrorCode.StoreFailed, "The disk is away.");
+
+        Func<Task>[] uses =
+        [
+            () => book.Send(new Open("w1", 5)).AsTask(), () => book.AmountOf("w1"),
+            () => book.Streams.ReadAsync(new StreamId("wallet/w1")).ToListAsync().AsTask(),
+            () => book.Streams.ListAsync("wallet").ToListAsync().AsTask(),
+        ];
+        foreach (var use in uses)
+            Assert.Equal(ErrorCode.Unavailable, (await Assert.ThrowsAsync<DaybookException>(use)).Code);
+
+        _book.Ledgers.ThrowFromReads = null;
+        await ExpectAsync(book, 500);
+    }
+
+    [Fact]
+    public async Task Lost_run_is_rebuilt_from_the_journal()
+    {
+        await using (var book = await _book.OpenAsync())
+            await FillAsync(book, 1, 1000);
+        await _book.Stored.DeleteAsync((await _book.ManifestAsync()).Heads!.Runs[0].Layout.Ledger);
+
+        await using var again = await _book.OpenAsync();
+
+        Assert.InRange(await HeadsInMemoryAsync(again), 0, MostHeads);
+        await ExpectAsync(again, 1000);
+    }
+
+    [Fact]
+    public async Task Lost_run_of_a_truncated_journal_is_an_error_that_names_the_remedy()
+    {
+        await using (var book = await _book.OpenAsync())
+        {
+            await FillAsync(book, 1, 2000);
+            Assert.NotEqual(default, await book.TruncateAsync(default, book.Partitions[0].Head!.Value));
+        }
+        await _book.Stored.DeleteAsync((await _book.ManifestAsync()).Heads!.Runs[0].Layout.Ledger);
+        var report = new List<string>();
+
+        var error = await Assert.ThrowsAsync<DaybookException>(
+            () => _book.Builder().Configure(o => o.OwnershipTimeout = Wait.Limit).OpenAsync().AsTask());
+
+        Assert.Contains("Restore the book from a backup", error.Message, StringComparison.Ordinal);
+        Assert.False(await new ManifestRepair(_book.Stored, _book.Records, report.Add).RunAsync(apply: false, default));
+        Assert.Contains(report, line => line.Contains("stream heads", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Truncated_book_keeps_its_streams_when_its_manifest_is_rebuilt_from_the_ledgers()
+    {
+        await using (var book = await _book.OpenAsync())
+        {
+            await FillAsync(book, 1, 2000);
+            Assert.NotEqual(default, await book.TruncateAsync(default, book.Partitions[0].Head!.Value));
+        }
+        var lost = (await _book.Records.ReadAsync(BookKeys.Manifest(default)))!;
+        await _book.Records.DeleteAsync(lost.Key, lost.Version);
+
+        Assert.True(await new ManifestRepair(_book.Stored, _book.Records, _ => { }).RunAsync(apply: true, default));
+
+        await using var again = await _book.OpenAsync();
+        await ExpectAsync(again, 2000);
+    }
+
+    [Fact]
+    public async Task Cold_aggregate_with_a_long_history_is_loaded_with_one_read()
+    {
+        await using (var book = await _book.OpenAsync())
+        {
+            await FillAsync(book, 1, 10);
+            for (var round = 0; round < 150; round++)
+                await Task.WhenAll(Enumerable.Range(1, 10).Select(i => book.Send(new Change($"w{i}", 1)).AsTask()));
+            await book.Router.OwnerOf(default).Heads.FlushAsync();
+            await FillAsync(book, 11, 300);
+        }
+        await using var again = await _book.OpenAsync();
+        await again.Router.OwnerOf(default).Heads.IdleAsync();
+        var runs = (await _book.ManifestAsync()).Heads!.Runs.Select(run => run.Layout.Ledger).ToHashSet();
+        var reads = new List<LedgerId>();
+        _book.Ledgers.ThrowFromReads = ledger =>
+        {
+            lock (reads)
+                reads.Add(ledger);
+            return null;
+        };
+
+        Assert.Equal(153, await again.AmountOf("w3"));
+
+        Assert.InRange(reads.Count, 0, runs.Count);
+        Assert.All(reads, ledger => Assert.Contains(ledger, runs));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Old_book_converts_when_its_level_is_raised(bool whileItRuns)
+    {
+        await _book.Records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest));
+        await using (var book = await _book.OpenAsync())
+        {
+            await FillAsync(book, 1, 2000);
+            await book.TruncateAsync(default, book.Partitions[0].Head!.Value);
+            Assert.True(await _book.ManifestAsync() is { Heads: null, RecoveryPoint.Heads: null, Start.Value: > 0 });
+            if (whileItRuns)
+                await book.Admin.FinalizeUpgradeAsync();
+            await FillAsync(book, 2001, 100);
+            await Wait.UntilAsync(async () => !whileItRuns || await HeadsInMemoryAsync(book) <= MostHeads, "the heads had left the table");
+            await ExpectAsync(book, 2100);
+        }
+        await new LevelRaise(new StoredBook(_book.Ledgers, _book.Records), Scheduler.ThreadPool, TimeProvider.System).RunAsync(default);
+
+        await using var again = await _book.OpenAsync();
+
+        Assert.InRange(await HeadsInMemoryAsync(again), 0, MostHeads);
+        await ExpectAsync(again, 2100);
+        await Wait.UntilAsync(async () => (await _book.ManifestAsync()).RecoveryPoint!.Heads is not null, "the heads were not dumped");
+    }
+
+    [Fact]
+    public async Task Listing_continues_with_another_owner()
+    {
+        await using var book = await _book.OpenAsync();
+        await FillAsync(book, 1, 1500);
+        var names = new List<string>();
+
+        await foreach (var stream in book.Streams.ListAsync("wallet"))
+        {
+            if (names.Count == 0 && book.Router.OwnerOf(default) is var owner)
+            {
+                owner.Stop(new DaybookException(ErrorCode.StoreFailed, "The test ends it."));
+                await Wait.UntilAsync(() => book.Partitions[0].Epoch > owner.Journal.Epoch, "another owner had come");
+            }
+            names.Add(stream.Stream.Value);
+        }
+
+        Assert.Equal(Enumerable.Range(1, 1500).Select(i => $"wallet/w{i}").Order(StringComparer.Ordinal), names);
+    }
+
+    [Theory]
+    [InlineData(384, 250_000, 10_000, 20_000)]
+    [InlineData(96, 62_914, 2_000, 5_000)]
+    [InlineData(16_000, 250_000, 100_000, 100_000)]
+    public void Defaults_follow_the_limit_of_the_heap(int mebibytes, int window, int leastStates, int mostStates)
+    {
+        var shares = new MemoryShares(new DaybookOptions(), (long)mebibytes << 20);
+
+        Assert.Equal(window, shares.CommandWindow);
+        Assert.InRange(shares.CachedStates, leastStates, mostStates);
+        Assert.Equal(123_456, new MemoryShares(new DaybookOptions { CachedStates = 123_456 }, (long)mebibytes << 20).CachedStates);
+    }
+}
