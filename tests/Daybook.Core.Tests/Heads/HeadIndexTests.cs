@@ -38,7 +38,8 @@ public sealed class HeadIndexTests : IDisposable
         }
         foreach (var prefix in letters.Append("").Append("c"))
         {
-            Assert.Equal(_streams.Where(each => each.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(each => (each.Key, each.Value[^1].Version)),
+            var expected = _streams.Where(each => each.Key.StartsWith(prefix, StringComparison.Ordinal));
+            Assert.Equal(expected.Select(each => (each.Key, each.Value[^1].Version)),
                 await cold.ListAsync(_table, prefix, default).Select(each => (each.Name, each.Head.Version)).ToListAsync());
         }
         Assert.Equal(_streams[Name(3)][99..701], PlaceList.Between(await cold.Current.PlacesAsync(Name(3), 100, 700, default), 100, 700));

@@ -37,7 +37,7 @@ internal sealed class PagedBook
 
     public async Task<JournalManifest> ManifestAsync() => (await LedgerAudit.ReadManifestsAsync(Records, default)).Values.Single();
 
-    /// <summary>Opens wallets, each with its number as the amount.</summary>
+    /// <summary>Opens wallets, each with its number as the limit.</summary>
     public static async Task FillAsync(Book book, int first, int count)
     {
         foreach (var some in Enumerable.Range(first, count).Chunk(50))
@@ -47,14 +47,14 @@ internal sealed class PagedBook
     public static async Task ExpectAsync(Book book, int count)
     {
         for (var i = 1; i <= count; i++)
-            Assert.Equal(i, await book.AmountOf($"w{i}"));
-        Assert.Equal(count, await book.Streams.ListAsync("wallet").CountAsync());
+            Assert.Equal(i, (await book.ReadAsync<Wallet>($"w{i}")).State?.Limit);
+        Assert.Equal(count, await book.Streams.StreamsAsync("wallet").CountAsync());
     }
 
     public static async Task<int> HeadsInMemoryAsync(Book book)
     {
         var request = new InspectRequest<int>(partition => partition.State.Streams.Count);
-        book.Router.Post(default, request);
+        book.OwnerOf(default).Post(request);
         return await request.Task;
     }
 }

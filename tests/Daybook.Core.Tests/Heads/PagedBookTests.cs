@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Scheduling;
 using Daybook.Servers;
@@ -41,7 +42,7 @@ public sealed class PagedBookTests
         [
             () => book.Send(new Open("w1", 5)).AsTask(), () => book.AmountOf("w1"),
             () => book.Streams.ReadAsync(new StreamId("wallet/w1")).ToListAsync().AsTask(),
-            () => book.Streams.ListAsync("wallet").ToListAsync().AsTask(),
+            () => book.Streams.StreamsAsync("wallet").ToListAsync().AsTask(),
         ];
         foreach (var use in uses)
             Assert.Equal(ErrorCode.Unavailable, (await Assert.ThrowsAsync<DaybookException>(use)).Code);
@@ -104,14 +105,14 @@ public sealed class PagedBookTests
     {
         await using (var book = await _book.OpenAsync())
         {
-            await FillAsync(book, 1, 10);
+            await FillAsync(book, 1001, 10);
             for (var round = 0; round < 150; round++)
-                await Task.WhenAll(Enumerable.Range(1, 10).Select(i => book.Send(new Change($"w{i}", 1)).AsTask()));
-            await book.Router.OwnerOf(default).Heads.FlushAsync();
+                await Task.WhenAll(Enumerable.Range(1001, 10).Select(i => book.Send(new Change($"w{i}", 1)).AsTask()));
+            await book.OwnerOf(default).Heads.FlushAsync();
             await FillAsync(book, 11, 300);
         }
         await using var again = await _book.OpenAsync();
-        await again.Router.OwnerOf(default).Heads.IdleAsync();
+        await again.OwnerOf(default).Heads.IdleAsync();
         var runs = (await _book.ManifestAsync()).Heads!.Runs.Select(run => run.Layout.Ledger).ToHashSet();
         var reads = new List<LedgerId>();
         _book.Ledgers.ThrowFromReads = ledger =>
@@ -121,7 +122,7 @@ public sealed class PagedBookTests
             return null;
         };
 
-        Assert.Equal(153, await again.AmountOf("w3"));
+        Assert.Equal(150, await again.AmountOf("w1003"));
 
         Assert.InRange(reads.Count, 0, runs.Count);
         Assert.All(reads, ledger => Assert.Contains(ledger, runs));
@@ -139,7 +140,7 @@ public sealed class PagedBookTests
             if (whileItRuns)
                 await book.Admin.FinalizeUpgradeAsync();
             await FillAsync(book, 2001, 100);
-            await Wait.UntilAsync(async () => !whileItRuns || await HeadsInMemoryAsync(book) <= MostHeads, "the heads had left the table");
+            await Wait.UntilAsync(async () => !whileItRuns || await HeadsInMemoryAsync(book) < 500, "the heads had left the table");
             await ExpectAsync(book, 2100);
         }
         await new LevelRaise(new StoredBook(_book.Ledgers, _book.Records), Scheduler.ThreadPool, TimeProvider.System).RunAsync(default);
@@ -158,9 +159,9 @@ public sealed class PagedBookTests
         await FillAsync(book, 1, 1500);
         var names = new List<string>();
 
-        await foreach (var stream in book.Streams.ListAsync("wallet"))
+        await foreach (var stream in book.Streams.StreamsAsync("wallet"))
         {
-            if (names.Count == 0 && book.Router.OwnerOf(default) is var owner)
+            if (names.Count == 0 && book.OwnerOf(default) is var owner)
             {
                 owner.Stop(new DaybookException(ErrorCode.StoreFailed, "The test ends it."));
                 await Wait.UntilAsync(() => book.Partitions[0].Epoch > owner.Journal.Epoch, "another owner had come");

@@ -19,7 +19,7 @@ public sealed class BatchReadingTests
         var replayed = await (await book.CloseAsync()).ReplayAsync();
         string[] alice = ["alice 1 at 3", "alice 2 at 4", "alice 3 at 9"], carol = ["carol 3 at 9", "carol 2 at 8", "carol 1 at 4"];
         Assert.Equal(alice, await replayed.ReadAsync(s_alice, 1).Select(Describe).ToArrayAsync());
-        Assert.Equal(carol, await replayed.ReadBackwardsAsync(new StreamId(Carol), default).Select(Describe).ToArrayAsync());
+        Assert.Equal(carol, await replayed.ReadBackwardsAsync(new StreamId(Carol)).Select(Describe).ToArrayAsync());
 
         await using var feed = new FeedCursor(replayed.Id, book.Participant.Reader, default);
         Assert.Equal([alice[0], alice[1], carol[2], carol[1], alice[2], carol[0]],
