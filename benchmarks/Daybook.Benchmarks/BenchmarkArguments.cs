@@ -38,6 +38,15 @@ internal sealed record BenchmarkArguments
     /// <summary>How many events a book is filled with; null for the scenario's own number.</summary>
     public long? Events { get; init; }
 
+    /// <summary>The sizes of the books that <c>payments</c> fills, one after the other.</summary>
+    public IReadOnlyList<long> Counts { get; init; } = [1_000_000];
+
+    /// <summary>The heap limit of the processes of <c>payments</c>, in MiB; null for none.</summary>
+    public int? HeapLimit { get; init; }
+
+    /// <summary>How many events each account has when it is loaded after a restart; null if the option was not given.</summary>
+    public int? History { get; init; }
+
     public int Partitions { get; init; } = 8;
 
     /// <summary>Where the book is made; a new folder below the temporary one by default. Deleted afterwards.</summary>

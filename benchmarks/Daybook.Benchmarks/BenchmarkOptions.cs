@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Numerics;
 using Daybook.Benchmarks.Measuring;
+using Daybook.Benchmarks.Scenarios;
 using Daybook.Benchmarks.Tiers;
 
 namespace Daybook.Benchmarks;
@@ -31,6 +32,11 @@ internal sealed class BenchmarkOptions
         Positive("--zipf", "Transfers choose accounts by a Zipf distribution with this exponent, such as 0.99.", s_default.Zipf);
     private readonly Option<int> _nodes = Positive("--nodes", "How many nodes a simulated cluster has.", s_default.Nodes);
     private readonly Option<long> _events = Positive("--events", "How many events a book is filled with.", 0L);
+    private readonly Option<long[]> _counts = new("--count") { HelpName = "N", AllowMultipleArgumentsPerToken = true,
+        Description = "How many payments a book gets. Several numbers compare books of those sizes.",
+        DefaultValueFactory = _ => [.. s_default.Counts] };
+    private readonly Option<int> _heapLimit = Positive("--heap-limit", "The heap limit of the processes of payments, in MiB.", 0);
+    private readonly Option<int> _history = Positive("--history", "Each account has this many events, and is loaded after a restart.", 0);
     private readonly Option<int> _partitions = Positive("--partitions", "How many partitions a book has.", s_default.Partitions);
     private readonly Option<string?> _data = new("--data") { HelpName = "DIR", Description = "Where the book is made." };
     private readonly Option<string?> _zooKeeper = new("--zookeeper") { HelpName = "HOST:PORT",
@@ -66,17 +72,24 @@ internal sealed class BenchmarkOptions
         {
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
             _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
+            _counts, _heapLimit, _history,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
     }
 
     /// <summary>What is wrong with options that are each valid; null if nothing is.</summary>
-    public static string? MistakeIn(BenchmarkArguments arguments) => arguments switch
+    public static string? MistakeIn(BenchmarkArguments arguments, IScenario scenario) => arguments switch
     {
         { Zipf: not <= MaxZipf } => $"--zipf can be at most {MaxZipf}.",
         { Zipf: > 0 } or { Fee: true } when !arguments.Scenario.EndsWith("transfer", StringComparison.Ordinal) =>
             "--fee and --zipf apply only to the transfer scenarios.",
+        { History: not null } when !scenario.TakesHistory =>
+            "--history applies only to cold-load, and to command-uniform and transfer in Daybook.Peers.",
+        { History: not null } and ({ Zipf: > 0 } or { Fee: true }) => "--history uses each account once: leave out --fee and --zipf.",
+        { Accounts: < 2 } when arguments.Scenario == "cold-load" => "cold-load needs at least 2 --accounts.",
+        { HeapLimit: not null, Scenario: not "payments" } => "--heap-limit applies only to payments.",
+        _ when arguments.Counts.Any(count => count <= 0) => "--count needs numbers greater than 0.",
         _ => null,
     };
 
@@ -95,6 +108,9 @@ internal sealed class BenchmarkOptions
         Zipf = words.GetValue(_zipf),
         Nodes = words.GetValue(_nodes),
         Events = words.GetValue(_events) is var events and > 0 ? events : null,
+        Counts = words.GetRequiredValue(_counts),
+        HeapLimit = words.GetValue(_heapLimit) is var limit and > 0 ? limit : null,
+        History = words.GetValue(_history) is var history and > 0 ? history : null,
         Partitions = words.GetValue(_partitions),
         Data = words.GetValue(_data),
         ZooKeeper = words.GetValue(_zooKeeper),

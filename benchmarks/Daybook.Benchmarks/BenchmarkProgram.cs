@@ -23,7 +23,7 @@ internal static class BenchmarkProgram
 
     private static async Task<int> MeasureAsync(BenchmarkArguments arguments, IScenario scenario)
     {
-        if (BenchmarkOptions.MistakeIn(arguments) is { } mistake)
+        if (BenchmarkOptions.MistakeIn(arguments, scenario) is { } mistake)
         {
             Console.Error.WriteLine(mistake);
             return 2;

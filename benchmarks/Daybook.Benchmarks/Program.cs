@@ -1,5 +1,6 @@
 using Daybook.Benchmarks;
 using Daybook.Benchmarks.Pages;
+using Daybook.Benchmarks.Scale;
 using Daybook.Benchmarks.Scenarios;
 using Daybook.Benchmarks.Silos;
 using Daybook.Benchmarks.Simulation;
@@ -9,6 +10,8 @@ if (args is [SiloProgram.Verb, .. var place])
     return await SiloProgram.RunAsync(place);
 if (args is [NodeProgram.Verb, .. var book])
     return await NodeProgram.RunAsync(book);
+if (args is [PaymentsProgram.Verb, .. var phase])
+    return await PaymentsProgram.RunAsync(phase);
 return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
 {
     ["append"] = new AppendScenario(),
@@ -21,6 +24,9 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     ["replay"] = new ReplayScenario("replay", withRecoveryPoints: false),
     ["takeover"] = new ReplayScenario("takeover", withRecoveryPoints: true),
     ["memory"] = new MemoryScenario(),
+    ["payments"] = new PaymentsScenario(),
+    ["cold-load"] = new ColdLoadScenario(),
+    ["rare-category"] = new RareCategoryScenario(),
     ["partitions"] = new PartitionsScenario(),
     ["pauses"] = new PausesScenario(),
     ["simulate"] = new SimulateScenario(),

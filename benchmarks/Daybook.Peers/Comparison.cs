@@ -20,9 +20,19 @@ internal sealed class Comparison(string name, SystemUnderTest daybook, params Sy
     /// their code than one.</summary>
     public double WarmUp { get; init; } = 3;
 
-    public async Task RunAsync(BenchmarkArguments arguments, string folder)
+    /// <summary>What runs instead with <c>--history</c>; null if the option does not apply.</summary>
+    public ColdComparison? Cold { get; init; }
+
+    public bool TakesHistory => Cold is not null;
+
+    public Task RunAsync(BenchmarkArguments arguments, string folder)
     {
         arguments = arguments with { Accounts = Accounts ?? arguments.Accounts, InFlight = arguments.InFlight ?? Outstanding };
+        return arguments.History is null ? RunCachedAsync(arguments, folder) : Cold!.RunAsync(arguments, folder);
+    }
+
+    private async Task RunCachedAsync(BenchmarkArguments arguments, string folder)
+    {
         var fdatasync = DeviceProbe.FdatasyncP50(folder);
         var systems = ChosenPeers(arguments).Prepend(daybook).ToArray();
         var loads = systems.ToDictionary(system => system, _ => new List<LoadResult>());
@@ -37,7 +47,7 @@ internal sealed class Comparison(string name, SystemUnderTest daybook, params Sy
         {
             var load = Median(loads[system]);
             new Report(name, arguments.Json).Add("system", system.Name).Add("storage", system.Storage)
-                .Add("in_flight", arguments.InFlight.Value).AddSkew(arguments)
+                .Add("in_flight", arguments.InFlight!.Value).AddSkew(arguments)
                 .Add("accounts", arguments.Accounts).Add(load).Add("failed", load.Failed).Add("of_peer", ours.PerSecond / load.PerSecond)
                 .Add("postgres_of_peer", onPostgres?.PerSecond / load.PerSecond ?? double.NaN)
                 .Add("fdatasync_p50_us", fdatasync).Print();

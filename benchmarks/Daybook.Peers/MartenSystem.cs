@@ -1,5 +1,6 @@
 using Daybook.Benchmarks;
 using Daybook.Benchmarks.Measuring;
+using Daybook.Benchmarks.Scale;
 using Daybook.Benchmarks.Scenarios;
 using JasperFx.Events;
 using JasperFx.Events.Projections;
@@ -28,6 +29,7 @@ public sealed record Text(string Value);
 internal static class MartenSystem
 {
     private const int Connections = 32;
+    private const int EventsPerCommit = 2000;
 
     public static SystemUnderTest Append { get; } = System((store, _) =>
     {
@@ -80,14 +82,17 @@ internal static class MartenSystem
         new("marten", "disk", async (arguments, _) =>
         {
             var server = await PostgresSystem.StartServerAsync();
-            var store = await OpenAsync(server.ConnectionString, arguments.Accounts);
+            var store = await OpenAsync(server.ConnectionString);
+            await FillAsync(store, arguments.Accounts, arguments.History ?? 1);
+            if (arguments.History is not null)
+                await ColdBook.SettleAsync(server.ConnectionString);
             return new RunningSystem(operation(store, arguments), server, store);
         })
         {
             IsAbort = e => e is MartenException or JasperFx.ConcurrencyException or NpgsqlException,
         };
 
-    private static async Task<DocumentStore> OpenAsync(string server, int accounts)
+    private static async Task<DocumentStore> OpenAsync(string server)
     {
         var connection = new NpgsqlConnectionStringBuilder(server) { MaxPoolSize = Connections, MaxAutoPrepare = 50,
             AutoPrepareMinUsages = 2, Timeout = 60 };
@@ -99,10 +104,20 @@ internal static class MartenSystem
             options.Projections.Snapshot<MartenAccount>(SnapshotLifecycle.Inline);
         });
         await store.Storage.ApplyAllConfiguredChangesToDatabaseAsync();
-        await using var session = store.LightweightSession();
-        foreach (var name in BenchmarkBook.AccountNames(accounts))
-            session.Events.StartStream<MartenAccount>(name, new Opened(1_000_000_000));
-        await session.SaveChangesAsync();
         return store;
+    }
+
+    /// <summary>Writes each history in one piece. A command reads only the inline snapshot, so the place of the events does not matter,
+    /// and the store caches no accounts, so it needs no restart.</summary>
+    private static async Task FillAsync(DocumentStore store, int accounts, int history)
+    {
+        object[] events = [new Opened(BenchmarkBook.OpeningBalance), .. Enumerable.Repeat(new Changed(1), history - 1)];
+        foreach (var names in BenchmarkBook.AccountNames(accounts).Chunk(Math.Max(1, EventsPerCommit / history)))
+        {
+            await using var session = store.LightweightSession();
+            foreach (var name in names)
+                session.Events.StartStream<MartenAccount>(name, events);
+            await session.SaveChangesAsync();
+        }
     }
 }

@@ -1,5 +1,6 @@
 using Daybook.Benchmarks;
 using Daybook.Benchmarks.Peers;
+using Daybook.Benchmarks.Scale;
 using Daybook.Benchmarks.Scenarios;
 using Daybook.Peers.Replicas;
 using Daybook.Postgres;
@@ -56,11 +57,19 @@ internal static class PostgresSystem
         new(Name, "disk", async (arguments, _) =>
         {
             var server = await StartServerAsync();
-            var book = await new DaybookBuilder().UsePostgres(server.ConnectionString).UseAccounts()
-                .Configure(options => options.Partitions = arguments.Partitions).OpenAsync();
-            await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts);
+            var book = await (arguments.History is { } history
+                ? ColdBook.OpenAsync(server.ConnectionString, arguments, history)
+                : OpenCachedAsync(server.ConnectionString, arguments));
             return new RunningSystem(operation(book, arguments), server, book);
         });
+
+    private static async Task<Book> OpenCachedAsync(string database, BenchmarkArguments arguments)
+    {
+        var book = await new DaybookBuilder().UsePostgres(database).UseAccounts()
+            .Configure(options => options.Partitions = arguments.Partitions).OpenAsync();
+        await BenchmarkBook.OpenAccountsAsync(book, arguments.Accounts);
+        return book;
+    }
 
     private static SystemUnderTest OneOfTwo(Func<IDaybook, BenchmarkArguments, Func<int, ValueTask>> operation, bool forwards) =>
         new(forwards ? $"{Name}-forwarded" : Name, "disk", async (arguments, _) =>

@@ -10,11 +10,17 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
 {
     ["append"] = new Comparison("append", DaybookSystem.Append, PostgresSystem.Append, MartenSystem.Append, OrleansSystem.JournaledAppend),
     ["command-uniform"] = new Comparison("command-uniform", DaybookSystem.Command, PostgresSystem.Command, MartenSystem.Command,
-        OrleansSystem.JournaledCommand, OrleansSystem.DurableCommand),
+        OrleansSystem.JournaledCommand, OrleansSystem.DurableCommand)
+    {
+        Cold = new(arguments => arguments.Accounts, PostgresSystem.Command, MartenSystem.Command),
+    },
     ["command-hot"] = new Comparison("command-hot", DaybookSystem.Command, PostgresSystem.Command, MartenSystem.Command,
         OrleansSystem.JournaledCommand, OrleansSystem.DurableCommand) { Accounts = 1 },
     ["transfer"] = new Comparison("transfer", DaybookSystem.Transfer, PostgresSystem.Transfer, MartenSystem.Transfer,
-        PostgresSystem.SqlTransfer, OrleansSystem.Transfer, OrleansSystem.OrderedTransfer),
+        PostgresSystem.SqlTransfer, OrleansSystem.Transfer, OrleansSystem.OrderedTransfer)
+    {
+        Cold = new(arguments => TransferScenario.Pairs(arguments).Count, PostgresSystem.Transfer, MartenSystem.Transfer),
+    },
     ["orleans-transfer"] = new Comparison("orleans-transfer", DaybookSystem.SiloTransfer, OrleansSystem.Transfer,
         OrleansSystem.OrderedTransfer) { WarmUp = 30 },
     ["replica-command"] = new Comparison("replica-command", PostgresSystem.ForwardedCommand, PostgresSystem.OwnerCommand) { WarmUp = 15 },

@@ -39,6 +39,10 @@ internal static class ClosedLoop
         return meter.Result(all.Count, all);
     }
 
+    /// <summary>Runs a fixed number of operations without measuring them. Each gets its number, from 0.</summary>
+    public static Task RepeatAsync(int clients, long operations, Func<long, ValueTask> operation) =>
+        Parallel.ForAsync(0, operations, new ParallelOptions { MaxDegreeOfParallelism = clients }, (number, _) => operation(number));
+
     private static async Task ClientAsync(
         int client, long end, Func<int, ValueTask> operation, Func<Exception, bool> isFailure, ThreadLocal<Latencies> latencies)
     {

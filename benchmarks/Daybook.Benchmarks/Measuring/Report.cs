@@ -8,6 +8,9 @@ internal sealed class Report(string scenario, bool json)
 {
     private readonly List<KeyValuePair<string, object>> _figures = [new("scenario", scenario)];
 
+    /// <summary>A figure that was added.</summary>
+    public double this[string key] => (double)_figures.Single(figure => figure.Key == key).Value;
+
     /// <summary>Adds a figure; the key is in snake case and never changes its meaning.
     /// A figure an operation is left out if there was no operation.</summary>
     public Report Add(string key, double value)
@@ -21,6 +24,15 @@ internal sealed class Report(string scenario, bool json)
     public Report Add(string key, string value)
     {
         _figures.Add(new(key, value));
+        return this;
+    }
+
+    /// <summary>Adds the figures of a report that another process has printed as JSON.</summary>
+    public Report AddFigures(string line)
+    {
+        using var printed = JsonDocument.Parse(line);
+        foreach (var figure in printed.RootElement.EnumerateObject().Where(figure => figure.Value.ValueKind == JsonValueKind.Number))
+            Add(figure.Name, figure.Value.GetDouble());
         return this;
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Daybook.Benchmarks.Measuring;
+using Daybook.Benchmarks.Scale;
 
 namespace Daybook.Benchmarks.Scenarios;
 
@@ -55,5 +56,7 @@ public static class AccountHandlers
 [JsonSerializable(typeof(Opened))]
 [JsonSerializable(typeof(Changed))]
 [JsonSerializable(typeof(Account))]
+[JsonSerializable(typeof(Paid))]
+[JsonSerializable(typeof(SettledPayment))]
 [JsonSerializable(typeof(BareLine))]
 internal sealed partial class BenchmarkJson : JsonSerializerContext;

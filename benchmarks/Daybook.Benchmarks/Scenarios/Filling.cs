@@ -7,7 +7,8 @@ internal static class Filling
     /// <param name="events">The total number of events, one per append.</param>
     /// <param name="streams">The number of streams that they are spread over evenly.</param>
     /// <param name="eventBytes">The size of each event.</param>
-    public static async Task RunAsync(Book book, long events, int streams, int eventBytes = 64)
+    /// <param name="category">The category of the streams.</param>
+    public static async Task RunAsync(Book book, long events, int streams, int eventBytes = 64, string category = "bytes")
     {
         ReadOnlyMemory<EventData> payload = new[] { new EventData("bench.bytes.v1", new byte[eventBytes]) };
         long next = 0;
@@ -15,7 +16,7 @@ internal static class Filling
         {
             for (var i = Interlocked.Increment(ref next); i <= events; i = Interlocked.Increment(ref next))
             {
-                var stream = new StreamId($"bytes/stream-{i % streams:D7}");
+                var stream = new StreamId($"{category}/stream-{i % streams:D7}");
                 BenchmarkBook.Accepted(await book.Streams.AppendAsync(stream, ExpectedVersion.Any, payload, BenchmarkBook.NewId()));
             }
         })));

@@ -38,6 +38,19 @@ internal sealed class TransferMix
         }
     }
 
+    /// <summary>Pairs in which no account appears twice. The last few accounts may find no partner.</summary>
+    public IEnumerable<(string From, string To)> Disjoint()
+    {
+        var waiting = new Queue<int>(); // all in one partition
+        for (var next = 0; next < _names.Length; next++)
+        {
+            if (waiting.TryPeek(out var other) && _partitions[other] != _partitions[next])
+                yield return (_names[waiting.Dequeue()], _names[next]);
+            else
+                waiting.Enqueue(next);
+        }
+    }
+
     private int Draw()
     {
         if (_weights is null)

@@ -36,10 +36,12 @@ internal sealed class TransferScenario : IScenario
         }
     }
 
-    /// <summary>Random pairs of accounts in different partitions, made before the clock runs.</summary>
+    /// <summary>Random pairs of accounts in different partitions, made before the clock runs. With <c>--history</c>, no account is
+    /// in two pairs.</summary>
     public static InTurn<(string From, string To)> Pairs(BenchmarkArguments arguments)
     {
         var mix = new TransferMix(arguments);
-        return new InTurn<(string, string)>(Enumerable.Range(0, 20_000).Select(_ => mix.Next()));
+        return new InTurn<(string, string)>(
+            arguments.History is null ? Enumerable.Range(0, 20_000).Select(_ => mix.Next()) : mix.Disjoint());
     }
 }
