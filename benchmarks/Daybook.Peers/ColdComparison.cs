@@ -16,14 +16,15 @@ internal sealed record ColdComparison(Func<BenchmarkArguments, int> Operations, 
     {
         if (arguments.Peers.Except(Systems.Select(system => system.Name)).FirstOrDefault() is { } unknown)
             throw new ArgumentException($"'{unknown}' does not run with --history. Leave out --peers.");
-        var rounds = Systems.ToDictionary(system => system, _ => new List<Round>());
+        var systems = Systems.Where((system, i) => i == 0 || arguments.Peers is [] || arguments.Peers.Contains(system.Name)).ToArray();
+        var rounds = systems.ToDictionary(system => system, _ => new List<Round>());
         for (var round = 0; round < arguments.Rounds; round++)
         {
             foreach (var (system, measured) in rounds)
                 measured.Add(await MeasureAsync(system, arguments, folder));
         }
         var ours = Median(rounds[Systems[0]]).Load;
-        foreach (var system in Systems)
+        foreach (var system in systems)
         {
             var (load, sql, traced, heap) = Median(rounds[system]);
             new Report(arguments.Scenario, arguments.Json).Add("system", system.Name).Add("in_flight", arguments.InFlight!.Value)

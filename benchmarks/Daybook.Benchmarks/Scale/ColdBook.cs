@@ -13,7 +13,7 @@ internal static class ColdBook
     /// <summary>Fills a book, closes it and opens it again. The accounts get their events in rounds, so no two events of an account share
     /// an entry.</summary>
     /// <param name="database">The connection string of an empty database.</param>
-    /// <param name="arguments">The number of accounts and partitions.</param>
+    /// <param name="arguments">The number of accounts and partitions, and the seconds to wait after the opening.</param>
     /// <param name="history">The events of each account: its opening, and deposits of 1.</param>
     public static async Task<Book> OpenAsync(string database, BenchmarkArguments arguments, int history)
     {
@@ -25,7 +25,9 @@ internal static class ColdBook
                 await ClosedLoop.RepeatAsync(Clients, arguments.Accounts, _ => deposit(0));
         }
         await SettleAsync(database);
-        return await Builder().OpenAsync();
+        var reopened = await Builder().OpenAsync();
+        await Task.Delay(TimeSpan.FromSeconds(arguments.Seconds)); // a new owner caches the entries that it has replayed for a while
+        return reopened;
 
         DaybookBuilder Builder() =>
             new DaybookBuilder().UsePostgres(database).UseAccounts().Configure(options => options.Partitions = arguments.Partitions);

@@ -24,7 +24,6 @@ internal sealed class ColdLoadScenario : IScenario
         var history = arguments.History ?? DefaultHistory;
         await using var server = await PostgresServer.StartAsync(new PostgresServerOptions { Fsync = true });
         await using var book = await ColdBook.OpenAsync(server.ConnectionString, arguments, history);
-        await Task.Delay(TimeSpan.FromSeconds(arguments.Seconds)); // a new owner caches the entries that it has replayed for a while
         var half = arguments.Accounts / 2;
         return [await SampleAsync("state", first: 0, LoadAsync), await SampleAsync("history", first: half, ReadAsync)];
 
