@@ -4,18 +4,28 @@ namespace Daybook.Postgres.Ledgers;
 
 /// <summary>The open ledgers that this process has seen. One statement refreshes all of them, so that no reader is left with an old end
 /// when another one learns of a later ledger. A ledger is forgotten when it is closed or deleted. Thread-safe.</summary>
-internal sealed class KnownLedgers(LedgerQueries queries, Scheduler scheduler)
+internal sealed class KnownLedgers
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<LedgerId, LedgerState> _open = [];
+    private readonly LedgerQueries _queries;
+    private readonly Scheduler _scheduler;
+    private readonly CallBatcher<LedgerId, LedgerState?> _openings;
 
+    public KnownLedgers(LedgerQueries queries, Scheduler scheduler)
+    {
+        (_queries, _scheduler) = (queries, scheduler);
+        _openings = new(scheduler, mostCalls: 1024, mostBatches: 4, OpenAllAsync);
+    }
+
+    /// <summary>Ledgers that are opened at the same time share a statement.</summary>
     /// <returns>Null if the ledger does not exist.</returns>
-    public async ValueTask<LedgerState?> OpenAsync(LedgerId ledger, CancellationToken cancellationToken) =>
-        (await ReadAsync(ledger, cancellationToken).ConfigureAwait(false)).Opened;
+    public Task<LedgerState?> OpenAsync(LedgerId ledger, CancellationToken cancellationToken) =>
+        _openings.CallAsync(ledger, cancellationToken);
 
     /// <returns>Whether a ledger has changed.</returns>
     public async ValueTask<bool> RefreshAsync(CancellationToken cancellationToken) =>
-        (await ReadAsync(null, cancellationToken).ConfigureAwait(false)).HasChanged;
+        (await ReadAsync([], cancellationToken).ConfigureAwait(false)).HasChanged;
 
     /// <summary>Records a row that is known to be durable.</summary>
     public LedgerState Update(LedgerRow row)
@@ -25,7 +35,7 @@ internal sealed class KnownLedgers(LedgerQueries queries, Scheduler scheduler)
             if (!_open.TryGetValue(row.Id, out var state) || state.Token != row.Token)
             {
                 state?.MarkDeleted();
-                _open[row.Id] = state = new LedgerState(row, scheduler);
+                _open[row.Id] = state = new LedgerState(row, _scheduler);
             }
             state.Advance(row.Last, row.IsClosed);
             if (state.IsClosed)
@@ -56,22 +66,22 @@ internal sealed class KnownLedgers(LedgerQueries queries, Scheduler scheduler)
             return new(_open);
     }
 
-    private async ValueTask<(LedgerState? Opened, bool HasChanged)> ReadAsync(LedgerId? wanted, CancellationToken cancellationToken)
+    private async Task OpenAllAsync(List<BatchedCall<LedgerId, LedgerState?>> calls, CancellationToken cancellationToken)
+    {
+        var (found, _) = await ReadAsync(calls.Select(call => call.Request), cancellationToken).ConfigureAwait(false);
+        calls.ForEach(call => call.TrySetResult(found.GetValueOrDefault(call.Request)));
+    }
+
+    private async ValueTask<(Dictionary<LedgerId, LedgerState> Found, bool HasChanged)> ReadAsync(
+        IEnumerable<LedgerId> wanted, CancellationToken cancellationToken)
     {
         var known = Snapshot();
-        var (rows, mayBeUnreplicated) = await queries.ReadAsync(wanted is { } id ? known.Keys.Append(id) : known.Keys, cancellationToken)
-            .ConfigureAwait(false);
+        var (rows, mayBeUnreplicated) = await _queries.ReadAsync(known.Keys.Union(wanted), cancellationToken).ConfigureAwait(false);
         var changed = rows.FindAll(row => !known.TryGetValue(row.Id, out var state) || state.IsBehind(row));
         if (changed.Count > 0 && mayBeUnreplicated)
-            await queries.AwaitStandbyAsync(cancellationToken).ConfigureAwait(false);
+            await _queries.AwaitStandbyAsync(cancellationToken).ConfigureAwait(false);
         foreach (var missing in known.Keys.Except(rows.Select(row => row.Id)))
             MarkDeleted(missing);
-        LedgerState? opened = null;
-        foreach (var row in rows)
-        {
-            var state = Update(row);
-            opened = row.Id == wanted ? state : opened;
-        }
-        return (opened, changed.Count > 0);
+        return (rows.ToDictionary(row => row.Id, Update), changed.Count > 0);
     }
 }

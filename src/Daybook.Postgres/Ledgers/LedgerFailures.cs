@@ -12,6 +12,9 @@ internal static class LedgerFailures
 
     public static DaybookException Closed(Exception? inner = null) => new(ErrorCode.Closed, "The ledger store was closed.", inner);
 
+    public static DaybookException ReadsLate(StoreDatabase database) =>
+        new(ErrorCode.Unavailable, $"The {database} did not finish earlier reads within {database.Options.Timeout}.");
+
     public static InDoubtException InDoubt(DaybookException cause) =>
         new(cause.Code, $"The entries may or may not have been stored. {cause.Message}", cause);
 

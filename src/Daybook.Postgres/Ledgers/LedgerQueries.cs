@@ -1,3 +1,4 @@
+using Daybook.Ledgers;
 using Daybook.Postgres.Store;
 using Daybook.Scheduling;
 using Npgsql;
@@ -13,10 +14,11 @@ internal sealed class LedgerQueries(StoreDatabase database)
     private const int BlockBytes = 2 * 1024 * 1024;
     private const int PageLedgers = 10_000;
 
-    /// <summary>After a takeover every command reads entries. A connection for each would leave none for other replicas.</summary>
+    /// <summary>After a takeover many commands read ranges. A connection for each would leave none for other replicas.</summary>
     private const int ConcurrentReads = 16;
 
     private readonly AsyncLock _reading = new(database.Options.Scheduler, ConcurrentReads);
+    private readonly EntryReads _singles = new(database);
 
     private readonly string _ledgers = $"""
         select {Columns}, current_setting('synchronous_standby_names') <> '' and has_table_privilege(tableoid, 'update')
@@ -65,13 +67,17 @@ internal sealed class LedgerQueries(StoreDatabase database)
     }
 
     /// <summary>Reads the first rows that hold a range of entries, bounded by count and by size.</summary>
-    /// <returns>No row if the ledger does not exist; one null if it has none of the entries.</returns>
+    /// <returns>At least one row, which is null if the ledger has none of the entries.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/>, or the statement failed.</exception>
     public async Task<List<EntryRow?>> ReadEntriesAsync(
         LedgerState ledger, EntryId first, EntryId last, CancellationToken cancellationToken)
     {
+        if (first == last)
+            return [await _singles.ReadAsync(ledger, first, cancellationToken).ConfigureAwait(false)];
         using var turn = await WaitForTurnAsync(cancellationToken).ConfigureAwait(false);
-        return await database.ReadAsync(EntriesSql, static row => EntriesOf(row, 0), cancellationToken,
+        var rows = await database.ReadAsync(EntriesSql, static row => EntriesOf(row, 0), cancellationToken,
             ledger.Id.Value, ledger.Token, first.Value, Math.Min(last.Value, first.Value + BlockEntries - 1)).ConfigureAwait(false);
+        return rows.Count > 0 ? rows : throw LedgerErrors.NoSuchLedger(ledger.Id);
     }
 
     /// <summary>The next ids in ascending order; none at the end.</summary>
@@ -97,8 +103,7 @@ internal sealed class LedgerQueries(StoreDatabase database)
         catch (OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw new DaybookException(ErrorCode.Unavailable,
-                $"The {database} did not finish earlier reads within {database.Options.Timeout}.");
+            throw LedgerFailures.ReadsLate(database);
         }
     }
 

@@ -46,9 +46,7 @@ internal sealed class PostgresLedgerReader(LedgerState ledger, LedgerQueries que
         var confirmed = ledger.Last;
         if (first.Value < 0 || first > confirmed)
             throw LedgerErrors.NoSuchEntry(Id, first, confirmed);
-        var block = await queries.ReadEntriesAsync(ledger, first, last < confirmed ? last : confirmed, cancellationToken)
-            .ConfigureAwait(false);
-        return block.Count > 0 ? block : throw LedgerErrors.NoSuchLedger(Id);
+        return await queries.ReadEntriesAsync(ledger, first, last < confirmed ? last : confirmed, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The entries of a row from one on, which it must hold.</summary>

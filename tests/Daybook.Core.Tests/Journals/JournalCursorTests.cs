@@ -77,7 +77,7 @@ public sealed class JournalCursorTests
     public async Task Ledgers_that_were_not_used_for_long_are_released()
     {
         var journal = await TakeOverAsync();
-        var end = default(JournalOffset);
+        var (end, first) = (default(JournalOffset), journal.Ledger);
         for (var ledger = 0; ledger <= OpenLedgers.Most; ledger++)
         {
             end = await AppendAsync(journal, end, 1);
@@ -89,7 +89,7 @@ public sealed class JournalCursorTests
         Assert.Equal(1, await ReadsToAsync(journal, 2));
         Assert.Empty(_ledgers.Opened);
         Assert.Equal(1, await ReadsToAsync(journal, 0));
-        Assert.Equal([journal.Manifest.Ledgers[0].Id], _ledgers.Opened);
+        Assert.Equal([first], _ledgers.Opened);
     }
 
     private async Task<int> ReadsToAsync(Journal journal, long offset)

@@ -77,7 +77,7 @@ public sealed class LedgerStorageTests(SharedPostgres postgres)
     }
 
     [SkippableFact(typeof(MissingToolException))]
-    public async Task Reading_one_entry_visits_one_row_of_a_ledger_that_is_newer_than_the_statistics()
+    public async Task Reading_a_range_of_one_entry_visits_one_row_of_a_ledger_that_is_newer_than_the_statistics()
     {
         await using var stores = await NewStoresAsync();
         await stores.OpenAsync();

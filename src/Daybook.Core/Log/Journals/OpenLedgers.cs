@@ -6,11 +6,13 @@ namespace Daybook.Core.Log;
 /// Safe for many threads.</summary>
 internal sealed class OpenLedgers(ILedgerStore store)
 {
-    /// <summary>How many ledgers stay open.</summary>
-    public const int Most = 16;
+    /// <summary>How many ledgers stay open. Cold aggregates are spread over all of a journal, and opening costs a request to the store,
+    /// while a reader holds only the ledger's metadata.</summary>
+    public const int Most = 1024;
 
     private readonly Lock _lock = new();
-    private readonly List<ILedgerReader> _readers = []; // the one used last is the last
+    private readonly LinkedList<ILedgerReader> _order = []; // the one used last is the last
+    private readonly Dictionary<LedgerId, LinkedListNode<ILedgerReader>> _readers = [];
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.NoSuchLedger"/>.</exception>
     public async ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken)
@@ -32,8 +34,8 @@ internal sealed class OpenLedgers(ILedgerStore store)
             if (Find(opened.Id) is { } open)
                 return open;
             if (_readers.Count == Most)
-                _readers.RemoveAt(0);
-            _readers.Add(opened);
+                Close(_order.First!.Value.Id);
+            _readers.Add(opened.Id, _order.AddLast(opened));
             return opened;
         }
     }
@@ -42,23 +44,18 @@ internal sealed class OpenLedgers(ILedgerStore store)
     public void Close(LedgerId ledger)
     {
         lock (_lock)
-            _readers.RemoveAll(reader => reader.Id == ledger);
+        {
+            if (_readers.Remove(ledger, out var node))
+                _order.Remove(node);
+        }
     }
 
     private ILedgerReader? Find(LedgerId ledger)
     {
-        for (var i = _readers.Count - 1; i >= 0; i--)
-        {
-            var reader = _readers[i];
-            if (reader.Id != ledger)
-                continue;
-            if (i < _readers.Count - 1)
-            {
-                _readers.RemoveAt(i);
-                _readers.Add(reader);
-            }
-            return reader;
-        }
-        return null;
+        if (!_readers.TryGetValue(ledger, out var node))
+            return null;
+        _order.Remove(node);
+        _order.AddLast(node);
+        return node.Value;
     }
 }
