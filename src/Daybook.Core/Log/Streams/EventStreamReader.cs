@@ -6,15 +6,20 @@ namespace Daybook.Core.Log;
 /// <summary>Reads and folds single streams out of a partition's journal.</summary>
 internal sealed class EventStreamReader(PartitionId partition, JournalReader journal)
 {
+    private const int PageEvents = 256;
+    private const int PageBytes = 1024 * 1024;
+
     /// <summary>Is told of snapshots that other code has made; null if nobody needs to know.</summary>
     public IOutdatedSnapshots? Outdated { get; init; }
+
+    /// <summary>Lets histories be read in batches; null to follow each stream's chain one record at a time.</summary>
+    public IStreamPlaces? Places { get; set; }
 
     /// <summary>The events of a stream from a version down to the first.</summary>
     public async IAsyncEnumerable<RecordedEvent> BackwardsAsync(
         string stream, StreamView view, long from, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await foreach (var slice in new StreamChain(journal, stream).BackwardsAsync(Last(view), from,
-            cancellationToken).ConfigureAwait(false))
+        await foreach (var slice in ChainOf(stream).BackwardsAsync(Last(view), from, cancellationToken).ConfigureAwait(false))
         {
             foreach (var recorded in slice.Events(partition).Reverse())
             {
@@ -25,19 +30,13 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
     }
 
     /// <summary>The events of a stream from a version up to the last.</summary>
-    public async IAsyncEnumerable<RecordedEvent> ForwardsAsync(
-        string stream, StreamView view, long from, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await foreach (var slice in new StreamChain(journal, stream).ForwardsAsync(Last(view), from,
-            cancellationToken).ConfigureAwait(false))
-        {
-            foreach (var recorded in slice.Events(partition))
-            {
-                if (recorded.Version.Value >= from)
-                    yield return recorded;
-            }
-        }
-    }
+    public IAsyncEnumerable<RecordedEvent> ForwardsAsync(string stream, StreamView view, long from, CancellationToken cancellationToken) =>
+        ForwardsAsync(ChainOf(stream), view, from, view.Version, cancellationToken);
+
+    /// <summary>The events of a stream from one version up to another.</summary>
+    public IAsyncEnumerable<RecordedEvent> ForwardsAsync(
+        string stream, StreamView view, long from, long to, CancellationToken cancellationToken) =>
+        ForwardsAsync(ChainOf(stream), view, from, to, cancellationToken);
 
     /// <summary>
     /// The state after <paramref name="version"/> events, in the form in which states are kept; from the snapshot if it helps. A snapshot
@@ -85,7 +84,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
             return null;
         try
         {
-            await ForwardsAsync(stream, view, 1, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
+            await ForwardsAsync(stream, view, 1, 1, cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false);
             return null;
         }
         catch (DaybookException e) when (e.Code is ErrorCode.Truncated)
@@ -118,14 +117,29 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         string stream, StreamView view, AggregateModel model, object? state, long folded, long version, FoldWatch? watch,
         CancellationToken cancellationToken)
     {
-        await foreach (var recorded in ForwardsAsync(stream, view, folded + 1, cancellationToken).ConfigureAwait(false))
+        var (page, bytes) = (new List<RecordedEvent>(), 0L);
+        await foreach (var recorded in ForwardsAsync(ChainOf(stream), view, folded + 1, version, cancellationToken).ConfigureAwait(false))
         {
-            if (recorded.Version.Value > version)
-                break;
-            await model.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
-            state = Fold(model, state, recorded, watch);
+            page.Add(recorded);
+            if ((bytes += recorded.Data.Length) < PageBytes && page.Count < PageEvents)
+                continue;
+            state = await FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false);
+            (page, bytes) = ([], 0);
         }
-        return state;
+        return await FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async IAsyncEnumerable<RecordedEvent> ForwardsAsync(
+        StreamChain chain, StreamView view, long from, long to, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var slice in chain.ForwardsAsync(Last(view), from, to, cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var recorded in slice.Events(partition))
+            {
+                if (recorded.Version.Value >= from && recorded.Version.Value <= to)
+                    yield return recorded;
+            }
+        }
     }
 
     /// <summary>The newest snapshot; null when there is none that helps.</summary>
@@ -186,6 +200,21 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
                 $"type, or read the book with the program that wrote it.{model.Form.Explain(fingerprint)}"),
         truncated);
 
+    /// <summary>The state after more events. The keys of their personal data are loaded together.</summary>
+    /// <inheritdoc cref="Fold" path="/exception"/>
+    public static async ValueTask<object?> FoldAsync(
+        AggregateModel model, object? state, List<RecordedEvent> events, FoldWatch? watch, CancellationToken cancellationToken)
+    {
+        if (events.Count > 1)
+            await model.Codec.Transform.PrepareAsync(events, cancellationToken).ConfigureAwait(false);
+        foreach (var recorded in events)
+        {
+            await model.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false); // a key may have been evicted
+            state = Fold(model, state, recorded, watch);
+        }
+        return state;
+    }
+
     /// <summary>The state after one more event, both in the form in which states are kept.</summary>
     /// <exception cref="DaybookException">The event cannot be read or folded; the message names it.</exception>
     public static object? Fold(AggregateModel model, object? state, RecordedEvent recorded, FoldWatch? watch)
@@ -206,6 +235,8 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
             watch?.Leave();
         }
     }
+
+    private StreamChain ChainOf(string stream) => new(journal, stream, Places);
 
     private static StreamMark Last(StreamView view) => new(view.Last, view.Version);
 }

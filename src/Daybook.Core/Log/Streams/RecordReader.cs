@@ -17,12 +17,15 @@ internal sealed class RecordReader(JournalReader journal)
     private List<JournalEntry> _run = [];
     private (LedgerId Ledger, uint Entry, List<int> Places) _places = (default, 0, []);
 
+    /// <summary>How many single entries and ranges were requested.</summary>
+    public int Reads { get; private set; }
+
     /// <summary>The events of a stream that a record holds or resolves.</summary>
     public async ValueTask<StreamSlice> ReadSliceAsync(Location at, string stream, CancellationToken cancellationToken)
     {
         var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
         var slices = await SlicesAsync(entry, at, OffsetOf(entry, at), cancellationToken).ConfigureAwait(false);
-        return slices.FirstOrDefault(slice => slice.Stream.Value == stream)
+        return slices.FirstOrDefault(slice => slice.Stream.Value == stream)?.DetachedFrom(entry)
             ?? throw new DaybookException(ErrorCode.Corrupted,
                 $"The record at {at} unexpectedly contains no event of stream '{stream}'.");
     }
@@ -67,6 +70,7 @@ internal sealed class RecordReader(JournalReader journal)
         }
         if (_prepared?.Find(at.Ledger, at.Entry, at.Entry) is [var prepared])
             return prepared;
+        Reads++;
         var read = await journal.ReadAsync(at.Ledger, FirstOfRun(at), at.Entry, cancellationToken).ConfigureAwait(false);
         if (_run is [.., var last])
         {
@@ -100,9 +104,12 @@ internal sealed class RecordReader(JournalReader journal)
     }
 
     private async ValueTask<StreamSlice[]> PreparedSlicesAsync(Location at, Location[] previous, JournalOffset offset,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken) =>
+        PreparedSlices(await EntryAsync(at, cancellationToken).ConfigureAwait(false), at, previous, offset);
+
+    /// <summary>The events of a prepared record, by stream, with the links and the offset of the record that commits them.</summary>
+    public static StreamSlice[] PreparedSlices(JournalEntry entry, Location at, Location[] previous, JournalOffset offset)
     {
-        var entry = await EntryAsync(at, cancellationToken).ConfigureAwait(false);
         var cursor = entry.RecordAt(at.Byte);
         var record = cursor.Read();
         if (record.Step != TransactionStep.Prepared)

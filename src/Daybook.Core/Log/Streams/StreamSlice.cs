@@ -23,6 +23,10 @@ internal sealed record StreamSlice(
     /// <summary>The record before this one.</summary>
     public StreamMark Before => new(Previous, FirstVersion - 1);
 
+    /// <summary>The same events, without keeping a much larger entry in memory.</summary>
+    public StreamSlice DetachedFrom(JournalEntry entry) =>
+        Encoded.Length < entry.Data.Length / 4 ? this with { Encoded = Encoded.ToArray() } : this;
+
     /// <summary>The events, oldest first.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: they have expired.</exception>
     public RecordedEvent[] Events(PartitionId partition)

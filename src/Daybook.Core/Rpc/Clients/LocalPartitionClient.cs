@@ -90,11 +90,12 @@ internal sealed class LocalPartitionClient(
         if (view.Version < to)
             throw new DaybookException(ErrorCode.NotOwner, $"This owner of partition {owner.Id} does not have version {to} of '{stream}'.");
         var (page, bytes) = (new List<RecordedEvent>(), 0L);
-        await foreach (var recorded in owner.Reads.Streams.ForwardsAsync(stream.Value, view, from, cancellationToken).ConfigureAwait(false))
+        var events = owner.Reads.Streams.ForwardsAsync(stream.Value, view, from, to, cancellationToken);
+        await foreach (var recorded in events.ConfigureAwait(false))
         {
             page.Add(recorded);
             bytes += recorded.Data.Length;
-            if (recorded.Version.Value >= to || page.Count >= HistoryPageEvents || bytes >= HistoryPageBytes)
+            if (page.Count >= HistoryPageEvents || bytes >= HistoryPageBytes)
                 break;
         }
 

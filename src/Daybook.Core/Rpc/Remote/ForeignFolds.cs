@@ -71,12 +71,7 @@ internal sealed class ForeignFolds(IPartitionClient owners, TimeSpan handlerTime
             var page = await owners.ReadHistoryAsync(stream, folded + 1, version, cancellationToken).ConfigureAwait(false);
             if (page.Count == 0 || page[^1].Version.Value != folded + page.Count)
                 throw new DaybookException(ErrorCode.Truncated, $"Events of stream '{stream}' after version {folded} were deleted.");
-            foreach (var recorded in page)
-            {
-                await model.Codec.Transform.PrepareAsync(recorded, cancellationToken).ConfigureAwait(false);
-                state = EventStreamReader.Fold(model, state, recorded, watch);
-            }
-
+            state = await EventStreamReader.FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false);
             folded += page.Count;
             if (folded > cached.Last.Version && model.Form.IsStorable(state)) // any other state may be changed by its user
                 cached.Last = new StreamState(state, folded);
