@@ -52,6 +52,12 @@ internal enum ClusterBug
     /// <summary>A recovery point that was taken before the journal went on in another ledger counts as if it had been taken then.</summary>
     CutRecoveryPoint,
 
+    /// <summary>A lookup misses a stream whose head is in the oldest run, so that the stream begins again.</summary>
+    MissedLookup,
+
+    /// <summary>Older heads win over newer ones, in lookups and merges.</summary>
+    StaleHead,
+
     /// <summary>The manifest has the wrong ledger deleted after events have expired: the new one, which is needed.</summary>
     DeletedRewrite,
 

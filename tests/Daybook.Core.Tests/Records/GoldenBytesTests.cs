@@ -31,7 +31,7 @@ public sealed class GoldenBytesTests
             while (cursor.MoveNext())
                 found.Add(cursor.Kind);
         }
-        RecordKind[] ofRuns = [RecordKind.RunItems, RecordKind.RunFilter, RecordKind.RunSummary]; // RunFormatTests pins their bytes
+        var ofRuns = Enum.GetValues<RecordKind>().Where(kind => kind >= RecordKind.RunItems); // other tests pin their bytes
         Assert.Equal(Enum.GetValues<RecordKind>().Except([RecordKind.Staged, .. ofRuns]), found.Order());
     }
 

@@ -23,6 +23,10 @@ public sealed class ClusterBugTests(ITestOutputHelper output)
     [InlineData(nameof(ClusterBug.StaleGrant), null, ByClients)]
     [InlineData(nameof(ClusterBug.CutRecoveryPoint), null, ByClients)]
     [InlineData(nameof(ClusterBug.CutRecoveryPoint), null, ByTheJournals)]
+    [InlineData(nameof(ClusterBug.MissedLookup), null, ByClients)]
+    [InlineData(nameof(ClusterBug.MissedLookup), null, ByTheJournals)]
+    [InlineData(nameof(ClusterBug.StaleHead), null, ByClients)]
+    [InlineData(nameof(ClusterBug.StaleHead), null, ByTheJournals)]
     public void T13_seeded_bug_is_found_in_a_cluster(string name, bool? isOrdered, string how) =>
         Find(name, how, isOrdered, SimulatedClusterTests.Register, SimulatedClusterTests.Short);
 

@@ -25,6 +25,8 @@ internal sealed class Sabotage(ClusterBug bug)
             Cut(JournalManifest.Parse(key, value.Span))?.ToBytes() ?? value,
         ClusterBug.DeletedRewrite when key.StartsWith("journals/", StringComparison.Ordinal) =>
             Mistake(JournalManifest.Parse(key, value.Span))?.ToBytes() ?? value,
+        ClusterBug.MissedLookup or ClusterBug.StaleHead when key.StartsWith("journals/", StringComparison.Ordinal) =>
+            Mislead(JournalManifest.Parse(key, value.Span))?.ToBytes() ?? value,
         ClusterBug.HastyProgress when !_isAhead && key.StartsWith("subscriptions/", StringComparison.Ordinal) =>
             Hasten(SubscriptionState.Parse(new CoordinationRecord(key, value, 0)))?.ToBytes() ?? value,
         _ => value,
@@ -54,6 +56,17 @@ internal sealed class Sabotage(ClusterBug bug)
         manifest.RecoveryPoint is { } point && manifest.Recent[^1].First is var rolled && point.Offset < rolled
             ? manifest with { RecoveryPoint = point with { Offset = rolled } }
             : null;
+
+    /// <summary>The owner that wrote the manifest is not affected, but the next one is.</summary>
+    private JournalManifest? Mislead(JournalManifest manifest)
+    {
+        if (manifest.Heads is not { Runs: [_, _, ..] runs } heads)
+            return null;
+        var misled = bug == ClusterBug.MissedLookup ? runs.Skip(1)
+            : runs.Zip(runs.OrderByDescending(run => run.Layout.Ledger.Value),
+                (run, other) => other with { First = run.First, Last = run.Last, End = run.End });
+        return manifest with { Heads = heads with { Runs = [.. misled] } };
+    }
 
     private static JournalManifest? Mistake(JournalManifest manifest) =>
         manifest.Recent.FirstOrDefault(ledger => ledger.Rewritten is not null)?.Rewritten is { } needed

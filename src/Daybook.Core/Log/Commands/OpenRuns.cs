@@ -2,7 +2,8 @@ namespace Daybook.Core.Log;
 
 /// <summary>
 /// Keeps the runs that a journal's manifest names open, with as many filters in memory as the budget allows, newest first. A run without
-/// its filter costs a read for each lookup, so a new owner can serve before it has loaded any. Safe for many threads.
+/// its filter costs a read for each lookup, so a new owner can serve before it has loaded any, and loads one only once it pays.
+/// Safe for many threads.
 /// </summary>
 /// <param name="journal">The journal.</param>
 /// <param name="budget">The memory for filters.</param>
@@ -16,6 +17,7 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeP
     private volatile CommandRuns _current = CommandRuns.None;
     private volatile OpenRun? _unloaded;
     private long _claimed;
+    private int _worth;
     private bool _isDisposed;
 
     /// <summary>The runs that the manifest names at this moment.</summary>
@@ -23,6 +25,9 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeP
 
     /// <summary>The size of the filter that is loaded next, as of the last <see cref="Refresh"/>; 0 if none is missing.</summary>
     public int NextFilterBytes => _unloaded?.Run.Layout.Filter ?? 0;
+
+    /// <summary>Is called after a lookup when more runs than before are worth their filters.</summary>
+    public Action? FiltersWanted { get; set; }
 
     /// <summary>Follows the manifest, and drops the filters that no longer fit.</summary>
     /// <param name="offered">A filter to keep if it fits.</param>
@@ -73,7 +78,11 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeP
             var runs = Current;
             try
             {
-                return await runs.FindAsync(journal, partition, id, causedAt, cancellationToken).ConfigureAwait(false);
+                var found = await runs.FindAsync(journal, partition, id, causedAt, cancellationToken).ConfigureAwait(false);
+                var worth = runs.All.Count(static open => open is { Filter: null, Reader.IsWorthFilter: true });
+                if (Interlocked.Exchange(ref _worth, worth) < worth)
+                    FiltersWanted?.Invoke();
+                return found;
             }
             catch (DaybookException) when (!ReferenceEquals(runs.Index, journal.Manifest.Commands))
             {
@@ -93,12 +102,12 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeP
     private void Fit(OpenRun[] runs)
     {
         var recent = runs.Length == 0 ? 0 : time.GetUtcNow().ToUnixTimeMilliseconds() - Recent;
-        var wanted = runs.Sum(open => (long)BytesWanted(open.Run));
+        var wanted = runs.Sum(open => (long)BytesWanted(open));
         var left = budget.Claim(_claimed, wanted);
         (_claimed, _unloaded) = (wanted, null);
         foreach (ref var open in runs.AsSpan())
         {
-            var bytes = BytesWanted(open.Run);
+            var bytes = BytesWanted(open);
             if (bytes == 0 || bytes > left)
             {
                 open = open with { Filter = null };
@@ -109,6 +118,7 @@ internal sealed class OpenRuns(JournalReader journal, FilterBudget budget, TimeP
                 _unloaded ??= open;
         }
 
-        int BytesWanted(CommandRun run) => !_isDisposed && (run.Ids.IsUnordered || run.Newest > recent) ? run.Layout.Filter : 0;
+        int BytesWanted(OpenRun open) => !_isDisposed && (open.Run.Ids.IsUnordered || open.Run.Newest > recent)
+            && (open.Filter is not null || open.Reader.IsWorthFilter) ? open.Run.Layout.Filter : 0;
     }
 }

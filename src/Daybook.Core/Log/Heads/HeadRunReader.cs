@@ -7,26 +7,20 @@ namespace Daybook.Core.Log;
 /// <summary>Finds keys in one run of heads. Safe for many threads.</summary>
 internal sealed class HeadRunReader(ILedgerStore ledgers, HeadRun run, HeadMemory memory)
 {
-    /// <summary>Loading this much of a filter costs about as much as one lookup without it.</summary>
-    private const int FilterBytesPerLookup = 16 * 1024;
-
-    private const int FewLookups = 8;
-
     private readonly RunReader _ledger = new(ledgers, run.Layout);
     private readonly KeyPage?[] _pages = new KeyPage?[run.Root - run.Layout.Entries];
     private readonly AsyncLock _loading = new(memory.Scheduler);
     private volatile KeyPage? _root;
     private volatile Block? _last;
     private volatile RunFilter? _filter;
-    private long _lookups;
 
     public HeadRun Run => run;
 
     /// <summary>Null while it is not in memory.</summary>
     public RunFilter? Filter { get => _filter; set => _filter = value; }
 
-    /// <summary>Whether it has its filter, or lookups have cost as much as loading it. So an idle or new owner loads none.</summary>
-    public bool WantsFilter => _filter is not null || Volatile.Read(ref _lookups) > FewLookups + run.Layout.Filter / FilterBytesPerLookup;
+    /// <summary>Whether it has its filter, or should load it.</summary>
+    public bool WantsFilter => _filter is not null || _ledger.IsWorthFilter;
 
     /// <inheritdoc cref="RunReader.IsDamaged"/>
     public bool IsDamaged => _ledger.IsDamaged;
@@ -37,7 +31,7 @@ internal sealed class HeadRunReader(ILedgerStore ledgers, HeadRun run, HeadMemor
     public async ValueTask<StoredHead> FindAsync(byte[] name, CancellationToken cancellationToken)
     {
         if (_filter is null)
-            Interlocked.Increment(ref _lookups);
+            _ledger.CountLookup();
         var entry = await EntryOfAsync(name, cancellationToken).ConfigureAwait(false);
         if (_last is not { } block || block.Entry != entry) // new names that follow each other fall into one entry
             _last = block = new Block(entry, RunBlock.ItemsOf(await _ledger.ReadAsync(entry, cancellationToken).ConfigureAwait(false)));

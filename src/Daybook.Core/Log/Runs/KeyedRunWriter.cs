@@ -8,7 +8,6 @@ namespace Daybook.Core.Log;
 internal sealed class KeyedRunWriter(RunWriter run, int mostKeyBytes)
 {
     private const int BlockBytes = 4096;
-    private const int PageBytes = 8192;
 
     private readonly byte[] _last = new byte[mostKeyBytes];
     private List<byte[]> _bounds = [[]];
@@ -60,7 +59,7 @@ internal sealed class KeyedRunWriter(RunWriter run, int mostKeyBytes)
             _bounds.Add(children[child]);
             page.Rewind(0);
             page.WriteVarint(firstChild + child);
-            while (child < children.Count && page.Length < PageBytes)
+            while (child < children.Count && page.Length < BlockBytes)
                 page.WriteBytes(children[child++]);
             run.Append(RecordKind.RunKeys, page.WrittenSpan);
             if (run.IsBusy)

@@ -8,11 +8,20 @@ namespace Daybook.Core.Log;
 /// <summary>Reads one run, and keeps its ledger open. Safe for many threads.</summary>
 internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
 {
+    /// <summary>Loading this much of a filter costs about as much as one lookup without it.</summary>
+    private const int FilterBytesPerLookup = 16 * 1024;
+
+    private const int FewLookups = 4;
+
     private volatile ILedgerReader? _ledger;
+    private long _lookups;
     private volatile bool _isDamaged;
 
     /// <summary>Whether a read has failed in a way that no retry will fix.</summary>
     public bool IsDamaged => _isDamaged;
+
+    /// <summary>Whether lookups have cost as much as loading the filter. So a new owner reads filters only as its load requires.</summary>
+    public bool IsWorthFilter => Volatile.Read(ref _lookups) > FewLookups + layout.Filter / FilterBytesPerLookup;
 
     /// <summary>The description in the last entry of a run; null if the run was not finished.</summary>
     public static async ValueTask<T?> ReadSummaryAsync<T>(
@@ -26,10 +35,13 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
             : null;
     }
 
+    public void CountLookup() => Interlocked.Increment(ref _lookups);
+
     /// <summary>The items with a hash. It usually reads one entry.</summary>
     public async ValueTask<IReadOnlyList<RunItem>> FindAsync(ulong hash, CancellationToken cancellationToken)
     {
         List<RunItem>? found = null;
+        CountLookup();
         for (var entry = RunLayout.RangeOf(hash, layout.Buckets); ; entry++)
         {
             var block = RunBlock.Of(await ReadAsync(entry, cancellationToken).ConfigureAwait(false));

@@ -1,11 +1,12 @@
 using Daybook.Coordination;
+using Daybook.Core.Common;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
 /// <summary>A partition as its next owner would find it: the confirmed part of its journal, replayed without taking it over.</summary>
-internal sealed class StoredPartition
+internal sealed class StoredPartition : IStreamPlaces
 {
     /// <summary>More than any book remembers, so that a command is found as long as its owner finds it.</summary>
     private const int MostCommands = 10_000_000;
@@ -15,7 +16,7 @@ internal sealed class StoredPartition
     private readonly OpenHeads _heads;
 
     private StoredPartition(PartitionId id, JournalReader journal, PartitionState state, OpenHeads heads) =>
-        (Id, _journal, _state, _heads, Reader) = (id, journal, state, heads, new EventStreamReader(id, journal));
+        (Id, _journal, _state, _heads, Reader) = (id, journal, state, heads, new EventStreamReader(id, journal) { Places = this });
 
     public PartitionId Id { get; }
 
@@ -30,14 +31,14 @@ internal sealed class StoredPartition
 
     /// <returns>Null for a partition that never had an owner.</returns>
     public static async ValueTask<StoredPartition?> ReplayAsync(
-        ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, CancellationToken cancellationToken, Scheduler? scheduler = null)
+        ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, CancellationToken cancellationToken)
     {
         if (await new StoredBook(ledgers, coordinator).ReadJournalAsync(id, cancellationToken).ConfigureAwait(false)
             is not { Reader: var journal })
             return null;
         var state = await new PartitionRecovery(MostCommands, warning => throw warning)
             .RunAsync(journal, new JournalOffset(long.MaxValue), cancellationToken).ConfigureAwait(false);
-        var memory = HeadMemory.Default(scheduler ?? Scheduler.ThreadPool);
+        var memory = HeadMemory.Default(Scheduler.ThreadPool);
         return new(id, journal, state, new OpenHeads(ledgers, () => journal.Manifest.Heads, memory) { Reload = ReloadAsync });
 
         async ValueTask ReloadAsync(CancellationToken token) => journal.Manifest =
@@ -54,6 +55,11 @@ internal sealed class StoredPartition
         return (replayed.IsComplete || !_state.Streams.IsPartial ? replayed
             : replayed.Over(await _heads.FindAsync(stream.Value, cancellationToken).ConfigureAwait(false))).View;
     }
+
+    public async ValueTask<IReadOnlyList<(long Version, Location At)>> FindAsync(
+        string stream, long from, long to, CancellationToken cancellationToken) => PlaceList.Between(
+        await _heads.ReadAsync(0, (runs, _, token) => runs.PlacesAsync(stream, from, to, token), cancellationToken).ConfigureAwait(false),
+        from, to);
 
     /// <summary>Null for a command that the partition does not remember.</summary>
     public async ValueTask<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken)

@@ -62,7 +62,7 @@ internal sealed partial class IndexWorker : IDisposable
 
     public void Start(PartitionOwner owner)
     {
-        _owner = owner;
+        (_owner, Runs.FiltersWanted) = (owner, _compacting.Wake);
         Tick();
     }
 

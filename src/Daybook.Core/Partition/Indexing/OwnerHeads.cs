@@ -6,7 +6,7 @@ namespace Daybook.Core.Partition;
 /// <summary>Reads that combine an owner's table with its runs. The table is asked first, so a flush in between hides nothing.</summary>
 /// <param name="worker">Has the runs.</param>
 /// <param name="post">Gives the owner a request.</param>
-internal sealed class OwnerHeads(HeadWorker worker, Action<Request> post)
+internal sealed class OwnerHeads(HeadWorker worker, Action<Request> post) : IStreamPlaces
 {
     /// <summary>One page of the streams. It has a cursor for the next.</summary>
     public async ValueTask<(List<NamedHead> Streams, ListCursor Next)> ListAsync(ListRequest request, CancellationToken cancellationToken)

@@ -24,7 +24,7 @@ internal sealed class Deployment
         _limits = limits => limits with
         {
             SnapshotEvery = snapshots, RecoveryPointEvery = points, LedgerBytes = ledger, CachedStates = cached,
-            BusyRate = cached % 2 == 0 ? 0 : limits.BusyRate,
+            BusyRate = cached % 2 == 0 ? 0 : limits.BusyRate, DirtyHeads = 2 + cached % 7,
         };
     }
 
