@@ -103,8 +103,8 @@ public interface IEventStore
     /// <summary>Lists the streams of a category with their version and the time of their last event, partition by partition.</summary>
     /// <param name="category">The part of their names before the first <c>/</c>.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: a partition has no owner, or got another one meanwhile;
-    /// list them again.</exception>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.NotOwner"/>: a partition has no owner, or got another one meanwhile in a
+    /// book below level 0.3.0; list them again.</exception>
     IAsyncEnumerable<StreamSummary> StreamsAsync(string category, CancellationToken cancellationToken = default) =>
         throw OlderImplementation.Lacks(this);
 

@@ -44,7 +44,7 @@ public sealed partial class DaybookOptions
 
     /// <summary>
     /// The number of records of a partition after which a recovery point is taken; it bounds what a takeover must replay. A book that is
-    /// closed takes one after half as many, but not after fewer than 100,000. At least 1,000. Default 500,000.
+    /// closed takes one earlier if that makes the next opening read less. At least 1,000. Default 500,000.
     /// </summary>
     public int RecoveryPointEvery { get; set; } = 500_000;
 

@@ -79,6 +79,27 @@ public sealed class HeadIndexTests : IDisposable
         Assert.Equal("0B1803C80104011E111804C801", Convert.ToHexString(encoder.WrittenSpan));
     }
 
+    [Fact]
+    public async Task Golden_bytes_of_a_run()
+    {
+        await using var ledger = await _ledgers.CreateAsync();
+        using var entries = new RunWriter(ledger, new Epoch(7), new RunSize(default, 2, 0), Scheduler.ThreadPool);
+        using var writer = new HeadRunWriter(entries, seed: 42);
+        writer.AddHead("wallet/ann"u8, [0xAA]);
+        writer.AddHead("wallet/bob"u8, [0xBB]);
+        writer.AddPlaces(HeadKeys.OfPlaces("a", 5, new byte[HeadKeys.MostBytes]), [0xCC]);
+        writer.AddPlaces(HeadKeys.OfPlaces("a", 6, new byte[HeadKeys.MostBytes]), [0xDD]);
+        Assert.Equal((new RunLayout(ledger.Id, 2, 0, 37, 1, 1, 32), 2, 1), await writer.EndAsync(default));
+        await entries.CloseAsync("{}"u8.ToArray(), default);
+
+        var run = new RunReader(_ledgers, new RunLayout(ledger.Id, 2, 0, 37, 1, 1, 32));
+        Assert.Equal("000A77616C6C65742F616E6E01AA" + "0703626F6201BB" + "000BFF6100000000000000000602CCDD",
+            Convert.ToHexString(RunBlock.ItemsOf(await run.ReadAsync(0, default)).Span));
+        Assert.Equal("0000", Convert.ToHexString(RunBlock.BodyOf(await run.ReadAsync(2, default), RecordKind.RunKeys).Span));
+        Assert.Equal(0xD32D2F6499D75791UL, HeadKeys.Hash("wallet/ann"u8, 42));
+        Assert.True((await run.ReadFilterAsync(default)).MayContain(0xD32D2F6499D75791UL));
+    }
+
     public void Dispose() => _indexer.Dispose();
 
     private async Task FlushAsync(IEnumerable<string> names)

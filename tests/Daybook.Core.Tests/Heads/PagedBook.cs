@@ -1,6 +1,7 @@
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
+using Daybook.Ledgers;
 using Daybook.Memory;
 using Daybook.Testing.Faults;
 
@@ -12,13 +13,15 @@ internal sealed class PagedBook
     public const int DirtyHeads = 20;
     public const int CachedStates = 60;
 
-    public PagedBook() => Ledgers = new FaultyLedgerStore(Stored);
+    public PagedBook() => Ledgers = new FaultyLedgerStore(new Refusing(this));
 
     public MemoryLedgerStore Stored { get; } = new();
 
     public FaultyLedgerStore Ledgers { get; }
 
     public MemoryCoordinator Records { get; } = new();
+
+    public bool RefusesRuns { get; set; }
 
     public DaybookBuilder Builder()
     {
@@ -56,5 +59,13 @@ internal sealed class PagedBook
         var request = new InspectRequest<int>(partition => partition.State.Streams.Count);
         book.OwnerOf(default).Post(request);
         return await request.Task;
+    }
+
+    private sealed class Refusing(PagedBook book) : ForwardingLedgers(book.Stored)
+    {
+        public override ValueTask<ILedgerWriter> CreateAsync(ReadOnlyMemory<byte> metadata, CancellationToken cancellationToken) =>
+            book.RefusesRuns && LedgerOrigin.TryRead(metadata.Span) is { Purpose: LedgerPurpose.Heads }
+                ? throw new DaybookException(ErrorCode.StoreFailed, "The disk is full.")
+                : base.CreateAsync(metadata, cancellationToken);
     }
 }

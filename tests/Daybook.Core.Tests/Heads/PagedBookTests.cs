@@ -52,6 +52,21 @@ public sealed class PagedBookTests
     }
 
     [Fact]
+    public async Task Commands_go_on_while_flushes_fail_and_their_heads_are_stored_afterwards()
+    {
+        await using var book = await _book.OpenAsync();
+        _book.RefusesRuns = true;
+        await FillAsync(book, 1, 500);
+        Assert.InRange(await HeadsInMemoryAsync(book), 500, 510);
+
+        _book.RefusesRuns = false;
+        await book.OwnerOf(default).Heads.FlushAsync();
+
+        Assert.InRange(await HeadsInMemoryAsync(book), 1, MostHeads);
+        await ExpectAsync(book, 500);
+    }
+
+    [Fact]
     public async Task Lost_run_is_rebuilt_from_the_journal()
     {
         await using (var book = await _book.OpenAsync())

@@ -15,9 +15,6 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     /// <summary>The most inputs of one turn: a millisecond or two of work. The threads serve other partitions too.</summary>
     private const int MostInputs = 512;
 
-    /// <summary>A book that is closed leaves fewer changes of heads than this to the next replay.</summary>
-    private const int FewChanges = 1024;
-
     private static readonly TimeSpan s_preparation = TimeSpan.FromSeconds(2);
 
     private readonly Mailbox _mailbox = new();
@@ -127,10 +124,11 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         await Task.WhenAny(taken, _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token)).ConfigureAwait(false);
     }
 
-    /// <summary>Takes the next recovery point early if it is at least half due, so that the next opening replays less. Otherwise it stores
-    /// the dirty heads, whose states the next owner would have to fold.</summary>
-    public Task PrepareToCloseAsync() => _recoveryPoints.IsDueAtClose(Feed.Head) ? PrepareToLeaveAsync().AsTask()
-        : _changes.Added - _changes.Released < FewChanges ? Task.CompletedTask
+    /// <summary>Takes the next recovery point early if that saves the next opening enough. Otherwise it stores the dirty heads, whose
+    /// states the next owner would have to fold.</summary>
+    public Task PrepareToCloseAsync() =>
+        _recoveryPoints.IsDueAtClose(Feed.Head, _changes.Limit > 0 ? _window.Count : null) ? PrepareToLeaveAsync().AsTask()
+        : _changes.Added - _changes.Released < RecoveryPointWriter.FewAtClose ? Task.CompletedTask
         : Task.WhenAny(Heads.TryFlushAsync(), _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token));
 
     /// <summary>Takes no new commands, and waits a limited time until its transactions are complete and durable. Stop it

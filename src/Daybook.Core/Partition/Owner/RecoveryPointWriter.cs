@@ -19,7 +19,13 @@ internal sealed class RecoveryPointWriter(
     Journal journal, PartitionLimits limits, Action<PartitionInput> post, Action<DaybookException> warn, Action<DaybookException> stop,
     Scheduler scheduler)
 {
+    /// <summary>A book that is closed leaves fewer records than this to the next replay.</summary>
+    public const int FewAtClose = 500;
+
     private const int EntriesInFlight = 16;
+
+    /// <summary>About so many commands of a recovery point are as large as one record.</summary>
+    private const int CommandsPerRecord = 4;
 
     /// <summary>Fewer records than this are replayed faster than a recovery point is written and read.</summary>
     private const int Few = 100;
@@ -33,8 +39,11 @@ internal sealed class RecoveryPointWriter(
     public required Func<ValueTask<JournalOffset>> FlushHeads { private get; init; }
 
     /// <summary>Whether a book that is being closed should wait for one. One that is still being written does not count yet.</summary>
-    public bool IsDueAtClose(JournalOffset head) =>
-        head.Value - journal.Manifest.ReplayStart.Value >= Math.Max(limits.RecoveryPointEvery / 2, limits.LeastRecordsForClosingPoint);
+    /// <param name="head">The end of the journal.</param>
+    /// <param name="commands">How many commands it would have; null if it would have all heads too.</param>
+    public bool IsDueAtClose(JournalOffset head, int? commands) => head.Value - journal.Manifest.ReplayStart.Value is var records
+        && (records >= Math.Max(limits.RecoveryPointEvery / 2, limits.LeastRecordsForClosingPoint)
+            || (records >= FewAtClose && records >= commands / CommandsPerRecord));
 
     /// <summary>Has one taken at the end of the next turn, unless few records have come since the last:
     /// the owner is about to leave.</summary>
