@@ -35,10 +35,11 @@ public sealed class ManyStreamsTests
     private static async Task AppendAsync(Book book, long after)
     {
         var expected = after == 0 ? ExpectedVersion.NoStream : ExpectedVersion.Exactly(new StreamVersion(after));
+        EventData[] events = [new("noted", "1"u8.ToArray())];
         foreach (var some in Enumerable.Range(0, Streams).Chunk(200))
         {
             await Task.WhenAll(some.Select(async i => Assert.IsType<Outcome.Accepted>(await book.Streams.AppendAsync(
-                new StreamId($"note/{i}"), expected, new[] { new EventData("noted", "1"u8.ToArray()) }, CommandId.From($"{after}", $"{i}")))));
+                new StreamId($"note/{i}"), expected, events, CommandId.From($"{after}", $"{i}")))));
         }
     }
 }

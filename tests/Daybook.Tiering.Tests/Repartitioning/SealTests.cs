@@ -11,9 +11,9 @@ public sealed class SealTests
         var (ledgers, records) = (new MemoryLedgerStore(), new MemoryCoordinator());
         await using var book = await new DaybookBuilder().UseLedgers(_ => new(ledgers)).UseCoordinator(_ => new(records))
             .Configure(options => options.Partitions = 1).OpenAsync();
-        await using var succession = await BookSuccession.PrepareAsync(records, default, HeadMemory.Default(Scheduling.Scheduler.ThreadPool));
+        await using var succession = await BookSuccession.PrepareAsync(records, default);
         records.Expire("succession");
-        await using var journal = new SourceJournal(ledgers, records, default);
+        await using var journal = new SourceJournal(ledgers, records, default, HeadMemory.Default(Scheduling.Scheduler.ThreadPool));
         var refused = await Assert.ThrowsAsync<DaybookException>(async () => await journal.SealAsync(succession, default));
         Assert.Equal(ErrorCode.NotOwner, refused.Code);
         EventData[] events = [new("note", new byte[1])];

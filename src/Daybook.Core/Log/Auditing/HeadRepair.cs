@@ -2,7 +2,7 @@ using Daybook.Ledgers;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Finds what a truncated journal needs beside its chain, from the ledgers alone: the runs of heads and a recovery point.</summary>
+/// <summary>Finds what a truncated journal needs beside its chain, from the ledgers alone: its heads and a recovery point.</summary>
 internal static class HeadRepair
 {
     /// <summary>The runs that follow each other from the first flush on. A merged run wins over its parts, and a later owner's over that of

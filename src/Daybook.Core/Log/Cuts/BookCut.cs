@@ -34,7 +34,8 @@ internal sealed record BookCut(
                     $"The journal of partition {i} was truncated repeatedly during the backup. Try again later.");
             journals[new PartitionId(i)] = manifest with
             {
-                RecoveryPoint = point, Commands = commands, Heads = before[i].Manifest.Heads, Truncated = null, Loose = null, Unchecked = null,
+                RecoveryPoint = point, Commands = commands, Truncated = null, Loose = null, Unchecked = null,
+                Heads = before[i].Manifest.Heads,
             };
             cuts[manifest.Ledgers[^1].Stored] = last;
         }

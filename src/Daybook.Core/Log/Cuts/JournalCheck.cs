@@ -61,7 +61,8 @@ internal static class JournalCheck
         {
             var identity = new JournalIdentity(book, partitions, new PartitionId(partition));
             for (var attempt = 1; await InspectAsync(
-                new JournalTakeover(ledgers, coordinator, identity, scheduler), identity.Partition, scheduler).ConfigureAwait(false) is var (problem, isTransient); attempt++)
+                new JournalTakeover(ledgers, coordinator, identity, scheduler), identity.Partition, scheduler)
+                .ConfigureAwait(false) is var (problem, isTransient); attempt++)
             {
                 if (!isTransient || attempt == Attempts)
                     return problem;
@@ -105,7 +106,7 @@ internal static class JournalCheck
         var stored = await heads.ListAsync(recovered.Streams, "", CancellationToken.None).ToListAsync().ConfigureAwait(false);
         var (one, other) = (Describe(recovered, stored), Describe(whole, whole.Streams.Unstored(new NameRange("", null, int.MaxValue))));
         return one.SequenceEqual(other) ? chains.Violation
-            : "a recovery point, the runs and the records after them give a different result than a full replay. Only the recovery point gives " +
+            : "a recovery point and the records after it give a different result than a full replay. Only the recovery point gives " +
                 $"{string.Join("; ", one.Except(other))}. Only the full replay gives {string.Join("; ", other.Except(one))}.";
     }
 

@@ -25,11 +25,11 @@ internal static class HeadMergePolicy
         for (var last = runs.Count - 1; last >= least - 1; last--)
         {
             var (heads, bytes, largest, longest) = (0L, 0L, 0L, 0);
-            for (var first = last; first >= 0 && last - first < MostRuns && (first == last || canJoin(runs[first], runs[first + 1])); first--)
+            for (var first = last; first >= 0 && last - first < MostRuns; first--)
             {
                 var run = runs[first].Layout;
                 (heads, bytes, largest) = (heads + run.Count, bytes + run.Bytes, Math.Max(largest, run.Bytes));
-                if (heads > mostHeads || bytes > mostBytes)
+                if (heads > mostHeads || bytes > mostBytes || (first < last && !canJoin(runs[first], runs[first + 1])))
                     break;
                 if (last - first + 1 >= least && largest * growth <= bytes)
                     longest = last - first + 1;

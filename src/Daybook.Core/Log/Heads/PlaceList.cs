@@ -14,7 +14,8 @@ internal static class PlaceList
     /// <summary>The places from a version to another and the first one after them, in order and each once.</summary>
     public static List<(long Version, Location At)> Between(IEnumerable<(long Version, Location At)> places, long from, long to)
     {
-        var sorted = places.Where(place => place.Version >= from).DistinctBy(place => place.Version).OrderBy(place => place.Version).ToList();
+        var sorted = places.Where(place => place.Version >= from).DistinctBy(place => place.Version)
+            .OrderBy(place => place.Version).ToList();
         return sorted.FindIndex(place => place.Version > to) is var after and >= 0 ? sorted[..(after + 1)] : sorted;
     }
 

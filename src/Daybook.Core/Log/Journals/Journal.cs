@@ -73,7 +73,8 @@ internal sealed class Journal(
         RecoveryPoint point = null!;
         return Side.ReplaceAsync(
             Side.Origin(LedgerPurpose.RecoveryPoint), async writer => point = await fill(writer).ConfigureAwait(false),
-            (r, _) => r with { RecoveryPoint = point, Level = r.Level ?? (point.Heads is null ? null : BookLevels.V03) }, cancellationToken);
+            (r, _) => r with { RecoveryPoint = point, Level = r.Level ?? (point.Heads is null ? null : BookLevels.V03) },
+            cancellationToken);
     }
 
     /// <summary>Names the timers that an earlier release left to the sink.</summary>

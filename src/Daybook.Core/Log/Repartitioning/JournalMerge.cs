@@ -115,7 +115,8 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     /// <param name="point">A recovery point that shows only records which are placed.</param>
     /// <param name="catchUp">Places the records that have come since, which newer runs may show.</param>
     /// <param name="cancellationToken">Stops reading.</param>
-    public async ValueTask CompleteAsync(SourceJournal journal, RecoveryPoint point, Func<Task> catchUp, CancellationToken cancellationToken)
+    public async ValueTask CompleteAsync(
+        SourceJournal journal, RecoveryPoint point, Func<Task> catchUp, CancellationToken cancellationToken)
     {
         var state = await journal.ReadStateAsync(point, cancellationToken).ConfigureAwait(false);
         _placement.Decide(state.Decided.Keys);

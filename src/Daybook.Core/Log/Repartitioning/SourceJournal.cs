@@ -8,7 +8,8 @@ namespace Daybook.Core.Log;
 /// <param name="coordinator">Where its manifest is.</param>
 /// <param name="partition">Whose journal it is.</param>
 /// <param name="memory">Bounds the reads of its heads.</param>
-internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinator, PartitionId partition, HeadMemory memory) : IAsyncDisposable
+internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinator, PartitionId partition, HeadMemory memory)
+    : IAsyncDisposable
 {
     private const int Attempts = 10;
 

@@ -15,16 +15,16 @@ internal sealed class FlushRequest(bool isOptional) : Request<HeadFlush?>
 
 /// <summary>The index of heads has other runs.</summary>
 /// <param name="runs">The runs.</param>
-/// <param name="flushed">They have the changes up to this number; 0 after a merge.</param>
-internal sealed class HeadsChanged(HeadRuns runs, long flushed) : PartitionInput
+/// <param name="flushed">They have the changes up to this number; null after a merge.</param>
+internal sealed class HeadsChanged(HeadRuns runs, long? flushed) : PartitionInput
 {
     public HeadRuns Runs => runs;
 
-    public long Flushed => flushed;
+    public long? Flushed => flushed;
 }
 
 /// <summary>A flush has failed, and the next may be long in coming.</summary>
-internal sealed class FlushFailed : PartitionInput;
+internal sealed class FlushesPause : PartitionInput;
 
 /// <summary>Asks for the places of a stream's records that no run has yet. Answered once they are durable.</summary>
 internal sealed class PlacesRequest(string stream) : Request<List<(long Version, Location At)>>

@@ -67,8 +67,10 @@ internal sealed class HeadKeeper(PartitionContext context)
     public void Adopt(HeadsChanged changed)
     {
         context.State.Heads = changed.Runs;
-        _isFailing &= changed.Flushed == 0;
-        _table.Release(changed.Flushed);
+        if (changed.Flushed is not { } last)
+            return;
+        _isFailing = false;
+        _table.Release(last);
     }
 
     public void Fail() => _isFailing = true;

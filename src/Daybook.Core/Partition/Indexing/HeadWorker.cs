@@ -26,7 +26,7 @@ internal sealed partial class HeadWorker : IDisposable
     {
         (_partition, _journal, _services, _fails) = (partition, journal, services, new ConditionLog(services.Time));
         (Indexer, _states, _flushing) = (new(new JournalHeads(journal), services.HeadMemory), new(services), new(services.Scheduler));
-        _flushes = new IndexJob(FlushIfDueAsync, Failed, services, _ended.Token);
+        _flushes = new IndexJob(FlushIfDueAsync, FlushFailed, services, _ended.Token);
         _merges = new IndexJob(() => MergeAsync(long.MaxValue), Failed, services, _ended.Token);
         _filters = new IndexJob(() => Indexer.Open.LoadFilterAsync(_ended.Token), Failed, services, _ended.Token);
     }
@@ -165,12 +165,9 @@ internal sealed partial class HeadWorker : IDisposable
             Publish(flush.Last);
             return request.HasMore;
         }
-        catch (Exception e)
+        catch (OperationCanceledException)
         {
-            _owner!.Post(new FlushFailed());
-            if (e is OperationCanceledException)
-                throw PartitionErrors.NoOwner(_partition, null);
-            throw;
+            throw PartitionErrors.NoOwner(_partition, null);
         }
     }
 
@@ -178,12 +175,12 @@ internal sealed partial class HeadWorker : IDisposable
     {
         if (!await Indexer.MergeAsync(mostBytes, _ended.Token).ConfigureAwait(false))
             return false;
-        Publish(flushed: 0);
+        Publish(flushed: null);
         return true;
     }
 
     /// <summary>Under a lock, so that the machine never gets older runs after newer ones.</summary>
-    private void Publish(long flushed)
+    private void Publish(long? flushed)
     {
         lock (_publishing)
             _owner!.Post(new HeadsChanged(Indexer.Open.Current, flushed));
@@ -220,6 +217,12 @@ internal sealed partial class HeadWorker : IDisposable
 
         JournalManifest? Without(JournalManifest manifest) =>
             manifest.WithOnly(manifest.Heads?.Take(manifest.Heads.Runs.Count(run => run.Last < damaged.First))?.Before(manifest.HeadsEnd));
+    }
+
+    private void FlushFailed(Exception failure)
+    {
+        _owner!.Post(new FlushesPause());
+        Failed(failure);
     }
 
     private void Failed(Exception failure)

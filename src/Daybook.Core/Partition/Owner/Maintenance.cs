@@ -12,7 +12,7 @@ internal sealed class Maintenance(PartitionContext context)
         var capture = request.Capture ?? new RecoveryPointCapture(context.State, context.Batches.Open.Entry.Next, request.Ledger);
         if (capture.IsOutdated)
         {
-            context.Outbox.Fail(request, new DaybookException(ErrorCode.Unavailable, "The level was raised meanwhile; another one follows."));
+            context.Outbox.Fail(request, new DaybookException(ErrorCode.Unavailable, "The level was raised while it was taken."));
             return;
         }
         var slice = new CapturedSlice(capture, capture.Next(request.Streams, context.Epoch));

@@ -156,7 +156,7 @@ internal sealed class PartitionMachine
             case TruncationRequest truncation: _maintenance.Plan(truncation); break;
             case FlushRequest flush: _heads.Capture(flush); break;
             case HeadsChanged changed: _heads.Adopt(changed); break;
-            case FlushFailed: _heads.Fail(); break;
+            case FlushesPause: _heads.Fail(); break;
             case PlacesRequest places: _heads.Find(places); break;
             case ListRequest list: _heads.List(list); break;
             case IInspection inspection: inspection.Run(new PartitionInspector(_context, _coordinator, _participant), _outbox); break;

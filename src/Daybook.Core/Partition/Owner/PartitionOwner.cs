@@ -40,8 +40,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     private volatile bool _takenAway;
 
     public PartitionOwner(
-        PartitionId id, ILease lease, Journal journal, PartitionState state, IndexWorker index, HeadWorker heads, PartitionServices services,
-        Action<TransactionMessage> send, Action<DaybookException> failed, Action<DaybookException> warn)
+        PartitionId id, ILease lease, Journal journal, PartitionState state, IndexWorker index, HeadWorker heads,
+        PartitionServices services, Action<TransactionMessage> send, Action<DaybookException> failed, Action<DaybookException> warn)
     {
         var next = journal.RecoveredNext;
         (Id, Journal, Index, _window, _services, _failed) = (id, journal, index, state.Commands, services, failed);
@@ -58,7 +58,10 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         {
             Naming = services.Models.Naming ?? BookNaming.Exact,
         });
-        _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler) { FlushHeads = heads.FlushAsync };
+        _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler)
+        {
+            FlushHeads = heads.FlushAsync,
+        };
         _drain = new TransactionDrain(services);
         _entries = new EntryWriter(journal, Feed, index.Appended, new AppendsInFlight(services.Time, () => Post(_settled)));
         _ticks = new TickTimer(services.Time, services.Limits.ResendAfter, () => Post(new Tick()));

@@ -24,7 +24,8 @@ internal static class StreamListing
         JournalReader journal, RecordReader records, NamedHead stream, CancellationToken cancellationToken)
     {
         var (name, head) = stream;
-        if (journal.Manifest.Start.Value > 0 && await journal.FindLinkAsync(head.Last.Ledger, cancellationToken).ConfigureAwait(false) is null)
+        if (journal.Manifest.Start.Value > 0
+            && await journal.FindLinkAsync(head.Last.Ledger, cancellationToken).ConfigureAwait(false) is null)
             return null;
         try
         {

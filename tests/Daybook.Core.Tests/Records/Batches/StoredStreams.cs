@@ -6,7 +6,8 @@ internal static class StoredStreams
 {
     public static async IAsyncEnumerable<RecordedEvent> ReadAsync(this StoredPartition partition, StreamId stream, long from)
     {
-        await foreach (var each in partition.Reader.ForwardsAsync(stream.Value, await partition.ViewOfAsync(stream, default), from, default))
+        var view = await partition.ViewOfAsync(stream, default);
+        await foreach (var each in partition.Reader.ForwardsAsync(stream.Value, view, from, default))
             yield return each;
     }
 
