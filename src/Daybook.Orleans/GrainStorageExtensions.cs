@@ -1,6 +1,7 @@
 using Daybook.Orleans.Journals;
 using Daybook.Orleans.Storage;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.EventSourcing;
@@ -38,13 +39,15 @@ public static class GrainStorageExtensions
     public static ISiloBuilder AddDaybookGrainStorage(this ISiloBuilder silo, string name)
     {
         Prepare(silo, name);
+        silo.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IConfigureGrainContextProvider, RefusableLogSetup>());
         silo.Services.AddGrainStorage(name, static (services, key) =>
         {
             var book = BookOf(services);
             var serializer = services.GetKeyedService<IGrainStorageSerializer>(key) is { } own
                 ? new CheckedSerializer(own, book.Options)
                 : services.GetRequiredService<CheckedSerializer>();
-            var refusals = new StorageRefusals(book, services.GetRequiredService<ILogger<StorageRefusals>>());
+            var refusals = new StorageRefusals(
+                book, services.GetRequiredService<IGrainContextAccessor>(), services.GetRequiredService<ILogger<StorageRefusals>>());
             return new StateStorage(key, book, serializer, services.GetRequiredService<IActivatorProvider>(), refusals);
         });
         return silo;

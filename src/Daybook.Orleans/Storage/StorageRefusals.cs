@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Daybook.Diagnostics;
+using Daybook.Scheduling;
 using Microsoft.Extensions.Logging;
 using Orleans.EventSourcing;
 
@@ -7,9 +8,9 @@ namespace Daybook.Orleans.Storage;
 
 /// <summary>
 /// Orleans' own log-consistency providers take every error of a storage for an outage. They retry for ever, and tell neither the caller
-/// nor the log. This class logs the errors that a retry cannot cure, and slows those retries down.
+/// nor the log. This class logs the errors that a retry cannot cure. It passes them to the calls that wait, or else slows the retries down.
 /// </summary>
-internal sealed partial class StorageRefusals(GrainBook book, ILogger<StorageRefusals> logger)
+internal sealed partial class StorageRefusals(GrainBook book, IGrainContextAccessor contexts, ILogger<StorageRefusals> logger)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
@@ -30,12 +31,13 @@ internal sealed partial class StorageRefusals(GrainBook book, ILogger<StorageRef
         {
             if (_conditions.GetOrAdd((grain.Type, e.Code), _ => new ConditionLog(book.Time)).Observe(out _))
                 LogRefused(logger, e, grain);
+            if (contexts.GrainContext?.GetComponent<IRefusableLog>()?.TryFail(e) == true)
+                await new Promise<bool>(book.Scheduler).Task; // any answer would make the provider retry, even after the activation
             await book.Scheduler.DelayAsync(s_pause, book.Time);
             throw;
         }
     }
 
-    [LoggerMessage(3301, LogLevel.Error, "The storage refuses the state of grain {Grain}. Orleans' log-consistency provider retries " +
-        "for ever, so calls to the grain time out")]
+    [LoggerMessage(3301, LogLevel.Error, "The storage refuses the state of grain {Grain}, so its events cannot be confirmed")]
     private static partial void LogRefused(ILogger logger, Exception exception, GrainId grain);
 }

@@ -1,4 +1,5 @@
 using Orleans.EventSourcing;
+using Orleans.Storage;
 
 namespace Daybook.Orleans.Tests.Providers;
 
@@ -9,6 +10,10 @@ public interface IShutterGrain : IGrainWithStringKey
 
     /// <returns>The confirmed version.</returns>
     Task<int> ConfirmAsync();
+
+    /// <summary>Raises an event, and waits for it.</summary>
+    /// <returns>The confirmed version.</returns>
+    Task<int> SetAsync(bool isOpen, bool isConditional);
 }
 
 /// <summary>Orleans' JSON leaves out false, so a closed shutter would come back open.</summary>
@@ -20,23 +25,59 @@ public sealed class Shutter
 }
 
 /// <summary>A <c>JournaledGrain</c> that keeps one of Orleans' own providers, on Daybook's grain storage.</summary>
-[Soak]
-public sealed class RefusedStateTests
+[Integration]
+public sealed class RefusedStateTests(RefusedStateTests.Silo silo) : IClassFixture<RefusedStateTests.Silo>
 {
-    [Fact]
-    public async Task Refusal_is_logged_with_its_member_and_a_later_valid_state_is_stored()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Call_that_waits_fails_with_the_member_and_the_grain_goes_on_without_the_event(bool isConditional)
     {
-        await using var silos = new GrainSilos();
-        await silos.AddAsync(book => book.UseMemory(), silo => silo.AddStateStorageBasedLogConsistencyProviderAsDefault());
-        var shutter = silos.Grains.GetGrain<IShutterGrain>("a");
+        var shutter = silo.Shutter($"waits-{isConditional}");
+        Assert.Equal(1, await shutter.SetAsync(isOpen: true, isConditional));
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(() => shutter.SetAsync(isOpen: false, isConditional));
+
+        Assert.Contains(nameof(Shutter.IsOpen), refused.Message, StringComparison.Ordinal);
+        Assert.Equal(2, await shutter.SetAsync(isOpen: true, isConditional));
+    }
+
+    [Fact]
+    public async Task Unreadable_state_fails_the_activation()
+    {
+        var shutter = silo.Shutter("unreadable");
+        await silo.Silos.Get<IGrainStorage>()
+            .WriteStateAsync(typeof(ShutterGrain).FullName!, shutter.GetGrainId(), new GrainState<int[]>([1]));
+
+        var refused = await Assert.ThrowsAsync<DaybookException>(shutter.ConfirmAsync);
+
+        Assert.Equal(ErrorCode.Corrupted, refused.Code);
+    }
+
+    [Fact]
+    public async Task Refusal_is_logged_with_its_member_and_a_later_valid_state_is_stored_if_no_call_has_waited()
+    {
+        var shutter = silo.Shutter("later");
 
         await shutter.RaiseAsync(isOpen: false);
-        await Wait.UntilAsync(() => silos.Log.Lines.Any(NamesMember), "the refusal is logged");
+        await Wait.UntilAsync(() => silo.Silos.Log.Lines.Any(NamesMember), "the refusal is logged");
         await shutter.RaiseAsync(isOpen: true);
 
         Assert.Equal(2, await shutter.ConfirmAsync());
 
         static bool NamesMember(string line) => line.Contains(nameof(Shutter.IsOpen), StringComparison.Ordinal);
+    }
+
+    public sealed class Silo : IAsyncLifetime
+    {
+        public GrainSilos Silos { get; } = new();
+
+        public IShutterGrain Shutter(string key) => Silos.Grains.GetGrain<IShutterGrain>(key);
+
+        public Task InitializeAsync() =>
+            Silos.AddAsync(book => book.UseMemory(), builder => builder.AddStateStorageBasedLogConsistencyProviderAsDefault());
+
+        public Task DisposeAsync() => Silos.DisposeAsync().AsTask();
     }
 }
 
@@ -52,6 +93,12 @@ internal sealed class ShutterGrain : JournaledGrain<Shutter, Shutter>, IShutterG
     {
         await ConfirmEvents();
         return Version;
+    }
+
+    public async Task<int> SetAsync(bool isOpen, bool isConditional)
+    {
+        await (isConditional ? RaiseConditionalEvent(new Shutter { IsOpen = isOpen }) : RaiseAsync(isOpen));
+        return await ConfirmAsync();
     }
 
     protected override void TransitionState(Shutter state, Shutter @event) => state.IsOpen = @event.IsOpen;
