@@ -48,6 +48,7 @@ internal static class LibraryErrors
             e => $"{Read(e, "FailureType")}" != "AuthenticationFailure",
         ["StackExchange.Redis.RedisServerException"] = RedisReply,
         ["MongoDB.Driver.MongoAuthenticationException"] = _ => false,
+        ["Orleans.Runtime.OrleansMessageRejectionException"] = e => e.InnerException is null ? true : null,
         [Kept("Grpc.Core.RpcException, Grpc.Core.Api")] = Grpc,
         [Kept("Azure.RequestFailedException, Azure.Core")] = e => Http(Number(e, "Status")),
         [Kept("System.ClientModel.ClientResultException, System.ClientModel")] = e => Http(Number(e, "Status")),
