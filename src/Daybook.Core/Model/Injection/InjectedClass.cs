@@ -18,20 +18,21 @@ internal sealed record InjectedClass(
     /// <summary>What the container has registered, else a new object whose constructor gets what it needs from the container.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: it cannot be made; the message names the class and the
     /// reason.</exception>
-    public object Make(IServiceProvider? services) => MakeFrom(Own ?? services);
+    public object Make(IServiceProvider? services) => MakeFrom(Own ?? services, isForOneUse: false);
 
     /// <summary>Calls a new object, whose scope ends with the call.</summary>
-    /// <inheritdoc cref="Make"/>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: creating it has met an outage, as when a service connects
+    /// to its server. Otherwise as <see cref="Make"/>.</exception>
     public async ValueTask<T> UseNewAsync<T>(IServiceProvider? services, Func<object, ValueTask<T>> use)
     {
         if ((Own ?? services) is not { } container)
-            return await use(MakeFrom(null)).ConfigureAwait(false);
+            return await use(MakeFrom(null, isForOneUse: true)).ConfigureAwait(false);
         var scope = container.CreateAsyncScope();
         await using var ending = scope.ConfigureAwait(false);
-        return await use(MakeFrom(scope.ServiceProvider)).ConfigureAwait(false);
+        return await use(MakeFrom(scope.ServiceProvider, isForOneUse: true)).ConfigureAwait(false);
     }
 
-    private object MakeFrom(IServiceProvider? services)
+    private object MakeFrom(IServiceProvider? services, bool isForOneUse)
     {
         try
         {
@@ -40,7 +41,8 @@ internal sealed record InjectedClass(
         catch (Exception error) when (error is not DaybookException)
         {
             var cause = error is TargetInvocationException { InnerException: { } inner } ? inner : error;
-            throw new DaybookException(ErrorCode.InvalidArgument, services is null && error is MissingMethodException
+            var code = isForOneUse && TransientErrors.IsOutage(cause) ? ErrorCode.Unavailable : ErrorCode.InvalidArgument;
+            throw new DaybookException(code, services is null && error is MissingMethodException
                 ? $"{Type.Name} has no parameterless constructor, and there is no container to supply its arguments. Open the book with " +
                     "a service provider, or in a host."
                 : $"{Type.Name} cannot be created: {ExceptionText.Of(cause)}", error);
