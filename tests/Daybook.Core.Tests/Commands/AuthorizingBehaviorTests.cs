@@ -69,15 +69,23 @@ public sealed class AuthorizingBehaviorTests : IDisposable
         Assert.Contains("'norole'", Assert.Single(_log.Lines, AsksForDeclaration), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Nothing_is_reported_if_a_later_behavior_denies_the_retry()
+    {
+        Assert.IsType<Outcome.Rejected>(await RetryAsync<Limit>("norole", book => book.AddBehavior<Gate>()));
+        Assert.DoesNotContain(_log.Lines, AsksForDeclaration);
+    }
+
     private static bool AsksForDeclaration(string line) => line.Contains("[Authorizes]", StringComparison.Ordinal);
 
-    private async Task<Outcome> RetryAsync<TBehavior>(object failure)
+    private async Task<Outcome> RetryAsync<TBehavior>(object failure, Action<DaybookBuilder>? addLater = null)
         where TBehavior : Limit
     {
         var (script, id) = (new Script(), Books.NewId());
         await using var services = new ServiceCollection().AddSingleton(script).BuildServiceProvider();
-        await using var book = await new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers)).AddBehavior<TBehavior>()
-            .OpenAsync(services, logging: _log);
+        var builder = new DaybookBuilder().UseMemory().AddHandlers(typeof(Handlers)).AddBehavior<TBehavior>();
+        addLater?.Invoke(builder);
+        await using var book = await builder.OpenAsync(services, logging: _log);
         Assert.IsType<Outcome.Accepted>(await book.SendAsync(new Reserve("a"), id));
         script.Failure = failure;
         return await book.SendAsync(new Reserve("a"), id);

@@ -29,6 +29,9 @@ internal sealed partial class CommandPassage(
     /// <summary>Whether the pipeline has found that an earlier attempt was accepted, and no behavior has denied access since.</summary>
     private bool _wasAccepted;
 
+    /// <summary>The outcome of an earlier attempt, once the pipeline has found it.</summary>
+    private Outcome? _recorded;
+
     /// <summary>Behaviors and the preparation run in the command's scope, whoever sends it.</summary>
     public ValueTask<Outcome> RunAsync(CommandOptions options) =>
         TenantScope.Of(options) is var scope && scope.IsNone && !AmbientTenant.IsAnyEntered
@@ -90,7 +93,7 @@ internal sealed partial class CommandPassage(
         var (behavior, cause) = (new BehaviorRole(model.Behaviors[step].Type), (failure as Outcome.Rejected)?.Reason ?? failure);
         var isAllowed = !RecordedOutcomes.IsCancellation(failure, cancellationToken) && !AccessDenial.Is(cause, behavior);
         var replacement = await ReplacementAsync(step, options, failure, isAllowed).ConfigureAwait(false);
-        if (replacement is not (null or Outcome.InDoubt) && !ReferenceEquals(replacement, failure))
+        if (replacement is Outcome.Accepted || (replacement is not (null or Outcome.InDoubt) && ReferenceEquals(replacement, _recorded)))
             AccessDenial.WarnIfFormer(cause, [behavior], pipeline.Models.Objects.Logger);
         return replacement;
     }
@@ -157,7 +160,7 @@ internal sealed partial class CommandPassage(
     private Outcome Recorded(Outcome outcome)
     {
         _wasAccepted = outcome is Outcome.Accepted;
-        return outcome;
+        return _recorded = outcome;
     }
 
     private Outcome Logged(Outcome recorded, Exception failure)
