@@ -34,7 +34,7 @@ public sealed class AggregateResult<TState>(Aggregate<TState> aggregate, Func<TS
         if (aggregate.State is not { } state)
             return ProblemResult.Of(NotFound(context.Request));
         using var body = new MemoryStream();
-        await JsonSerializer.SerializeAsync(body, view?.Invoke(state) ?? state, json ?? GatewayJson.OfApplication(context.RequestServices),
+        await JsonSerializer.SerializeAsync(body, view?.Invoke(state) ?? state, json ?? GatewayJson.ForResponses(context.RequestServices),
             context.RequestAborted).ConfigureAwait(false);
         try
         {

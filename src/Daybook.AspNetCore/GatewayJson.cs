@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -14,6 +15,8 @@ internal sealed class GatewayJson
 {
     /// <summary>A response wraps states, results and events, which may themselves be as deep as JSON's usual limit of 64.</summary>
     private const int ResponseDepth = 128;
+
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> s_forResponses = [];
 
     /// <summary>Reads the member names that releases up to 0.1.0 expected; null if the application has the same.</summary>
     private readonly JsonSerializerOptions? _formerNames;
@@ -34,7 +37,8 @@ internal sealed class GatewayJson
             AllowDuplicateProperties = false,
             AllowOutOfOrderMetadataProperties = true,
         };
-        Responses = new(ForResponses(services)) { TypeInfoResolver = resolver.WithAddedModifier(WriteRequiredMembers) };
+        Responses = Deepened(application);
+        Responses.TypeInfoResolver = resolver.WithAddedModifier(WriteRequiredMembers);
         Lenient = [Responses, .. book is null ? [] : new[] { book }];
         if (catalog is not null && (Strict.PropertyNamingPolicy != JsonNamingPolicy.CamelCase || !Strict.PropertyNameCaseInsensitive))
             _formerNames = new(Strict) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase, PropertyNameCaseInsensitive = true };
@@ -75,13 +79,16 @@ internal sealed class GatewayJson
     public static JsonSerializerOptions OfApplication(IServiceProvider services) =>
         (services.GetService<IOptions<JsonOptions>>()?.Value ?? new JsonOptions()).SerializerOptions;
 
-    /// <summary>The same, with room for what a response wraps.</summary>
+    /// <summary>The same, with room for what a response wraps. Only for requests: mapping an endpoint changes the options.</summary>
     public static JsonSerializerOptions ForResponses(IServiceProvider services) =>
-        new(OfApplication(services)) { MaxDepth = Math.Max(OfApplication(services).MaxDepth, ResponseDepth) };
+        s_forResponses.GetValue(OfApplication(services), Deepened);
 
     /// <summary>Stored bytes as JSON; as text in base 64 if they are not JSON.</summary>
     public static JsonElement OfStored(ReadOnlyMemory<byte> data) =>
         EventJson.ParseBody(data.Span) ?? JsonSerializer.SerializeToElement(data);
+
+    private static JsonSerializerOptions Deepened(JsonSerializerOptions application) =>
+        new(application) { MaxDepth = Math.Max(application.MaxDepth, ResponseDepth) };
 
     /// <summary>The application's own resolvers come first, then the book's. Plain reflection knows every type, so it comes last.</summary>
     private static IJsonTypeInfoResolver ResolverOf(JsonSerializerOptions application, IJsonTypeInfoResolver? book)

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.ServerSentEvents;
 using System.Text.Json;
 using Daybook.AspNetCore;
+using Microsoft.AspNetCore.Builder;
 
 namespace Daybook.Hosting.Tests.Http;
 
@@ -16,6 +17,8 @@ public sealed class DeepBodyTests : IAsyncLifetime
         {
             all.MapEvents();
             all.MapReadTogether();
+            all.MapGet("/view", async (IDaybook book) =>
+                new AggregateResult<Sheet>(await book.ReadAsync<Sheet>("a"), sheet => new[] { sheet }));
         });
 
     public async Task DisposeAsync() => await _gateway.DisposeAsync();
@@ -27,7 +30,7 @@ public sealed class DeepBodyTests : IAsyncLifetime
 
         Assert.Contains(content, await PostAsync(nameof(Write), content, HttpStatusCode.OK), StringComparison.Ordinal);
 
-        foreach (var path in new[] { "aggregates/sheet/a", "aggregates?id=sheet/a" })
+        foreach (var path in new[] { "aggregates/sheet/a", "aggregates?id=sheet/a", "view" })
             Assert.Contains(content, await _gateway.Client.Http.GetStringAsync($"/daybook/{path}"), StringComparison.Ordinal);
         await using var events = await _gateway.Client.Http.GetStreamAsync("/daybook/events");
         Assert.Contains(content, (await SseParser.Create(events).EnumerateAsync().FirstAsync()).Data, StringComparison.Ordinal);
