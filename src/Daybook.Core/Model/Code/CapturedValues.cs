@@ -1,10 +1,11 @@
+using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
 namespace Daybook.Core.Model;
 
-/// <summary>Adds a delegate to a <see cref="CodeDigest"/>, with the numbers, texts and delegates that it has captured and only
-/// reads.</summary>
+/// <summary>Adds a delegate to a <see cref="CodeDigest"/>, with the numbers, texts, times, collections and delegates that it has
+/// captured and only reads.</summary>
 [RequiresUnreferencedCode(TypeReflection.Needed)]
 [RequiresDynamicCode(TypeReflection.Needed)]
 internal static class CapturedValues
@@ -14,9 +15,9 @@ internal static class CapturedValues
 
     private static void Add(CodeDigest digest, string role, object? value, HashSet<object> seen)
     {
-        if (value is string or decimal or Enum || value?.GetType().IsPrimitive == true)
+        if (TextOf(value) is { } text)
         {
-            digest.Write($"{role} = {Convert.ToString(value, CultureInfo.InvariantCulture)}");
+            digest.Write($"{role} = {text}");
         }
         else if (value is Delegate code && seen.Add(code))
         {
@@ -32,5 +33,42 @@ internal static class CapturedValues
             foreach (var field in fields.OrderBy(field => field.Name, StringComparer.Ordinal))
                 Add(digest, $"{role}.{field.Name}", field.GetValue(value), seen);
         }
+        else if (value is IEnumerable items && seen.Add(items))
+        {
+            foreach (var (name, item) in ItemsOf(items))
+                Add(digest, $"{role}[{name}]", item, seen);
+        }
     }
+
+    private static string? TextOf(object? value) => value switch
+    {
+        DateTime or DateTimeOffset or DateOnly or TimeOnly => ((IFormattable)value).ToString("O", CultureInfo.InvariantCulture),
+        string or decimal or Enum or TimeSpan or Guid => Convert.ToString(value, CultureInfo.InvariantCulture),
+        _ => value?.GetType().IsPrimitive == true ? Convert.ToString(value, CultureInfo.InvariantCulture) : null,
+    };
+
+    /// <summary>The items of a collection, in an order that is the same in every process. A query is not run.</summary>
+    private static (string? Name, object? Item)[] ItemsOf(IEnumerable items)
+    {
+        try
+        {
+            return items switch
+            {
+                IDictionary map => Sorted(map.Keys, key => map[key]),
+                IList list => [.. list.Cast<object?>().Select(item => ((string?)"", item))],
+                _ when items.GetType().GetInterface(typeof(ISet<>).FullName!) is not null => Sorted(items, item => item),
+                _ => [],
+            };
+        }
+        catch (Exception e) when (CodeDigest.IsUnreadable(e))
+        {
+            return []; // a default ImmutableArray, or a collection that another thread is changing
+        }
+    }
+
+    private static (string? Name, object? Item)[] Sorted(IEnumerable keys, Func<object, object?> itemOf) =>
+    [
+        .. keys.Cast<object>().Where(key => TextOf(key) is not null).Select(key => (Name: TextOf(key), Item: itemOf(key)))
+            .OrderBy(entry => entry.Name, StringComparer.Ordinal),
+    ];
 }

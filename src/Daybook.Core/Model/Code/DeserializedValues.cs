@@ -35,6 +35,17 @@ internal sealed class DeserializedValues(CodeDigest digest)
             digest.Later(() => DescribeType(each));
     }
 
+    /// <summary>Adds the names and numbers of an enum that is parsed or printed. Compiled code has only the numbers.</summary>
+    public void AddNames(Type declared)
+    {
+        var type = Nullable.GetUnderlyingType(declared) ?? declared;
+        if (!type.IsEnum || !digest.Origin.IsOwn(type))
+            return;
+        var members = type.GetFields(BindingFlags.Public | BindingFlags.Static).Where(_seen.Add);
+        foreach (var member in members.OrderBy(member => member.Name, StringComparer.Ordinal))
+            digest.Write(FormattableString.Invariant($"enum {member.Name} {member.GetRawConstantValue()} {JsonMarks.Of(member)}"));
+    }
+
     /// <summary>The name of a field, or of the property or parameter that the compiler has made it for.</summary>
     private static string NameOf(MemberInfo field) => field.Name.Split('>')[0].TrimStart('<', '_');
 
@@ -70,6 +81,8 @@ internal sealed class DeserializedValues(CodeDigest digest)
     {
         var name = digest.Members.NameOf(type);
         AddMarks(name, type);
+        if (type.IsDefined(typeof(JsonConverterAttribute)))
+            AddNames(type);
         foreach (var constructor in type.GetConstructors(CodeDigest.Declared & ~BindingFlags.Static)
             .Where(constructor => !CodeOrigin.IsGenerated(constructor)).OrderBy(each => each.ToString(), StringComparer.Ordinal))
         {
@@ -89,7 +102,10 @@ internal sealed class DeserializedValues(CodeDigest digest)
     {
         var (owner, name) = (field.DeclaringType!, $"{digest.Members.NameOf(field.DeclaringType!)}.{NameOf(field)}");
         AddType(Nullable.GetUnderlyingType(field.FieldType) ?? field.FieldType);
-        AddMarks(name, (MemberInfo?)Array.Find(owner.GetProperties(CodeDigest.Declared), each => IsNamed(each.Name, field)) ?? field);
+        var member = (MemberInfo?)Array.Find(owner.GetProperties(CodeDigest.Declared), each => IsNamed(each.Name, field)) ?? field;
+        AddMarks(name, member);
+        if (member.IsDefined(typeof(JsonConverterAttribute)))
+            AddNames(field.FieldType);
         var defaults = from constructor in owner.GetConstructors(CodeDigest.Declared)
                        from parameter in constructor.GetParameters()
                        where IsNamed(parameter.Name, field) && parameter.HasDefaultValue

@@ -46,6 +46,8 @@ internal sealed class MemberText(CodeDigest digest)
         Type[] arguments = [.. owner.GenericTypeArguments, .. method.IsGenericMethod ? method.GetGenericArguments() : []];
         foreach (var argument in arguments)
             digest.Calls.Expose(argument, mayFormat: true);
+        if (digest.Origin.IsOwn(owner) || owner == typeof(Enum) || owner == typeof(string) || method.Name == "AppendFormatted")
+            Array.ForEach(arguments, digest.Values.AddNames);
         if (!digest.Origin.IsOwn(owner))
         {
             var parameters = NamesOf(method.GetParameters().Select(parameter => parameter.ParameterType));

@@ -70,6 +70,10 @@ internal sealed class MethodText(CodeDigest digest, MethodBase method, Instructi
                 break;
             case Type type when use is ILOpCode.Box or ILOpCode.Constrained:
                 digest.Calls.Expose(type, mayFormat: true);
+                digest.Values.AddNames(type);
+                break;
+            case Type type when use is ILOpCode.Ldtoken:
+                digest.Values.AddNames(type);
                 break;
             case MethodInfo { Name: nameof(ToString) } when member.DeclaringType == typeof(object):
                 foreach (var type in method.GetParameters().Select(parameter => parameter.ParameterType).Append(method.DeclaringType!))
