@@ -1,6 +1,13 @@
+using System.Collections.Concurrent;
+using Daybook.Core.Log;
+using Daybook.Core.Operations;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
+using Daybook.Projections;
+using Daybook.Reactions;
+using Daybook.Servers;
 using Daybook.Testing.Time;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Daybook.Core.Tests.Expiry;
 
@@ -91,15 +98,41 @@ public sealed class TaggedExpiryTests : IAsyncLifetime
         Assert.Equal([1, 3], Items(await _book.Streams.ReadAllAsync(filter: new EventFilter { Category = "tab" }).ToListAsync()));
     }
 
+    [Fact]
+    public async Task Subscriptions_new_consumers_and_an_export_get_the_events_that_stay()
+    {
+        await OpenAsync(s_month, Retention.Forever);
+        await SendAsync(new Order("v", null, -1), new Order("v", "t", 1), new Order("v", null, -2), new Order("v", "u", 2));
+        await ExpireAfterAsync(days: 31);
+        await _book.DisposeAsync();
+        var seen = new ConcurrentQueue<int>();
+        await using var services = new ServiceCollection().AddSingleton(seen).BuildServiceProvider();
+        _book = await Builder().AddProjection<Lines, Line>().AddReaction<Kitchen>().OpenAsync(services);
+        using var limit = new CancellationTokenSource(Wait.Limit);
+
+        Assert.Equal([1, 2], Items(await _book.Streams.SubscribeAsync(cancellationToken: limit.Token).Take(2).ToListAsync()));
+        var named = await _book.Streams.SubscribeAsync("bar", cancellationToken: limit.Token).Take(2).ToListAsync();
+        Assert.Equal([2, 4], named.Select(each => each.Recorded.Version.Value));
+        await Wait.UntilAsync(async () => seen.Contains(2) && await _book.ReadModel<Line>().GetAsync("2") is not null, "both are there");
+        Assert.Equal([1, 2], seen);
+        Assert.Equal(["1", "2"], await _book.ReadModel<Line>().QueryAsync().Select(pair => pair.Key).ToListAsync());
+        await _book.DisposeAsync();
+        await using var stored = BookOperations.Of(new StoredBook(_ledgers, _coordinator), null, _ => default);
+        Assert.Equal(2, await (await stored.OpenExportAsync(withCopies: false, _ => true, Assert.Fail, default)).CountAsync());
+        Assert.Equal(4, await (await stored.OpenExportAsync(withCopies: true, _ => true, Assert.Fail, default)).CountAsync());
+    }
+
     private static IEnumerable<int> Items(List<BookEvent> events) => events.Select(each => ((Ordered)each.Deserialize()).Item).Order();
 
     private async Task OpenAsync(Retention visits, Retention tabs, int partitions = 4)
     {
         _setup = (visits, tabs, partitions);
-        _book = await new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator))
-            .AddHandlers(typeof(Bar)).AddAggregate<Tab>().Configure(o => o.Partitions = partitions)
-            .WithRetention(r => r.Category<Visit>(visits).Category<Tab>(tabs).Every = Timeout.InfiniteTimeSpan).OpenAsync(time: _time);
+        _book = await Builder().WithRetention(r => r.Category<Visit>(visits).Category<Tab>(tabs).Every = Timeout.InfiniteTimeSpan)
+            .OpenAsync(time: _time);
     }
+
+    private DaybookBuilder Builder() => new DaybookBuilder().UseLedgers(_ => new(_ledgers)).UseCoordinator(_ => new(_coordinator))
+        .AddHandlers(typeof(Bar)).AddAggregate<Tab>().Configure(o => o.Partitions = _setup.Partitions);
 
     private async Task SendAsync(params Order[] orders)
     {
@@ -142,6 +175,28 @@ public sealed class TaggedExpiryTests : IAsyncLifetime
         public static Tab Create(Ordered e) => new(1);
 
         public Tab Apply(Ordered e) => new(Orders + 1);
+    }
+
+    public sealed record Line(int Item);
+
+    [Projection("lines")]
+    public sealed class Lines : IDocumentProjection<Line>
+    {
+        public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Ordered e ? [$"{e.Item}"] : [];
+
+        public Line? Apply(string key, Line? document, ProjectedEvent projected) => new(((Ordered)projected.Body).Item);
+    }
+
+    [Reaction("kitchen", Start = ReactionStart.Beginning)]
+    public sealed class Kitchen(ConcurrentQueue<int> seen) : IReaction
+    {
+        public bool Concerns(ProjectedEvent projected) => projected.Body is Ordered;
+
+        public ValueTask ReactAsync(ReactionContext context, CancellationToken cancellationToken)
+        {
+            seen.Enqueue(((Ordered)context.Event).Item);
+            return default;
+        }
     }
 
     public static class Bar
