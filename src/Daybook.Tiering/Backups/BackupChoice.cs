@@ -57,5 +57,5 @@ internal static class BackupChoice
 
     private static DaybookException Beyond(string name, BookImage backup, string place) => new(ErrorCode.InvalidArgument,
         $"Backup {name} in {place} does not reach that point. It ends at {backup.Taken.UtcDateTime:yyyy-MM-dd'T'HH:mm:ss.fff'Z'}, at " +
-        $"position {backup.Position}.");
+        $"position {backup.Position}. Choose an earlier point, or none to restore the whole backup.");
 }

@@ -130,7 +130,9 @@ internal sealed class CommandGateway(BookClient client, TenantScope scope = defa
         {
             if (!MayOverruleAmong(e, behaviors))
                 throw;
+            var recorded = await resend().ConfigureAwait(false); // throws if it was a behavior that authorizes
             CommandPassage.LogOverruled(client.Models.Objects.Logger, e, typeof(TCommand).Name, id);
+            return recorded;
         }
         return await resend().ConfigureAwait(false);
     }

@@ -57,7 +57,7 @@ internal sealed record BookCut(
             : await earlier.AtAsync(position, cancellationToken).ConfigureAwait(false);
         if (ends.All(end => end.Value == 0))
             throw new DaybookException(ErrorCode.InvalidArgument,
-                "The backup has no event up to that point. Choose a later position or time.");
+                "The backup has no event up to that point. Choose a later position or time. Imported events count from their import.");
         var (journals, cuts) = (Journals.ToDictionary(), Cuts.ToDictionary());
         for (var i = 0; i < readers.Length; i++)
         {
