@@ -62,8 +62,10 @@ public sealed class OtherWritersTests
         await using var again = await _book.OpenAsync();
         Assert.Equal(5, await again.AmountOf("w7"));
 
-        static (IReadOnlyList<RecordedEvent>, PartitionId?) Change(long version) => (
-            [new(new("wallet/w7"), new(version), default, "test.changed", """{"by":5}"""u8.ToArray(), new() { CommandId = Books.NewId() })],
-            null);
+        static (IReadOnlyList<RecordedEvent>, PartitionId?) Change(long version)
+        {
+            var metadata = new EventMetadata { CommandId = Books.NewId(), Time = DateTimeOffset.UnixEpoch };
+            return ([new(new("wallet/w7"), new(version), default, "test.changed", """{"by":5}"""u8.ToArray(), metadata)], null);
+        }
     }
 }

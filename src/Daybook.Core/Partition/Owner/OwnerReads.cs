@@ -36,7 +36,7 @@ internal sealed class OwnerReads(
     public Task<object?> OpenAsync(string stream, StateForm form, object kept) =>
         WatchAsync(watch => new(EventStreamReader.Open(stream, form, kept, watch)));
 
-    /// <inheritdoc cref="StateLoader.LoadAsync"/>
+    /// <inheritdoc cref="StateLoader.LoadAsync(StateLoad)"/>
     public Task<StateLoaded> LoadAsync(StateLoad load) => (_states ??= new(heads, Streams, services, ended)).LoadAsync(load);
 
     /// <summary>Loads what the transform is missing. Never throws.</summary>
