@@ -54,6 +54,9 @@ internal sealed record BookPlan
         CachedStates = Memory.CachedStates,
         DirtyHeads = Memory.DirtyHeads,
         RecoveryPointEvery = Options.RecoveryPointEvery,
+        SmallPointEvery = Options.RecoveryPointEvery == new DaybookOptions().RecoveryPointEvery
+            ? Math.Max(150_000, Options.CommandWindow / 5 * 3)
+            : int.MaxValue,
         CommandRetention = Options.CommandRetention,
         MaxStreams = Options.MaxStreamsPerTransaction,
         CountsEvents = HasOutlets,

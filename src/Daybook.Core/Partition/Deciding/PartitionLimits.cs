@@ -44,6 +44,9 @@ internal sealed record PartitionLimits
     /// <summary>The number of records after which a recovery point is taken.</summary>
     public int RecoveryPointEvery { get; init; } = 500_000;
 
+    /// <summary>A lower number for a recovery point without heads, which is much cheaper to write.</summary>
+    public int SmallPointEvery { get; init; } = int.MaxValue;
+
     /// <summary>A book that is closed leaves fewer records than this to the next replay, which takes only milliseconds.</summary>
     public int LeastRecordsForClosingPoint { get; init; } = 100_000;
 

@@ -38,6 +38,8 @@ internal sealed class RecoveryPointWriter(
     /// <inheritdoc cref="HeadWorker.FlushAsync()"/>
     public required Func<ValueTask<JournalOffset>> FlushHeads { private get; init; }
 
+    private int Every => Math.Min(limits.RecoveryPointEvery, journal.Manifest.Level is null ? int.MaxValue : limits.SmallPointEvery);
+
     /// <summary>Whether a book that is being closed should wait for one. One that is still being written does not count yet.</summary>
     /// <param name="head">The end of the journal.</param>
     /// <param name="commands">How many commands it would have; null if it would have all heads too.</param>
@@ -57,7 +59,7 @@ internal sealed class RecoveryPointWriter(
         if (_running || _lastOne is { IsSettled: true })
             return;
         var replacesHeads = !_hasReplacedHeads && journal.Manifest is { RecoveryPoint.Heads: null, HeadsEnd.Value: > 0 };
-        if (!replacesHeads && next.Value - _last.Value < (_lastOne is null ? limits.RecoveryPointEvery : Few))
+        if (!replacesHeads && next.Value - _last.Value < (_lastOne is null ? Every : Few))
         {
             _lastOne?.TrySetResult(false);
             return;
