@@ -41,6 +41,15 @@ public sealed class FoldValueTests : IDisposable
         Assert.True(await ChangesFoldAsync(Loyalty.With("* 31", $"* {use}", code), "71", "72"));
     }
 
+    [Fact]
+    public async Task Member_of_a_captured_object_that_the_upcast_does_not_read_does_not_count()
+    {
+        const string Host = "public sealed class Host { public int Rate = 3; public Guid Id = Guid.NewGuid(); }";
+        var code = Loyalty.With("=> " + Entry, $"{{ var kept = new Host(); {Entry}", Loyalty.With("/*upcasts*/;", "; }"));
+
+        Assert.False(await ChangesFoldAsync(Loyalty.With("* 31", "* kept.Rate", code) + Host, "/*types*/", ""));
+    }
+
     private async Task<bool> ChangesFoldAsync(string code, string piece, string replacement)
     {
         _folder.Write("loyalty", "1.0", code);

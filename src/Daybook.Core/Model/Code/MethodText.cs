@@ -82,13 +82,17 @@ internal sealed class MethodText(CodeDigest digest, MethodBase method, Instructi
             case MethodInfo called when use is ILOpCode.Callvirt or ILOpCode.Ldvirtftn || called.IsStatic:
                 digest.Calls.AddVirtual(called);
                 break;
-            case FieldInfo { IsStatic: false } field when digest.Origin.IsOwn(field.DeclaringType):
+            case FieldInfo { IsStatic: false } field when digest.Origin.IsOwn(field.DeclaringType) && !Initializes(field):
                 var isCounted = use == ILOpCode.Ldflda && (field.FieldType == typeof(int) || field.FieldType == typeof(long));
                 CollectionsMarshal.GetValueRefOrAddDefault(digest.IsChanged, MemberText.DefinitionOf(field), out _) |=
                     !field.IsInitOnly && method is not ConstructorInfo && (use == ILOpCode.Stfld || isCounted);
                 break;
         }
     }
+
+    /// <summary>A field that only its own constructor uses does not count. The copy of a record passes all fields on.</summary>
+    private bool Initializes(FieldInfo field) => method is ConstructorInfo && !CodeOrigin.IsGenerated(method)
+        && field.DeclaringType!.HasSameMetadataDefinitionAs(method.DeclaringType!);
 
     private string Describe(ExceptionHandlingClause clause) =>
         $"try {Text((int)clause.Flags)} {Place(clause.TryOffset)}-{Place(clause.TryOffset + clause.TryLength)} " +
