@@ -90,9 +90,9 @@ public sealed class SqliteShapeTests
 
     internal sealed record Grown(decimal Sum, string? Note = null);
 
-    internal sealed record InKuna(decimal Sum, string? Note, string Currency = "HRK");
+    internal sealed record InKuna(long Count, decimal Sum, string? Note, string Currency = "HRK");
 
-    internal sealed record InEuro(decimal Sum, string? Note, string Currency = "EUR");
+    internal sealed record InEuro(long Count, decimal Sum, string? Note, string Currency = "EUR");
 
     [Projection("tally")]
     private sealed class Changed<T> : IDocumentProjection<T>
