@@ -25,9 +25,6 @@ public sealed class StoredMeaningTests
     [InlineData("stored values have \"value\"", typeof(Of<Guid>), typeof(Other<OrderId>))]
     [InlineData("stored values have \"value\"", typeof(Of<DateTime>), typeof(Other<DateTimeOffset>))]
     [InlineData("stored values have \"value\"", typeof(Of<int>), typeof(Other<Of<int>>))]
-    [InlineData("stored values have \"value\"", typeof(Of<int>), typeof(Other<string>))]
-    [InlineData("stored values have \"value\"", typeof(Of<bool>), typeof(Other<Verdict>))]
-    [InlineData("stored values have \"value\"", typeof(Nothing), typeof(Of<string>), typeof(Other<List<string>>))]
     [InlineData("\"HRK\" in stored values", typeof(Of<int>), typeof(Kuna), typeof(Euro))]
     [InlineData("\"HRK\" in stored values", typeof(Of<int>), typeof(Stamped), typeof(Euro))]
     [InlineData("would become \"HRK\"", typeof(Of<int>), typeof(Euro), typeof(Stamped))]
@@ -55,7 +52,6 @@ public sealed class StoredMeaningTests
     [InlineData(typeof(Kuna), typeof(Euro))]
     [InlineData(typeof(Of<int>), typeof(Kuna), typeof(Stamped))]
     [InlineData(typeof(Nothing), typeof(Other<int>), typeof(Other<decimal>))]
-    [InlineData(typeof(Of<int>), typeof(Nothing), typeof(Other<string>))]
     public void Change_that_keeps_the_meaning_is_admitted(params Type[] releases) => Assert.Null(Compare(releases).Refusal);
 
     [Fact]
@@ -78,14 +74,6 @@ public sealed class StoredMeaningTests
         var changes = ValueChanges.Of(records, _ => true, ShapeOf(typeof(Of<HashSet<int>>)));
         Assert.Empty(changes.In("""{"value":[1,2]}"""u8));
         Assert.Single(changes.In("""{"value":[1,1]}"""u8));
-    }
-
-    [Fact]
-    public void Replaced_member_counts_for_snapshots_and_timers_unless_an_earlier_daybook_has_admitted_it()
-    {
-        var (old, code) = (ShapeOf(typeof(Of<int>)).ToRecord(), ShapeOf(typeof(Other<string>)));
-        Assert.Single(ValueChanges.Of([old, code.ToRecord()], old.IsSame, code).In("""{"value":1}"""u8));
-        Assert.Empty(ValueChanges.Of([old, code.ToRecord() with { Details = null }], old.IsSame, code).All);
     }
 
     private static TypeShape ShapeOf(Type type, bool fillsMissing = false) =>

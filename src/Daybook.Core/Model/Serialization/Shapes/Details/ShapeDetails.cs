@@ -35,7 +35,7 @@ internal sealed class ShapeDetails
             var facts = part.Facts = details.Values?.GetValueOrDefault(path) ?? new();
             if (facts.Samples?.Exists(sample => sample?.Json is null) == true || facts.Computed?.ContainsValue(null!) == true)
                 return false;
-            (part.IsStruct, part.IsAbstract, part.HasDetails) = (facts.Struct, facts.Abstract, true);
+            (part.IsStruct, part.IsAbstract) = (facts.Struct, facts.Abstract);
             foreach (var (at, member) in MembersOf(part, path))
             {
                 var known = member.Facts = details.Members?.GetValueOrDefault(at) ?? new();

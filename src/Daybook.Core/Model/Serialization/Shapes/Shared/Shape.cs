@@ -50,9 +50,6 @@ internal sealed partial class Shape(ShapeKind kind)
     /// <summary>Whether it is a value type other than one of the <see cref="Scalars"/>. Not in the text.</summary>
     public bool IsStruct { get; set; }
 
-    /// <summary>Whether it was recorded with details, which Daybook 0.2.0 and the lock file lack. Not in the text.</summary>
-    public bool HasDetails { get; set; }
-
     /// <summary>Whether its type cannot hold null, as far as is known.</summary>
     public bool RejectsNull => kind == ShapeKind.Enum || Scalars.IsStruct(Name) || (IsStruct && Name != "JsonElement");
 

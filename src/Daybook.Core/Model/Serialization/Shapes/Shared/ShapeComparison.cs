@@ -12,9 +12,6 @@ internal sealed class ShapeComparison
     /// <summary>Removed members that once existed next to a member of the code, which is therefore not their new name.</summary>
     private readonly HashSet<(ShapeMember Member, string Removed)> _coexisted = [];
 
-    /// <summary>The members of the code that the lock file has, or that Daybook 0.2.0 has admitted.</summary>
-    private readonly HashSet<ShapeMember> _established = [];
-
     /// <summary>The index of the stored shape that the constructor is comparing.</summary>
     private readonly int _origin;
 
@@ -104,8 +101,6 @@ internal sealed class ShapeComparison
                 continue;
             }
             _coexisted.UnionWith(removed.Select(other => (member, other.Name)));
-            if (!stored.HasDetails)
-                _established.Add(member);
             Compare(old.Shape, member.Shape, PathOf(path, member.CodeName));
         }
         foreach (var variant in stored.Variants)
@@ -119,8 +114,7 @@ internal sealed class ShapeComparison
 
     private void Added(ShapeMember member, string path, Shape stored, ShapeMember[] removed)
     {
-        var renamed = Array.FindAll(removed,
-            old => !_coexisted.Contains((member, old.Name)) && (Renames.IsPossible(old, member) || Replaces(member, old)));
+        var renamed = Array.FindAll(removed, old => !_coexisted.Contains((member, old.Name)) && Renames.IsPossible(old, member));
         foreach (var old in renamed)
         {
             Add(ShapeChange.Renamed(path, member.Name, old.Name).Showing(stored, ShapeSign.Has, old.Name));
@@ -130,10 +124,6 @@ internal sealed class ShapeComparison
             Add((renamed.Length == 0 ? ShapeChange.Required(path, member) : ShapeChange.Renamed(path, member.Name, renamed[0].Name))
                 .Showing(stored, ShapeSign.Lacks, member.Name));
     }
-
-    /// <summary>Whether one release removes a member and adds another. That may be a rename, whatever their types are.</summary>
-    private bool Replaces(ShapeMember member, ShapeMember old) => !_established.Contains(member)
-        && !_added.Exists(later => later.Member == member && later.Origin > _origin && later.Stored.Member(old.Name) is null);
 
     private void Add(ShapeChange change)
     {
