@@ -41,7 +41,7 @@ internal sealed partial class KeyStoreCheck(
         if (book.Models.First.Codec.Personal.Keys is not { } keys)
             return null;
         var check = new KeyStoreCheck(book, keys, mayLackKeys, logger, closing);
-        keys.Attach(check);
+        keys.Attach(check, book.Scheduler);
         return check;
     }
 

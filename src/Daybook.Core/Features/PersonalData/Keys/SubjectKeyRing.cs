@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
+using Daybook.Scheduling;
 using Daybook.Subjects;
 
 namespace Daybook.Core.Features;
 
 /// <summary>The keys of data subjects that this process has loaded. Reads and writes of events never wait for the store:
-/// what they miss is loaded beside them.</summary>
+/// what they miss is loaded beside them. In an open book, concurrent callers share their calls to the store.</summary>
 /// <param name="store">Where the keys are kept.</param>
 internal sealed class SubjectKeyRing(ISubjectKeyStore store)
 {
@@ -22,6 +23,8 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
     private ConcurrentDictionary<string, SubjectKey> _old = new(StringComparer.Ordinal);
     private long _changes;
     private KeyStoreCheck? _guard;
+    private KeyBatches? _loads;
+    private KeyBatches? _creations;
 
     public ISubjectKeyStore Store => store;
 
@@ -33,8 +36,10 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
     public static SubjectKey NewKey(string subject) => new(subject, RandomNumberGenerator.GetBytes(KeyBytes));
 
     /// <summary>Serves a book that is being opened. The store may have been replaced since the last one was closed.</summary>
-    public void Attach(KeyStoreCheck guard)
+    public void Attach(KeyStoreCheck guard, Scheduler scheduler)
     {
+        _loads = new(scheduler, (subjects, token) => ReadAsync(subjects, guard, token));
+        _creations = new(scheduler, (subjects, token) => CreateAsync(subjects, guard, token));
         Volatile.Write(ref _guard, guard);
         Clear();
     }
@@ -68,17 +73,11 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
     /// <summary>Loads keys, those of events that were written.</summary>
     public async ValueTask LoadAsync(IReadOnlyCollection<string> subjects, CancellationToken cancellationToken)
     {
-        var guard = _guard;
+        var guard = Volatile.Read(ref _guard);
         if (guard is not null)
             await guard.BeforeLoadingAsync(cancellationToken).ConfigureAwait(false);
-        while (true)
-        {
-            var changes = Volatile.Read(ref _changes);
-            var found = await store.FindAsync(subjects, cancellationToken).ConfigureAwait(false);
-            var absent = subjects.Except(found.Select(key => key.Subject)).Select(subject => new SubjectKey(subject, default));
-            if (TryKeep([.. found.Concat(absent).Select(key => guard?.ErasureOf(key.Subject) ?? key)], changes))
-                return;
-        }
+        await (guard is null ? ReadAsync(subjects, null, cancellationToken) : _loads!.RunAsync(subjects, cancellationToken))
+            .ConfigureAwait(false);
     }
 
     /// <summary>Loads the keys that are not in memory.</summary>
@@ -97,14 +96,8 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
         missing = Array.FindAll(missing, subject => !IsLost(subject));
         if (missing.Length == 0)
             return;
-        var changes = Volatile.Read(ref _changes);
-        var kept = await store.AddAsync(Array.ConvertAll(missing, NewKey), cancellationToken).ConfigureAwait(false);
-        if (missing.Except(kept.Select(key => key.Subject)).FirstOrDefault() is { } lost)
-            throw new DaybookException(ErrorCode.StoreFailed,
-                $"The key store '{store.GetType()}' did not store the key of the data subject '{lost}'.");
-        await (guard?.NoteAsync(kept) ?? Task.CompletedTask).ConfigureAwait(false);
-        if (!TryKeep([.. kept.Select(key => guard?.ErasureOf(key.Subject) ?? key)], changes))
-            await LoadAsync(missing, cancellationToken).ConfigureAwait(false);
+        await (guard is null ? CreateAsync(missing, null, cancellationToken) : _creations!.RunAsync(missing, cancellationToken))
+            .ConfigureAwait(false);
     }
 
     /// <summary>Erases a key from the store.</summary>
@@ -140,6 +133,30 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
             _changes++;
             (_young, _old) = (new(StringComparer.Ordinal), new(StringComparer.Ordinal));
         }
+    }
+
+    private async ValueTask ReadAsync(IReadOnlyCollection<string> subjects, KeyStoreCheck? guard, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var changes = Volatile.Read(ref _changes);
+            var found = await store.FindAsync(subjects, cancellationToken).ConfigureAwait(false);
+            var absent = subjects.Except(found.Select(key => key.Subject)).Select(subject => new SubjectKey(subject, default));
+            if (TryKeep([.. found.Concat(absent).Select(key => guard?.ErasureOf(key.Subject) ?? key)], changes))
+                return;
+        }
+    }
+
+    private async ValueTask CreateAsync(IReadOnlyCollection<string> subjects, KeyStoreCheck? guard, CancellationToken cancellationToken)
+    {
+        var changes = Volatile.Read(ref _changes);
+        var kept = await store.AddAsync([.. subjects.Select(NewKey)], cancellationToken).ConfigureAwait(false);
+        if (subjects.Except(kept.Select(key => key.Subject)).FirstOrDefault() is { } lost)
+            throw new DaybookException(ErrorCode.StoreFailed,
+                $"The key store '{store.GetType()}' did not store the key of the data subject '{lost}'.");
+        await (guard?.NoteAsync(kept) ?? Task.CompletedTask).ConfigureAwait(false);
+        if (!TryKeep([.. kept.Select(key => guard?.ErasureOf(key.Subject) ?? key)], changes))
+            await ReadAsync(subjects, guard, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Keeps keys, unless some were forgotten since they were read.</summary>
