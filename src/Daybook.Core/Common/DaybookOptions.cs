@@ -32,7 +32,8 @@ public sealed partial class DaybookOptions
     public int CachedStates { get; set; } = 100_000;
 
     /// <summary>The number of events of a stream after which its state is written as a snapshot; 0 for never. Default 200. A state of more
-    /// than 16 KiB also waits for one event per 128 bytes, or until its stream has grown by half.</summary>
+    /// than 16 KiB also waits for one event per 128 bytes, or until its stream has grown by half. A snapshot comes earlier if the events
+    /// are scattered or large, and so costly to load.</summary>
     public int SnapshotEvery { get; set; } = 200;
 
     /// <summary>

@@ -26,6 +26,8 @@ internal sealed class LogSnapshots<TState>(
     GrainBook book, CheckedSerializer serializer, ILogConsistencyProtocolServices grain, Type grainClass)
     where TState : class, new()
 {
+    private const int LargeEventBytes = 128 * 1024;
+
     private readonly StreamId _stream = GrainStreams.SnapshotsOf(grain.GrainId);
     private (long Events, long Bytes) _since;
     private (long Bytes, long ClearedAt) _last;
@@ -60,10 +62,11 @@ internal sealed class LogSnapshots<TState>(
     }
 
     /// <summary>Starts to write a snapshot if one is due. A large state waits for as many bytes of events as its last snapshot had, so that
-    /// snapshots add a constant share to the cost of an event.</summary>
+    /// snapshots add a constant share to the cost of an event. Large events need not wait for <c>SnapshotEvery</c>.</summary>
     public void WriteIfDue(LogPlace at, TState state)
     {
-        var isDue = _storesStates && _since.Events >= book.Limits.SnapshotEvery && _since.Bytes >= _last.Bytes;
+        var isDue = _storesStates
+            && _since.Bytes >= (_since.Events >= book.Limits.SnapshotEvery ? _last.Bytes : Math.Max(LargeEventBytes, 4 * _last.Bytes));
         if (!Writing.IsCompleted || (!isDue && at.ClearedAt == _last.ClearedAt))
             return;
         var snapshot = isDue ? Try(() => Take(at, state)) : null;

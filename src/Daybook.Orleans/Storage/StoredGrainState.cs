@@ -8,7 +8,7 @@ namespace Daybook.Orleans;
 /// <c>r.Category&lt;StoredGrainState&gt;(Retention.Last(1))</c>.
 /// </summary>
 /// <param name="Data">The state as the grain storage serializer wrote it; null once it is cleared.</param>
-[Aggregate(Category)]
+[Aggregate(Category), Overwritten]
 public sealed record StoredGrainState([property: JsonConverter(typeof(EmbeddedJsonConverter))] byte[]? Data)
 {
     internal const string Category = "grain-state";

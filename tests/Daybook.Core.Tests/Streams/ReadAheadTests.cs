@@ -112,7 +112,8 @@ public sealed class ReadAheadTests
 
     private static async Task AppendAsync(Book book, string stream, int events = 1, int bytes = 0)
     {
-        var data = Enumerable.Repeat(new EventData("test.changed", Encoding.UTF8.GetBytes("""{"by":1}""".PadRight(bytes))), events).ToArray();
+        var body = Encoding.UTF8.GetBytes("""{"by":1}""".PadRight(bytes));
+        var data = Enumerable.Repeat(new EventData("test.changed", body), events).ToArray();
         Assert.IsType<Outcome.Accepted>(await book.Streams.AppendAsync(new StreamId(stream), ExpectedVersion.Any, data, Books.NewId()));
     }
 
@@ -139,7 +140,8 @@ public sealed class ReadAheadTests
 
     private async Task WriteAsync(int steps, Func<Book, int, Task> step, int partitions = 1)
     {
-        await using (var book = await Books.OpenAsync(_store, _records, o => (o.Partitions, o.LedgerBytes) = (partitions, 1 << 22)))
+        await using (var book = await Books.OpenAsync(_store, _records,
+            o => (o.Partitions, o.LedgerBytes, o.SnapshotEvery) = (partitions, 1 << 22, 0)))
         {
             await book.Insist(new Open("ann", int.MaxValue));
             for (var i = 0; i < steps; i++)

@@ -71,6 +71,18 @@ public sealed class FolderProviderTests(FolderProviderTests.Shared shared)
     }
 
     [Fact]
+    public async Task Few_large_events_get_a_snapshot()
+    {
+        var tally = await TallyAsync();
+        for (var i = 0; i < 7; i++)
+            await tally.RaiseAsync([new Added(1, new string('x', 20_000))]);
+        await tally.DeactivateAsync();
+
+        Assert.Equal(7, (await tally.ViewAsync()).Sum);
+        Assert.Single(await ReadAsync(GrainStreams.SnapshotsOf(tally.GetGrainId())));
+    }
+
+    [Fact]
     public async Task State_that_a_snapshot_would_change_is_made_of_all_its_events()
     {
         var tally = await TallyAsync();

@@ -30,6 +30,9 @@ internal sealed class HotStream
     /// <summary>No snapshot is tried before this version; 0 until the first attempt.</summary>
     public long SnapshotDueAt { get; set; }
 
+    /// <summary>What its events since the last snapshot would cost to load, as far as this owner has seen them.</summary>
+    public LoadCost Cost { get; set; }
+
     /// <summary>Set on use, cleared by the hand of the cache's clock.</summary>
     public bool Referenced { get; set; }
 

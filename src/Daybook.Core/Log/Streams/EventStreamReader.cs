@@ -46,15 +46,18 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
     public async ValueTask<object?> FoldAsync(
         string stream, StreamView view, AggregateModel model, long version, CancellationToken cancellationToken, FoldWatch? watch = null)
     {
-        var snapshot = await SnapshotAsync(view, version, cancellationToken).ConfigureAwait(false);
-        if (snapshot is not { } stored)
-            return await FoldAsync(stream, view, model, null, 0, version, watch, cancellationToken).ConfigureAwait(false);
-        var (isTrusted, usesSnapshots) = (model.Trusts(stored.Fingerprint), model.Dependency is null && model.Form.IsStored);
+        if (model.IsOverwritten && version > 0
+            && await FoldLastWriteAsync(stream, view, model, version, watch, cancellationToken).ConfigureAwait(false) is { } written)
+            return written;
+        var usesSnapshots = model.Dependency is null && model.Form.IsStored;
+        if (await SnapshotAsync(view, version, cancellationToken).ConfigureAwait(false) is not { } stored)
+            return Report(await FoldFromAsync(null, 0).ConfigureAwait(false), 0);
+        var isTrusted = model.Trusts(stored.Fingerprint);
         if (isTrusted && usesSnapshots && Read(stream, model, stored, watch) is { } state)
-            return await FoldFromSnapshotAsync(state).ConfigureAwait(false);
+            return Report(await FoldFromAsync(state, view.SnapshotVersion).ConfigureAwait(false), stored.State.Length);
         try
         {
-            var refolded = await FoldAsync(stream, view, model, null, 0, version, watch, cancellationToken).ConfigureAwait(false);
+            var (refolded, _) = await FoldFromAsync(null, 0).ConfigureAwait(false);
             if (!isTrusted && usesSnapshots && version == view.Version)
                 Outdated?.Refolded(stream, view, model, stored.Fingerprint);
             return refolded;
@@ -65,14 +68,21 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         {
             var only = ReadFaithful(stream, model, stored, watch)
                 ?? throw (e.Code is ErrorCode.Truncated ? Unreadable(stream, view, model, stored.Fingerprint, e) : e);
-            var continued = await FoldFromSnapshotAsync(only).ConfigureAwait(false);
+            var (continued, _) = await FoldFromAsync(only, view.SnapshotVersion).ConfigureAwait(false);
             if (!isTrusted)
                 Outdated?.Kept(stream, model, stored.Fingerprint, e);
             return continued;
         }
 
-        ValueTask<object?> FoldFromSnapshotAsync(object start) =>
-            FoldAsync(stream, view, model, start, view.SnapshotVersion, version, watch, cancellationToken);
+        ValueTask<(object? State, LoadCost Cost)> FoldFromAsync(object? start, long folded) =>
+            FoldAsync(stream, view, model, start, folded, version, watch, cancellationToken);
+
+        object? Report((object? State, LoadCost Cost) load, int snapshotBytes)
+        {
+            if (usesSnapshots && version == view.Version && (load.Cost with { Needed = snapshotBytes }).IsHigh)
+                Outdated?.Costly(stream, view, model, load.Cost);
+            return load.State;
+        }
     }
 
     /// <summary>The error of a fold if the stream has lost its first event and its snapshot cannot replace it. Folds nothing.</summary>
@@ -113,20 +123,44 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
         }
     }
 
-    private async ValueTask<object?> FoldAsync(
+    /// <summary>The state of an aggregate that <see cref="AggregateModel.IsOverwritten"/>, from its last event that creates one.</summary>
+    /// <returns>Null if there is none since the snapshot, or it was deleted.</returns>
+    private async ValueTask<object?> FoldLastWriteAsync(
+        string stream, StreamView view, AggregateModel model, long version, FoldWatch? watch, CancellationToken cancellationToken)
+    {
+        var later = new Stack<RecordedEvent>();
+        try
+        {
+            await foreach (var recorded in BackwardsAsync(stream, view, version, cancellationToken).ConfigureAwait(false))
+            {
+                if (await FoldAsync(model, null, [recorded], watch, cancellationToken).ConfigureAwait(false) is { } state)
+                    return await FoldAsync(model, state, [.. later], watch, cancellationToken).ConfigureAwait(false);
+                later.Push(recorded);
+                if (recorded.Version.Value == view.SnapshotVersion || later.Count == PageEvents)
+                    break;
+            }
+            return null;
+        }
+        catch (DaybookException e) when (e.Code is ErrorCode.Truncated or ErrorCode.Corrupted)
+        {
+            return null;
+        }
+    }
+
+    private async ValueTask<(object? State, LoadCost Cost)> FoldAsync(
         string stream, StreamView view, AggregateModel model, object? state, long folded, long version, FoldWatch? watch,
         CancellationToken cancellationToken)
     {
-        var (page, bytes) = (new List<RecordedEvent>(), 0L);
-        await foreach (var recorded in ForwardsAsync(ChainOf(stream), view, folded + 1, version, cancellationToken).ConfigureAwait(false))
+        var (chain, page, bytes, pageStart) = (ChainOf(stream), new List<RecordedEvent>(), 0L, 0L);
+        await foreach (var recorded in ForwardsAsync(chain, view, folded + 1, version, cancellationToken).ConfigureAwait(false))
         {
             page.Add(recorded);
-            if ((bytes += recorded.Data.Length) < PageBytes && page.Count < PageEvents)
+            if ((bytes += recorded.Data.Length) - pageStart < PageBytes && page.Count < PageEvents)
                 continue;
             state = await FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false);
-            (page, bytes) = ([], 0);
+            (page, pageStart) = ([], bytes);
         }
-        return await FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false);
+        return (await FoldAsync(model, state, page, watch, cancellationToken).ConfigureAwait(false), LoadCost.Of(chain.Reads, bytes));
     }
 
     private async IAsyncEnumerable<RecordedEvent> ForwardsAsync(

@@ -15,10 +15,15 @@ internal sealed class RecordReader(JournalReader journal)
     private readonly Queue<JournalEntry> _recent = new(Kept);
     private EntryCache? _prepared;
     private List<JournalEntry> _run = [];
+    private uint _lastEntry;
     private (LedgerId Ledger, uint Entry, List<int> Places) _places = (default, 0, []);
 
     /// <summary>How many single entries and ranges were requested.</summary>
     public int Reads { get; private set; }
+
+    /// <summary>How many records before the next one may be needed. A run is no longer than that suggests, because the entries before
+    /// small ones may be large.</summary>
+    public long MostBefore { get; set; } = MostInRun;
 
     /// <summary>The events of a stream that a record holds or resolves.</summary>
     public async ValueTask<StreamSlice> ReadSliceAsync(Location at, string stream, CancellationToken cancellationToken)
@@ -61,6 +66,8 @@ internal sealed class RecordReader(JournalReader journal)
 
     private async ValueTask<JournalEntry> EntryAsync(Location at, CancellationToken cancellationToken)
     {
+        var step = (long)_lastEntry - at.Entry;
+        _lastEntry = at.Entry;
         if (_run is [var oldest, ..] && oldest.Ledger == at.Ledger && at.Entry >= oldest.Entry && at.Entry - oldest.Entry < _run.Count)
             return _run[(int)(at.Entry - oldest.Entry)];
         foreach (var recent in _recent)
@@ -71,7 +78,7 @@ internal sealed class RecordReader(JournalReader journal)
         if (_prepared?.Find(at.Ledger, at.Entry, at.Entry) is [var prepared])
             return prepared;
         Reads++;
-        var read = await journal.ReadAsync(at.Ledger, FirstOfRun(at), at.Entry, cancellationToken).ConfigureAwait(false);
+        var read = await journal.ReadAsync(at.Ledger, FirstOfRun(at, step), at.Entry, cancellationToken).ConfigureAwait(false);
         if (_run is [.., var last])
         {
             if (_recent.Count == Kept)
@@ -83,12 +90,13 @@ internal sealed class RecordReader(JournalReader journal)
     }
 
     /// <summary>A chain that goes back in small steps goes on like that, most likely.</summary>
-    private uint FirstOfRun(Location at)
+    private uint FirstOfRun(Location at, long step)
     {
         if (_run is not [var oldest, ..] || oldest.Ledger != at.Ledger || at.Entry >= oldest.Entry)
             return at.Entry;
         var length = (uint)Math.Clamp(RunBytes / oldest.Data.Length, 1, MostInRun);
-        return oldest.Entry - at.Entry <= length / 4 ? at.Entry - Math.Min(at.Entry, length - 1) : at.Entry;
+        var before = (uint)Math.Min(length - 1, Math.Max(step, 1) * Math.Min(MostBefore, MostInRun));
+        return oldest.Entry - at.Entry <= length / 4 ? at.Entry - Math.Min(at.Entry, before) : at.Entry;
     }
 
     /// <summary>The places of the records are kept for one entry: there may be thousands in it,

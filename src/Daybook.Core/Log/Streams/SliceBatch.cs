@@ -20,7 +20,7 @@ internal sealed class SliceBatch(EntryBatch entries, string stream, IReadOnlyLis
     private long _entryBytes;
     private int _entries;
 
-    /// <summary>The average size of the entries that were read; 0 if there were none.</summary>
+    /// <summary>How many bytes were read for each entry that was wanted; 0 if none could be read.</summary>
     public long BytesPerEntry => _entryBytes / Math.Max(_entries, 1);
 
     /// <returns>The events at each mark; null where the record cannot be read, or is not what the mark says.</returns>
@@ -42,9 +42,10 @@ internal sealed class SliceBatch(EntryBatch entries, string stream, IReadOnlyLis
         void Visit(JournalEntry entry)
         {
             Interlocked.Add(ref _entryBytes, entry.Data.Length);
+            if (!wanted.Contains((entry.Ledger, entry.Entry))) // a range has others in between
+                return;
             Interlocked.Increment(ref _entries);
-            if (wanted.Contains((entry.Ledger, entry.Entry)))
-                take(entry, wanted[(entry.Ledger, entry.Entry)]);
+            take(entry, wanted[(entry.Ledger, entry.Entry)]);
         }
     }
 

@@ -40,11 +40,11 @@ internal sealed class StreamChain(JournalReader journal, string stream, IStreamP
         }
         while (await _search.FindAsync(from, last, Location.None, cancellationToken).ConfigureAwait(false) is { } nearer)
             last = nearer;
-        for (var walked = 0; last.Version > 0; walked++)
+        for (var walked = 0L; last.Version > 0; walked++)
         {
             var readsAhead = walked >= ShortWalk && (_ahead is not null || last.Version > ShortWalk) && places is not null;
             var slice = (readsAhead ? await Ahead!.BackwardsAsync(last, cancellationToken).ConfigureAwait(false) : null)
-                ?? await ReadAsync(last, cancellationToken).ConfigureAwait(false);
+                ?? await ReadAsync(last, 4 * Math.Max(walked - 1, 0), cancellationToken).ConfigureAwait(false);
             if (slice.FirstVersion <= from)
                 yield return slice;
             last = slice.Before;
@@ -87,7 +87,7 @@ internal sealed class StreamChain(JournalReader journal, string stream, IStreamP
             return false;
         if (last.Version - version >= StreamSearch.Near)
             return true;
-        var slice = await ReadAsync(last, cancellationToken).ConfigureAwait(false);
+        var slice = await ReadAsync(last, 0, cancellationToken).ConfigureAwait(false);
         _kept = (last, slice);
         return slice.FirstVersion - version > (long)ShortWalk * slice.Count;
     }
@@ -106,7 +106,7 @@ internal sealed class StreamChain(JournalReader journal, string stream, IStreamP
                 if (stretch.Count == MostHeld || bytes >= MostHeldBytes)
                     nearer = at;
                 else
-                    stretch.Push(await ReadAsync(at, cancellationToken).ConfigureAwait(false));
+                    stretch.Push(await ReadAsync(at, at.Version - from, cancellationToken).ConfigureAwait(false));
                 bytes += stretch.Peek().Encoded.Length;
             }
             if (nearer is { } next)
@@ -121,10 +121,11 @@ internal sealed class StreamChain(JournalReader journal, string stream, IStreamP
         }
     }
 
-    private async ValueTask<StreamSlice> ReadAsync(StreamMark mark, CancellationToken cancellationToken)
+    private async ValueTask<StreamSlice> ReadAsync(StreamMark mark, long mostBefore, CancellationToken cancellationToken)
     {
         if (_kept.Slice is { } kept && _kept.Mark == mark)
             return kept;
+        _records.MostBefore = mostBefore;
         var slice = await _records.ReadSliceAsync(mark.At, stream, cancellationToken).ConfigureAwait(false);
         return slice.LastVersion == mark.Version
             ? slice

@@ -22,6 +22,7 @@ internal sealed class AggregateModel
     {
         (StateType, Category, _creates, _applies) = (stateType, category, creates, applies);
         _names = new StreamNames(Category);
+        IsOverwritten = stateType.GetCustomAttribute<OverwrittenAttribute>() is not null;
         if (_creates.Parameters.Count == 0)
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"'{stateType}' has no 'public static {stateType.Name} Create(TEvent)', so no event can create it.");
@@ -30,6 +31,9 @@ internal sealed class AggregateModel
     public Type StateType { get; }
 
     public string Category { get; }
+
+    /// <inheritdoc cref="OverwrittenAttribute"/>
+    public bool IsOverwritten { get; }
 
     /// <summary>The types of the keys by which commands and tags name it; several in one entry where they form a key together.</summary>
     public List<Type[]> KeyTypes { get; } = [];

@@ -99,12 +99,16 @@ internal sealed class Recorder(PartitionContext context)
         record.Commit();
     }
 
-    /// <summary>Writes the state of a stream that was just changed if its last snapshot lies far enough back.</summary>
+    /// <summary>Writes the state of a stream that was just changed if its last snapshot lies far enough back, or if the events
+    /// since then are costly to load.</summary>
     public void SnapshotIfDue(StreamHead head, AggregateModel model, object state)
     {
         var hot = head.Hot!;
-        if (context.Limits.SnapshotEvery == 0 || model.Dependency is not null
-            || head.Version - head.SnapshotVersion < context.Limits.SnapshotEvery || head.Version < hot.SnapshotDueAt)
+        if (context.Limits.SnapshotEvery == 0 || model.Dependency is not null)
+            return;
+        if (hot.Cost.IsHigh && !model.IsOverwritten)
+            SnapshotIfWorthIt(head, model, state);
+        if (head.Version - head.SnapshotVersion < context.Limits.SnapshotEvery || head.Version < hot.SnapshotDueAt)
             return;
         hot.SnapshotDueAt = head.Version + context.Limits.SnapshotEvery;
         try
@@ -123,9 +127,9 @@ internal sealed class Recorder(PartitionContext context)
     }
 
     /// <summary>Writes the state of a stream in use. An optional snapshot is dropped if it is too large for the events since the last
-    /// one.</summary>
+    /// one, and any snapshot if it has more than <paramref name="mostBytes"/>.</summary>
     /// <returns>Its size in bytes.</returns>
-    public int Snapshot(StreamHead head, AggregateModel model, object state, bool isOptional = false)
+    public int Snapshot(StreamHead head, AggregateModel model, object state, bool isOptional = false, int mostBytes = Unlimited)
     {
         if (model.Dependency is { } dependency)
             throw new DaybookException(ErrorCode.InvalidArgument, $"'{model.StateType}' {dependency.WhyNoSnapshot}");
@@ -147,11 +151,28 @@ internal sealed class Recorder(PartitionContext context)
         }
         var bytes = context.Batches.Open.Entry.RecordBytes;
         context.Outbox.ReportSnapshotSize(head.Name, bytes);
-        if (isOptional && head.Version < SnapshotSpacing.Next(head.SnapshotVersion, bytes))
+        if (bytes > mostBytes || (isOptional && head.Version < SnapshotSpacing.Next(head.SnapshotVersion, bytes)))
             return bytes;
         (head.Snapshot, head.SnapshotVersion) = (record.Commit(), head.Version);
         head.Hot!.ChangedIn = context.Batches.Open.Number; // the snapshot may have gone into the entry after that of its events
+        head.Hot.Cost = head.Hot.Cost.AfterSnapshot(bytes);
         return bytes;
+    }
+
+    /// <summary>The size of a state is known only once it is serialized, so attempts that fail become rarer.</summary>
+    private void SnapshotIfWorthIt(StreamHead head, AggregateModel model, object state)
+    {
+        var (hot, worth) = (head.Hot!, head.Hot!.Cost.Worth);
+        hot.Cost = hot.Cost with { Needed = worth + (worth / 2) };
+        try
+        {
+            var bytes = Snapshot(head, model, state, mostBytes: worth);
+            hot.Cost = hot.Cost with { Needed = Math.Max(hot.Cost.Needed, bytes) };
+        }
+        catch (DaybookException)
+        {
+            // As for any optional snapshot: the last one and the events since are there.
+        }
     }
 
     /// <summary>The result of a failed attempt is not sealed, so a book that seals values must not record it.</summary>
@@ -171,6 +192,7 @@ internal sealed class Recorder(PartitionContext context)
         var place = write.FirstVersion > head.Version + 1 // the events in between are only prepared
             ? EventGroup.BeginFollower(encoder, head.Name, write.FirstVersion, write.Events.Count)
             : EventGroup.Begin(encoder, head.Name, write.FirstVersion, write.Events.Count, head.Last);
+        var start = encoder.Length;
         context.Watch.Enter(request);
         try
         {
@@ -185,6 +207,8 @@ internal sealed class Recorder(PartitionContext context)
         {
             context.Watch.Leave();
         }
+        if (head.Hot is { } hot)
+            hot.Cost = hot.Cost.After(context.Batches.Open.Number, context.Batches.LedgerBytes, encoder.Length - start);
         EventGroup.End(encoder, place);
     }
 

@@ -81,6 +81,8 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
             context.Outbox.ReplyWhenDurable(request, head.Snapshot);
             return true;
         }
+        if (request.Cost is { } cost)
+            return SnapshotAfterLoad(request, head, cost);
         if (!StateCache.TryGet(head, request.Model, out var state))
             return Load(request, head, request.Model);
         try
@@ -95,6 +97,17 @@ internal sealed class StreamRequests(PartitionContext context, Decider decider, 
         {
             context.Outbox.FailWhenDurable(request, request.Unsafe(e));
         }
+        return true;
+    }
+
+    private bool SnapshotAfterLoad(SnapshotRequest request, StreamHead head, LoadCost cost)
+    {
+        if (StateCache.TryGet(head, request.Model, out var state) && state is not null)
+        {
+            head.Hot!.Cost = head.Hot.Cost.AtLeast(cost);
+            recorder.SnapshotIfDue(head, request.Model, state);
+        }
+        context.Outbox.ReplyWhenDurable(request, head.Snapshot);
         return true;
     }
 

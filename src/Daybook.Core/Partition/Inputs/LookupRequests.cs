@@ -1,4 +1,5 @@
 using Daybook.Core.Common;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
@@ -27,6 +28,9 @@ internal sealed class SnapshotRequest(StreamId stream, AggregateModel model) : R
 
     /// <summary>The outdated snapshot to replace, so that nothing is written if that has happened already; null to write anyway.</summary>
     public Location? Replaces { get; init; }
+
+    /// <summary>What a load has just cost. The snapshot is then written only if it pays for itself and the state is cached.</summary>
+    public LoadCost? Cost { get; init; }
 
     /// <summary>The error when its state cannot be written.</summary>
     public DaybookException Unsafe(DaybookException why) =>

@@ -25,6 +25,12 @@ internal sealed partial class OutdatedSnapshots(PartitionServices services, Acti
         }
     }
 
+    public void Costly(string stream, StreamView view, AggregateModel model, LoadCost cost)
+    {
+        if (services.Limits.SnapshotEvery > 0)
+            post(new SnapshotRequest(new StreamId(stream), model) { Replaces = view.Snapshot, Cost = cost });
+    }
+
     public void Kept(string stream, AggregateModel model, long fingerprint, DaybookException why)
     {
         // Nothing suggests a change if an earlier version of Daybook just did not record the fold.
