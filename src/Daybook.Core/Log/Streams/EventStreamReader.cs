@@ -234,7 +234,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
                 $"type, or read the book with the program that wrote it.{model.Form.Explain(fingerprint)}"),
         truncated);
 
-    /// <summary>The state after more events. The keys of their personal data are loaded together.</summary>
+    /// <summary>The state after more events. What the transform needs for them is loaded together.</summary>
     /// <inheritdoc cref="Fold" path="/exception"/>
     public static async ValueTask<object?> FoldAsync(
         AggregateModel model, object? state, List<RecordedEvent> events, FoldWatch? watch, CancellationToken cancellationToken)
