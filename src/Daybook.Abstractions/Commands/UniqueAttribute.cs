@@ -6,7 +6,7 @@ namespace Daybook;
 /// A value is free again once its state has another, or null.
 /// </summary>
 /// <remarks>Values are compared as keys are: text ordinally. An empty or overlong value fails its command as
-/// <see cref="ErrorCode.InvalidArgument"/>. Existing values are backfilled when a new build first opens the book.</remarks>
+/// <see cref="ErrorCode.InvalidArgument"/>. Existing values are backfilled when the property is added or changed.</remarks>
 /// <param name="reason">The reason of the rejection (<see cref="Outcome.Rejected.Reason"/>).</param>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Parameter)]
 public sealed class UniqueAttribute(string reason = "not-unique") : Attribute

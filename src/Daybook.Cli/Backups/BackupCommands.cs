@@ -6,6 +6,7 @@ using Daybook.Cli.Reports;
 using Daybook.Scheduling;
 using Daybook.Tiering;
 using Daybook.Tiering.Backups;
+using Daybook.Tiering.Progress;
 
 namespace Daybook.Cli.Backups;
 
@@ -157,7 +158,9 @@ internal static class BackupCommands
         BookPlace place, IUnderStore under, string? name, ParseResult words, CancellationToken cancellationToken)
     {
         await using var book = await place.OpenAsync(words, cancellationToken).ConfigureAwait(false);
-        return await new BackupComparison(book.Stored, under).RunAsync(name, cancellationToken).ConfigureAwait(false);
+        return await ProgressLines.RunAsync(words.InvocationConfiguration.Error, "objects", count: null, async meter =>
+            await new BackupComparison(book.Stored, new MeteredObjects(under, meter)).RunAsync(name, cancellationToken)
+                .ConfigureAwait(false)).ConfigureAwait(false);
     }
 
     /// <summary>How many entries the book has that no earlier backup has copied.</summary>

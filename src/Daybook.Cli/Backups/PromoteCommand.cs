@@ -2,6 +2,7 @@ using System.CommandLine;
 using Daybook.Cli.Books;
 using Daybook.Cli.Progress;
 using Daybook.Tiering;
+using Daybook.Tiering.Progress;
 
 namespace Daybook.Cli.Backups;
 

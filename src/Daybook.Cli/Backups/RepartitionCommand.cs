@@ -7,6 +7,7 @@ using Daybook.Postgres;
 using Daybook.Reactions;
 using Daybook.Scheduling;
 using Daybook.Tiering;
+using Daybook.Tiering.Progress;
 
 namespace Daybook.Cli.Backups;
 

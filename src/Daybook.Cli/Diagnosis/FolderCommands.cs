@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Books;
+using Daybook.Cli.Progress;
 using Daybook.Cli.Projections;
 using Daybook.Cli.Reports;
 using Daybook.Core.Log;
@@ -7,6 +8,7 @@ using Daybook.Core.Operations;
 using Daybook.Embedded;
 using Daybook.Embedded.Coordination;
 using Daybook.Memory;
+using Daybook.Tiering.Progress;
 
 namespace Daybook.Cli.Diagnosis;
 
@@ -42,7 +44,7 @@ internal static class FolderCommands
             if (address is BookAddress.InFolder { Folder: var folder })
             {
                 using var found = new StringWriter();
-                var isWhole = await RunAsync(folder, place.Under(words), apply: false, found).ConfigureAwait(false) == Whole;
+                var isWhole = await RunAsync(words, folder, place.Under(words), apply: false, found).ConfigureAwait(false) == Whole;
                 checkup.Add(new CheckReport("ledgers and records", isWhole, $"{found}".TrimEnd()));
                 await DiskDoctor.RunAsync(checkup, folder).ConfigureAwait(false);
                 if (isWhole && File.Exists(Path.Combine(folder, "coordination", "FORMAT")))
@@ -69,13 +71,13 @@ internal static class FolderCommands
         {
             data, under, apply,
         };
-        command.SetAction((words, _) =>
-            RunAsync(words.GetRequiredValue(data), words.GetValue(under), words.GetValue(apply), words.InvocationConfiguration.Output));
+        command.SetAction((words, _) => RunAsync(
+            words, words.GetRequiredValue(data), words.GetValue(under), words.GetValue(apply), words.InvocationConfiguration.Output));
         return command;
     }
 
     /// <returns>0 when ledgers and records allow the book to open; 1 when they do not, or were not repaired.</returns>
-    private static async Task<int> RunAsync(string folder, string? under, bool apply, TextWriter output)
+    private static async Task<int> RunAsync(ParseResult words, string folder, string? under, bool apply, TextWriter output)
     {
         var data = Path.GetFullPath(folder);
         if (!File.Exists(Path.Combine(data, "ledgers", "FORMAT")))
@@ -90,7 +92,11 @@ internal static class FolderCommands
                 : await ReadOnlyFolder.OpenCoordinatorAsync(records).ConfigureAwait(false),
             CancellationToken.None).ConfigureAwait(false));
         var book = await stores.WithTiersAsync(isLost ? null : under, CancellationToken.None).ConfigureAwait(false);
-        var opens = await BookDoctor.ExamineAsync(book.Stored, apply, output.WriteLine, CancellationToken.None).ConfigureAwait(false);
+        var opens = await ProgressLines.RunAsync(words.InvocationConfiguration.Error, "reads of ledgers", count: null, meter =>
+        {
+            var metered = book.Stored with { Ledgers = new MeteredLedgers(book.Stored.Ledgers, meter) { CountsOpenings = true } };
+            return BookDoctor.ExamineAsync(metered, apply, output.WriteLine, CancellationToken.None).AsTask();
+        }).ConfigureAwait(false);
         return opens ? Whole : Found;
     }
 }

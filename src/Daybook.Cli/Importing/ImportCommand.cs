@@ -83,7 +83,8 @@ internal static class ImportCommand
     {
         var output = words.InvocationConfiguration.Output;
         await using var book = await TargetBook.OpenAsync(to.Address, to.Partitions).ConfigureAwait(false);
-        var (import, copied) = await ProgressBar.RunAsync(words, "events", store.CountAsync, async meter =>
+        var total = ProgressBar.IsShown(words) ? await store.CountAsync().ConfigureAwait(false) : 0; // the import needs the connection
+        var (import, copied) = await ProgressBar.RunAsync(words, "events", () => Task.FromResult(total), async meter =>
         {
             var running = new MartenImport(store, map, book, meter, ProgressBar.IsShown(words) ? TextWriter.Null : output);
             return (running, await running.RunAsync().ConfigureAwait(false));

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Daybook.Cli.Progress;
 using Daybook.Core.Log;
 using Daybook.Core.Operations;
+using Daybook.Diagnostics;
 
 namespace Daybook.Cli.Importing;
 
@@ -19,7 +19,7 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
 
     /// <returns>How many events were appended, and whether the file's shapes were added after different ones of the book.</returns>
     /// <exception cref="DaybookException">The book has other events in a stream, or does not accept a command.</exception>
-    public async Task<(long Appended, bool HasMixedShapes)> RunAsync(bool isNew, Meter meter, CancellationToken cancellationToken)
+    public async Task<(long Appended, bool HasMixedShapes)> RunAsync(bool isNew, ProgressMeter meter, CancellationToken cancellationToken)
     {
         var present = isNew ? [] : await CompareAsync(cancellationToken).ConfigureAwait(false);
         try
@@ -70,7 +70,7 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
     }
 
     private IEnumerable<(IReadOnlyList<RecordedEvent>, PartitionId?)> Missing(
-        Dictionary<StreamId, StreamTally> present, Meter meter, CancellationToken cancellationToken)
+        Dictionary<StreamId, StreamTally> present, ProgressMeter meter, CancellationToken cancellationToken)
     {
         foreach (var parts in contents.Commands)
         {

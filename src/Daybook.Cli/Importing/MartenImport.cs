@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Daybook.Cli.Progress;
+using Daybook.Diagnostics;
 
 namespace Daybook.Cli.Importing;
 
@@ -8,7 +8,7 @@ namespace Daybook.Cli.Importing;
 /// Appends the events of a Marten store to a book in the order of their numbers, so each stream and each partition has them in that order.
 /// What the book has already is compared and not appended again; no other record of its progress exists.
 /// </summary>
-internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook book, Meter meter, TextWriter output)
+internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook book, ProgressMeter meter, TextWriter output)
 {
     /// <summary>When Marten appended the event, as a header; the book's own time is that of the import.</summary>
     public const string TimeHeader = "marten-time";

@@ -2,15 +2,9 @@ using Daybook.Ledgers;
 
 namespace Daybook.Cli.Progress;
 
-/// <summary>Counts how far a long command is, from any thread.</summary>
-internal sealed class Meter
+/// <summary>Measures how much a long command has to do.</summary>
+internal static class Meter
 {
-    private long _done;
-
-    public long Done => Volatile.Read(ref _done);
-
-    public void Add() => Interlocked.Increment(ref _done);
-
     /// <summary>How many entries ledgers have.</summary>
     /// <param name="ledgers">Where they are.</param>
     /// <param name="without">Those that do not count; null for none.</param>

@@ -1,9 +1,10 @@
+using Daybook.Diagnostics;
 using Daybook.Tiering;
 
 namespace Daybook.Cli.Progress;
 
 /// <summary>Counts the objects that are read from an under-store.</summary>
-internal sealed class MeteredObjects(IUnderStore inner, Meter meter) : IUnderStore
+internal sealed class MeteredObjects(IUnderStore inner, ProgressMeter meter) : IUnderStore
 {
     public string Place => inner.Place;
 

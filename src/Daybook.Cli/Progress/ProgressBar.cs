@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Daybook.Cli.Reports;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 using Spectre.Console;
 using Spectre.Console.Rendering;
@@ -8,8 +9,8 @@ using Spectre.Console.Rendering;
 namespace Daybook.Cli.Progress;
 
 /// <summary>
-/// A bar with the rate and the time that is left. It is written to standard error, and only if that is a terminal: what a command finds,
-/// and what a script reads, stays as it is.
+/// Shows progress on standard error: a bar with the rate and the time that is left on a terminal, and otherwise a line now and then. What a
+/// command finds, and what a script reads, stays as it is.
 /// </summary>
 internal static class ProgressBar
 {
@@ -22,13 +23,13 @@ internal static class ProgressBar
     /// <summary>Runs a command under a bar.</summary>
     /// <param name="words">The command line.</param>
     /// <param name="unit">What is counted.</param>
-    /// <param name="count">Finds out how much there is to do; only asked when the bar is shown.</param>
+    /// <param name="count">Finds out how much there is to do; without a bar, it is asked only once the command takes long.</param>
     /// <param name="run">Does it, and counts what is done.</param>
-    public static async Task<T> RunAsync<T>(ParseResult words, string unit, Func<Task<long>> count, Func<Meter, Task<T>> run)
+    public static async Task<T> RunAsync<T>(ParseResult words, string unit, Func<Task<long>> count, Func<ProgressMeter, Task<T>> run)
     {
-        var meter = new Meter();
         if (!IsShown(words))
-            return await run(meter).ConfigureAwait(false);
+            return await ProgressLines.RunAsync(words.InvocationConfiguration.Error, unit, count, run).ConfigureAwait(false);
+        var meter = new ProgressMeter();
         var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Error) });
         var bar = console.Progress().AutoClear(true).Columns(new ProgressBarColumn(), new PercentageColumn(), new RateColumn(unit),
             new RemainingTimeColumn());

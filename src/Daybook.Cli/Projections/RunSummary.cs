@@ -5,7 +5,7 @@ namespace Daybook.Cli.Projections;
 /// <summary>Formats runs as one row for each name and build, followed by the partitions that are in trouble.</summary>
 internal static class RunSummary
 {
-    public static IEnumerable<string> Of(IReadOnlyList<WatchedRun> runs)
+    public static IEnumerable<string> Of(IReadOnlyCollection<WatchedRun> runs)
     {
         var builds = runs.GroupBy(each => (each.Run.Name, each.Run.Version, each.Run.Build))
             .OrderBy(build => build.Key.Name, StringComparer.Ordinal).ThenBy(build => (build.Key.Version, build.Key.Build))

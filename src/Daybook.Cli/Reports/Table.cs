@@ -6,14 +6,16 @@ namespace Daybook.Cli.Reports;
 /// <summary>Formats rows as an aligned table.</summary>
 internal static class Table
 {
-    /// <param name="rows">The rows.</param>
+    /// <param name="rows">The rows. They are enumerated twice, so that none has to be kept.</param>
     /// <param name="columns">The titles and their values. Numbers are aligned to the right.</param>
     public static IEnumerable<string> Of<T>(IEnumerable<T> rows, params (string Title, Func<T, object?> Value)[] columns)
     {
-        var cells = rows.Select(row => Array.ConvertAll(columns, column => column.Value(row))).ToArray();
-        var lines = cells.Select(row => Array.ConvertAll(row, Text)).Prepend(Array.ConvertAll(columns, column => column.Title)).ToArray();
-        var widths = columns.Select((_, i) => lines.Max(line => line[i].Length)).ToArray();
-        var right = columns.Select((_, i) => cells.Any(row => row[i] is int or long)).ToArray();
+        var titles = Array.ConvertAll(columns, column => column.Title);
+        var (widths, right) = (Array.ConvertAll(titles, title => title.Length), new bool[columns.Length]);
+        var cells = rows.Select(row => Array.ConvertAll(columns, column => column.Value(row)));
+        foreach (var (i, cell) in cells.SelectMany(row => row.Index()))
+            (widths[i], right[i]) = (Math.Max(widths[i], Text(cell).Length), right[i] || cell is int or long);
+        var lines = cells.Select(row => Array.ConvertAll(row, Text)).Prepend(titles);
         return lines.Select(line =>
             string.Join("  ", line.Select((cell, i) => right[i] ? cell.PadLeft(widths[i]) : cell.PadRight(widths[i]))).TrimEnd());
     }

@@ -27,8 +27,10 @@ internal static class StreamCommands
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var start = words.GetRequiredValue(prefix);
-            var found = await book.StreamsAsync(start, token).ToListAsync(token).ConfigureAwait(false);
-            await report.WriteAsync(words, [.. found.OrderBy(each => each.Stream, StringComparer.Ordinal)],
+            using var found = new SortedStreams();
+            await foreach (var stream in book.StreamsAsync(start, token).ConfigureAwait(false))
+                found.Add(stream);
+            await report.WriteAsync(words, found,
                 start.Length == 0 ? "No streams found." : $"No streams found with the prefix '{start}'.").ConfigureAwait(false);
         });
         return command;

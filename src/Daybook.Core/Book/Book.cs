@@ -66,7 +66,10 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
 
     /// <summary>The book as its features read it.</summary>
     internal CheckedBook Checked => new(Client.Models, Client.Partitions,
-        async token => (await Storage.OpenedAsync(token).ConfigureAwait(false)).Coordinator, Scheduler, Time) { Findings = Findings };
+        async token => (await Storage.OpenedAsync(token).ConfigureAwait(false)).Coordinator, Scheduler, Time)
+    {
+        Findings = Findings, Logger = _engine.Plan.Logger, HandlerTimeout = _engine.Plan.Limits.HandlerTimeout,
+    };
 
     /// <summary>How far its start is.</summary>
     internal BookStart Beginning { get; private set; } = null!;

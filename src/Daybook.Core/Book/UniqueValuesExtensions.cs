@@ -9,8 +9,8 @@ public static class UniqueValuesExtensions
     /// Reads every aggregate that has a <see cref="UniqueAttribute"/> property, protects the values that are not protected yet, and reports
     /// duplicates and invalid values. The book stays in use, and calling it again is safe.
     /// </summary>
-    /// <remarks>A book does this by itself when a new build of the application first opens it, and logs the conflicts. Call it to get the
-    /// full list, and after a rolling release, during which the old release may have stored values.</remarks>
+    /// <remarks>A book does this by itself when a unique property has changed, and logs the conflicts. Call it to get the full list,
+    /// and after a rolling release of such a change, during which the old release may have stored values.</remarks>
     /// <param name="book">The book.</param>
     /// <param name="cancellationToken">Stops it. What was protected stays so.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the process is a client of silos. After a transient
@@ -21,6 +21,6 @@ public static class UniqueValuesExtensions
         TenantBook.RequireWhole(book);
         var opened = IBookHost.Of(book)?.Local ?? throw new DaybookException(ErrorCode.InvalidArgument,
             "Unique values cannot be backfilled from a client. Make the call in a process that opens the book, such as a silo.");
-        return await new ClaimBackfill(opened.Checked).RunAsync(cancellationToken).ConfigureAwait(false);
+        return await ClaimBackfill.RunAllAsync(opened.Checked, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -107,6 +107,13 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
             cancellationToken)
             .ConfigureAwait(false);
 
+    /// <inheritdoc/>
+    public async ValueTask<int> CountForgottenAsync(CancellationToken cancellationToken = default) =>
+        (await ReadAsync(
+            connection => connection.QueryAsync(
+                $"select coalesce(max(number), 0)::int from {Table}", row => row.GetInt32(0), cancellationToken),
+            cancellationToken).ConfigureAwait(false)).FirstOrDefault();
+
     /// <summary>The pool is held for good, so that its watch continues after a call has given up on a lock.</summary>
     private static Lazy<ConnectionPool> OwnPool(string connectionString, NpgsqlDataSource? source, string schema) => new(() =>
     {
@@ -161,7 +168,7 @@ public sealed class PostgresSubjectKeyStore(string connectionString, string sche
         ? new SubjectKey(row.GetString(0), row.GetFieldValue<byte[]>(1))
         : new SubjectKey(row.GetString(0), default, new DateTimeOffset(row.GetInt64(2), TimeSpan.Zero));
 
-    private Task<List<SubjectKey>> ReadAsync(Func<NpgsqlConnection, Task<List<SubjectKey>>> read, CancellationToken cancellationToken) =>
+    private Task<List<T>> ReadAsync<T>(Func<NpgsqlConnection, Task<List<T>>> read, CancellationToken cancellationToken) =>
         RunAsync(
             async connection => IsReadOnly && !await ExistsAsync(connection, cancellationToken).ConfigureAwait(false)
                 ? []

@@ -62,12 +62,14 @@ public abstract class SubjectKeyStoreCompliance : ComplianceSuite
     {
         var (store, seen) = (await OpenStoreAsync(), new List<string>());
         Expect.Equal(0, (await store.ForgottenAsync(0)).Count);
+        Expect.Equal(0, await store.CountForgottenAsync());
         var erasing = Task.WhenAll(Enumerable.Range(0, 40).Select(EraseAsync));
         for (var isLast = false; !isLast; seen.AddRange((await store.ForgottenAsync(seen.Count)).Select(key => key.Subject)))
             isLast = erasing.IsCompleted;
         await erasing;
         Expect.Equal(40, seen.Distinct().Count());
         Expect.Equal(40, seen.Count);
+        Expect.Equal(40, await store.CountForgottenAsync());
     }
 
     /// <summary>A reader that continues after the last name of each list finds every subject once.</summary>

@@ -13,7 +13,7 @@ public static class StoredEvents
     /// <summary>
     /// Reads every stored event of a book with the types and upcasts of the program, and folds it into the state of its aggregate. No
     /// projection, reaction or plugin runs. It also compares the types of events, results and pending timers with the shapes that the book
-    /// has recorded, and records none. The states of one partition are in memory at a time.
+    /// has recorded, and records none. Its memory grows with the failures and the pending timers, not with the aggregates.
     /// </summary>
     /// <param name="configure">What the application registers, and where the book is. Give it a copy: opening a book writes to it.</param>
     /// <param name="cancellationToken">Stops reading.</param>

@@ -1,4 +1,5 @@
 using Daybook.Tiering.Backups;
+using Daybook.Tiering.Progress;
 
 namespace Daybook.Tiering;
 
@@ -21,7 +22,8 @@ public static class BackupExtensions
         ArgumentNullException.ThrowIfNull(under);
         var hosted = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);
         await hosted.RecordProgressAsync(cancellationToken).ConfigureAwait(false);
-        var backup = new BookBackup(hosted.Storage.Ledgers, hosted.Storage.Coordinator, hosted.HeadOf, hosted.Scheduler, hosted.Time)
+        var ledgers = new MeteredLedgers(hosted.Storage.Ledgers, hosted.NewMeter("The backup"));
+        var backup = new BookBackup(ledgers, hosted.Storage.Coordinator, hosted.HeadOf, hosted.Scheduler, hosted.Time)
         {
             SinkProgress = await hosted.TryReactionsAsync(cancellationToken).ConfigureAwait(false),
         };

@@ -1,5 +1,6 @@
 using Daybook.Core.Log;
 using Daybook.Subjects;
+using Daybook.Tiering.Progress;
 
 namespace Daybook.Tiering;
 
@@ -30,8 +31,8 @@ public static class PromotionExtensions
         var stores = await target.Setup.OpenStoresAsync(cancellationToken).ConfigureAwait(false);
         await using var opened = stores.ConfigureAwait(false);
         var copyKeys = await KeyTransfer.PrepareAsync(leaving.DefaultKeys, target, cancellationToken).ConfigureAwait(false);
-        await leaving.Storage.PromoteAsync(stores, leaving.PrepareAsync, leaving.StopAsync, copyKeys, cancellationToken)
-            .ConfigureAwait(false);
+        var metered = leaving.Storage with { Ledgers = new MeteredLedgers(leaving.Storage.Ledgers, leaving.NewMeter("The promotion")) };
+        await metered.PromoteAsync(stores, leaving.PrepareAsync, leaving.StopAsync, copyKeys, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The same for a book that is not open in this process. A promotion that was interrupted at its last step is only finished.

@@ -3,6 +3,7 @@ using Daybook.Core.Log;
 using Daybook.Ledgers;
 using Daybook.Reactions;
 using Daybook.Subjects;
+using Daybook.Tiering.Progress;
 
 namespace Daybook.Tiering;
 
@@ -33,7 +34,8 @@ public static class RepartitionExtensions
         ArgumentNullException.ThrowIfNull(target);
         var leaving = await HostedStorage.OfAsync(book, cancellationToken).ConfigureAwait(false);
         await using var closing = leaving.ConfigureAwait(false);
-        await RepartitionAsync(leaving.Storage.Ledgers, leaving.Storage.Coordinator, leaving.DefaultKeys, target, partitions, StopAsync,
+        var ledgers = new MeteredLedgers(leaving.Storage.Ledgers, leaving.NewMeter("The repartitioning"));
+        await RepartitionAsync(ledgers, leaving.Storage.Coordinator, leaving.DefaultKeys, target, partitions, StopAsync,
             progress, cancellationToken).ConfigureAwait(false);
 
         async Task<IReadOnlyList<ReactionProgress>> StopAsync()

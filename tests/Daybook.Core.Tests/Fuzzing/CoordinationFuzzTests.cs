@@ -117,7 +117,9 @@ public sealed class CoordinationFuzzTests
     public Task Backfilled_build() => RunAsync(
         bytes => Assert.NotNull((CheckRecords.Parse(new(BookKeys.UniqueCheck, bytes, 0), BackfillJson.Default.BackfilledBuild)
             ?? throw new DaybookException(ErrorCode.Corrupted, "The check runs again.")).Build),
-        """{"format":1,"build":"0123456789abcdef"}""");
+        """{"format":1,"build":"0123456789abcdef"}""",
+        """{"format":1,"build":"","categories":{"a":{"run":"00000000-0000-0000-0000-000000000001","rules":["01"],"next":""" +
+        """{"partition":1,"after":"a/7"},"conflicting":["a/3"],"unlisted":2}}}""");
 
     [Fact]
     public Task Subscription()

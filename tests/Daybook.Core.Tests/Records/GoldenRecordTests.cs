@@ -87,5 +87,35 @@ public sealed class GoldenRecordTests
         Assert.Equal(pinned, JsonSerializer.Serialize(read, BackfillJson.Default.BackfilledBuild));
     }
 
+    [Fact]
+    public void Progress_of_a_backfill_is_read_and_written_as_pinned()
+    {
+        const string pinned = """{"format":1,"build":"","categories":{"user":{"run":"00000000-0000-0000-0000-000000000001","rules":""" +
+            """["0001020304050607"],"next":{"partition":1,"after":"user/7"},"conflicting":["user/3"],"unlisted":2}}}""";
+        var read = RoundTrip(pinned, BackfillJson.Default.BackfilledBuild);
+        Assert.Equal(new BackfillPlace(1, "user/7"), read.Categories!["user"].Next);
+    }
+
+    [Fact]
+    public void Schedule_of_expiry_is_read_and_written_as_pinned()
+    {
+        const string pinned = """{"format":1,"policies":"0001020304050607","written":"2026-01-03T00:00:00+00:00","spans":[{"last":7,""" +
+            "\"due\"" + """:"2026-02-01T00:00:00+00:00","latest":"2026-01-02T00:00:00+00:00","newest":"2026-01-01T00:00:00+00:00"}]}""";
+        Assert.Equal(7, Assert.Single(RoundTrip(pinned, ExpiryJson.Default.ExpiryRecord).Spans).Last);
+    }
+
+    [Fact]
+    public void Search_for_timers_is_read_and_written_as_pinned() => Assert.Equal(
+        new TimerSearchRecord(1, 70, 5000),
+        RoundTrip("""{"format":1,"unmarked":70,"nonePending":5000}""", TimerSearchJson.Default.TimerSearchRecord));
+
+    private static T RoundTrip<T>(string pinned, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type)
+        where T : class, ICheckRecord
+    {
+        var read = CheckRecords.Parse(new CoordinationRecord("checks/any", Encoding.UTF8.GetBytes(pinned), 0), type)!;
+        Assert.Equal(pinned, JsonSerializer.Serialize(read, type));
+        return read;
+    }
+
     private ValueTask<CoordinationRecord> StoreAsync(string key, string text) => _records.CreateAsync(key, Encoding.UTF8.GetBytes(text));
 }

@@ -256,7 +256,7 @@ public sealed partial class DaybookBuilder : IStorageBuilder
     /// <summary>
     /// Opens the book for a program that works with it: checks everything, takes all partitions over, starts the projections. A store that
     /// cannot be opened, such as a folder in use, is an error. A book that another process owns is waited for, for
-    /// <see cref="DaybookOptions.OwnershipTimeout"/>.
+    /// <see cref="DaybookOptions.OwnershipTimeout"/>. Its own replay may take longer, as long as it advances.
     /// </summary>
     /// <param name="services">Makes projections that need something; may be null.</param>
     /// <param name="time">The clock; the system's by default.</param>

@@ -1,5 +1,6 @@
 using Daybook.Core.Features;
 using Daybook.Core.Log;
+using Daybook.Diagnostics;
 using Daybook.Projections;
 using Daybook.Reactions;
 using Daybook.Scheduling;
@@ -40,6 +41,9 @@ internal sealed class HostedStorage : IAsyncDisposable
             "This process has no access to the ledgers of the book. Make the call in a process that opens the book, such as a silo.");
         return new HostedStorage(local, await local.Storage.OpenedAsync(cancellationToken).ConfigureAwait(false));
     }
+
+    /// <summary>Logs how many entries an operation has read.</summary>
+    public ProgressMeter NewMeter(string operation) => _book.Checked.NewMeter(operation, "entries");
 
     /// <summary>The end of a journal that this process writes; null for others.</summary>
     public JournalOffset? HeadOf(PartitionId partition) => _book.HeadOf(partition);

@@ -23,10 +23,10 @@ internal static class BookFeatures
             engine.Projections.Timers = new TimerRecovery(
                 models, () => book.ReadModels.Opened().Sink, (table, token) => engine.Upgrade.TimersStartingAsync(book, table, token));
         else
-            engine.Projections.Unsent = new UnsentTimers(engine.Services, engine.Plan.Logger);
+            engine.Projections.Unsent = new UnsentTimers(engine.Storage, engine.Services, engine.Plan.Logger);
         if (engine.Plan.Retention is { } rules)
-            book.Expiry = engine.Parts.Own(
-                new ExpiryWorker(engine.Router, engine.Services, rules, engine.Client.Partitions, engine.Projections.SettleAsync));
+            book.Expiry = engine.Parts.Own(new ExpiryWorker(
+                engine.Storage, engine.Router, engine.Services, rules, engine.Client.Partitions, engine.Projections.SettleAsync));
         book.Findings.Report("side effects", () => engine.Progress.Switch.IsOff ? SideEffectSwitch.AreOff : null);
         book.AllPersonalData = new BookPersonalData(book.Checked, book.Client.Streams, book, engine.Router);
         if (ForgottenSubjects.Following(book.Checked, engine.Router) is { } following)

@@ -66,18 +66,29 @@ internal sealed class BookStart(
 
     /// <summary>
     /// The same for a program that opens the book to work with it: a store that cannot be opened is an error, and another process is waited
-    /// for for a limited time.
+    /// for a limited time. The limit counts from the last entry that this process has replayed as an owner.
     /// </summary>
     public async Task OwnedWithinAsync(TimeSpan limit, Scheduler scheduler, TimeProvider time, CancellationToken cancellationToken)
     {
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var ready = ReadyAsync(cancellationToken);
-        var late = scheduler.DelayAsync(limit, time, waiting.Token);
+        var late = StalledAsync(limit, scheduler, time, waiting.Token);
         var first = await Task.WhenAny(ready, storage.Refused, sink.Refused, late).ConfigureAwait(false);
         waiting.Cancel();
         if (first != ready && !cancellationToken.IsCancellationRequested)
             throw first == late ? NotOwned(limit) : await ((Task<DaybookException>)first).ConfigureAwait(false);
         await ready.ConfigureAwait(false);
+    }
+
+    private async Task StalledAsync(TimeSpan limit, Scheduler scheduler, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var left = limit;
+        do
+        {
+            await scheduler.DelayAsync(left, time, cancellationToken).ConfigureAwait(false);
+            left = readiness.ReplayedAt is not 0 and var replayed ? limit - time.GetElapsedTime(replayed) : TimeSpan.Zero;
+        }
+        while (left >= TimeSpan.FromMilliseconds(1));
     }
 
     private DaybookException NotOwned(TimeSpan limit)

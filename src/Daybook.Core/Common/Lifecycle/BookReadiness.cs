@@ -12,6 +12,7 @@ internal sealed class BookReadiness(Scheduler scheduler)
     private volatile DaybookException? _refusal;
     private volatile bool _isOriginal;
     private volatile bool _hasCheckpoints;
+    private long _replayedAt;
 
     /// <summary>Completes with the first reason to wait.</summary>
     public Task<DaybookException> StandingBy => _standingBy.Task;
@@ -32,6 +33,11 @@ internal sealed class BookReadiness(Scheduler scheduler)
     /// <summary>Whether a <see cref="Conflict"/> would show that this is the second of two unrelated books: it is no copy, and has no
     /// checkpoint in the database that they share.</summary>
     public bool IsNewcomer => _isOriginal && !_hasCheckpoints;
+
+    /// <summary>The timestamp at which a takeover last read an entry; 0 if none has.</summary>
+    public long ReplayedAt => Volatile.Read(ref _replayedAt);
+
+    public void NoteReplayed(long timestamp) => Volatile.Write(ref _replayedAt, timestamp);
 
     /// <summary>Notes that this is a local book with read models on a server, and not a copy.</summary>
     public void NoteOriginal() => _isOriginal = true;

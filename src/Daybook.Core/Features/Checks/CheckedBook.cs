@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 using Daybook.Coordination;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
+using Microsoft.Extensions.Logging;
 
 namespace Daybook.Core.Features;
 
@@ -21,9 +23,17 @@ internal sealed record CheckedBook(
     /// <summary>Where the checks leave what they find.</summary>
     public CheckFindings Findings { get; init; } = new();
 
+    /// <summary>Receives the progress of long checks.</summary>
+    public required ILogger Logger { get; init; }
+
+    /// <summary>How long the application's code may run for one event.</summary>
+    public required TimeSpan HandlerTimeout { get; init; }
+
     public IEnumerable<PartitionId> All => Enumerable.Range(0, Partitions.Map.Count).Select(number => new PartitionId(number));
 
-    /// <summary>The streams of a category.</summary>
+    public ProgressMeter NewMeter(string operation, string unit) => new(Logger, Time, operation, unit);
+
+    /// <summary>The streams of a category. Only the first few are cheap.</summary>
     public IAsyncEnumerable<StreamId> StreamsAsync(string category, CancellationToken cancellationToken) =>
         Partitions.StreamsAsync($"{category}/", cancellationToken).Select(summary => summary.Stream);
 

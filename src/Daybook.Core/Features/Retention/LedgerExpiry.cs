@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
@@ -15,10 +14,9 @@ internal sealed class LedgerExpiry(
     Func<CancellationToken, ValueTask> pace)
 {
     private const int StreamsAtOnce = 256;
-    private readonly ConcurrentDictionary<string, long> _expired = new(StringComparer.Ordinal);
 
     /// <summary>How many streams lost events.</summary>
-    public int Streams => _expired.Count;
+    public int Streams { get; private set; }
 
     /// <summary>Why events stay that should go; null when none do.</summary>
     public DaybookException? Kept { get; private set; }
@@ -34,29 +32,34 @@ internal sealed class LedgerExpiry(
     public async ValueTask<DateTimeOffset> RunAsync(
         JournalLedger link, JournalOffset end, LedgerTimes before, CancellationToken cancellationToken)
     {
-        var survey = await SurveyAsync(link, end, before, shared.Note, cancellationToken).ConfigureAwait(false);
+        var survey = await SurveyAsync(link, end, before, cancellationToken).ConfigureAwait(false);
         var newest = survey.HasEventsAhead ? await WrittenByAsync(end, survey.Clock, cancellationToken).ConfigureAwait(false)
             : survey.Newest;
         newest = newest > before.Newest ? newest : before.Newest;
         Times = new LedgerTimes(survey.Clock.Latest, newest);
         var now = services.Time.GetUtcNow();
-        var due = Due(survey, now - newest);
-        if (due.Any() && await shared.ResolveAsync(now - newest, pace, cancellationToken).ConfigureAwait(false))
-            due = Due(await SurveyAsync(link, end, before, shared.Keeps, cancellationToken).ConfigureAwait(false), now - newest);
-        foreach (var some in due.Chunk(StreamsAtOnce))
-        {
-            await Task.WhenAll(some.Select(stream => ExpireAsync(stream, cancellationToken))).ConfigureAwait(false);
-            await pace(cancellationToken).ConfigureAwait(false);
-        }
-        if (!_expired.IsEmpty)
-        {
-            var visible = await survey.Late.EndAsync(owner.Journal.Reader, end, owner.Feed.Head, cancellationToken).ConfigureAwait(false);
-            await settle(owner.Id, visible, cancellationToken).ConfigureAwait(false);
-            await new LedgerRewrite(owner.Journal, _expired, shared.Keeps, pace).RunAsync(link, end, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        return survey.Streams.Keys.Select(stream => rules.Of(stream)!).Union(shared.Policies)
-            .Select(policy => NextLook(policy, newest, now)).Append(DateTimeOffset.MaxValue).Min();
+        var policies = survey.Prefixes.Select(prefix => rules.Of(prefix)!).ToList();
+        if (policies.Exists(policy => IsDue(policy, now - newest)))
+            await ExpireAsync(link, end, survey.Late, now - newest, cancellationToken).ConfigureAwait(false);
+        return policies.Union(shared.Policies).Select(policy => NextLook(policy, newest, now)).Append(DateTimeOffset.MaxValue).Min();
+    }
+
+    /// <summary>Whether a policy may let events go in a ledger of some age.</summary>
+    private static bool IsDue(Retention? policy, TimeSpan age) => policy?.Events is not null || policy?.Age <= age;
+
+    private async ValueTask ExpireAsync(
+        JournalLedger link, JournalOffset end, LateCommits late, TimeSpan age, CancellationToken cancellationToken)
+    {
+        await shared.ResolveAsync(age, pace, cancellationToken).ConfigureAwait(false);
+        var groups = new ExpiringGroups(stream => IsDue(rules.Of(stream), age), shared.Keeps, ReleaseAsync);
+        var entries = owner.Journal.ReadAsync(link.First, end, cancellationToken);
+        await groups.ChooseAsync(entries, pace, cancellationToken).ConfigureAwait(false);
+        if (groups.Streams == 0)
+            return;
+        var visible = await late.EndAsync(owner.Journal.Reader, end, owner.Feed.Head, cancellationToken).ConfigureAwait(false);
+        await settle(owner.Id, visible, cancellationToken).ConfigureAwait(false);
+        await new LedgerRewrite(owner.Journal, groups, pace).RunAsync(link, end, cancellationToken).ConfigureAwait(false);
+        Streams = groups.Streams;
     }
 
     /// <summary>A time by which a closed ledger had been written: the next stamp that is in order, or else the present.</summary>
@@ -70,38 +73,49 @@ internal sealed class LedgerExpiry(
     }
 
     private async ValueTask<LedgerSurvey> SurveyAsync(
-        JournalLedger link, JournalOffset end, LedgerTimes before, KeepsGroup keeps, CancellationToken cancellationToken)
+        JournalLedger link, JournalOffset end, LedgerTimes before, CancellationToken cancellationToken)
     {
         var clock = new JournalClock(services.Time.GetUtcNow()) { Latest = before.Latest };
-        var survey = new LedgerSurvey(stream => rules.Of(stream) is not null, keeps) { Clock = clock };
+        var survey = new LedgerSurvey(stream => rules.Of(stream) is not null, shared.Note) { Clock = clock };
         await survey.RunAsync(owner.Journal.ReadAsync(link.First, end, cancellationToken), pace, cancellationToken).ConfigureAwait(false);
         return survey;
     }
 
-    /// <summary>The streams whose policies may let events go in a ledger of some age.</summary>
-    private IEnumerable<SurveyedStream> Due(LedgerSurvey survey, TimeSpan age) => survey.Streams
-        .Select(stream => new SurveyedStream(stream.Key, rules.Of(stream.Key)!, stream.Value))
-        .Where(stream => stream.Policy.Events is not null || stream.Policy.Age <= age);
+    private async ValueTask<IReadOnlyDictionary<string, long>> ReleaseAsync(
+        IReadOnlyDictionary<string, long> streams, CancellationToken cancellationToken)
+    {
+        var released = new Dictionary<string, long>(StringComparer.Ordinal);
+        foreach (var some in streams.Chunk(StreamsAtOnce))
+        {
+            var versions = await Task.WhenAll(some.Select(each => ReleaseAsync(new StreamId(each.Key), each.Value, cancellationToken)))
+                .ConfigureAwait(false);
+            foreach (var (stream, version) in some.Zip(versions))
+                released[stream.Key] = version;
+            await pace(cancellationToken).ConfigureAwait(false);
+        }
+        return released;
+    }
 
-    /// <summary>Notes how far a stream has expired, once its state needs none of those events. If that cannot be, they stay.</summary>
-    private async Task ExpireAsync(SurveyedStream stream, CancellationToken cancellationToken)
+    /// <summary>Sees to it that a stream's state needs none of its expired events. If that cannot be, they stay.</summary>
+    /// <returns>The version of the last event that may go; 0 for none.</returns>
+    private async Task<long> ReleaseAsync(StreamId stream, long inLedger, CancellationToken cancellationToken)
     {
         try
         {
-            var id = new StreamId(stream.Name);
-            var look = new ReadRequest(id, null);
+            var look = new ReadRequest(stream, null);
             owner.Post(look);
             var view = await look.AnswerAsync(cancellationToken).ConfigureAwait(false);
-            var last = Math.Min(stream.Last, view.Version - (stream.Policy.Events ?? 0));
-            if (last < 1 || services.Models.Now.AggregateOf(id) is not { } model)
-                return;
-            await KeptState.KeepAsync(owner, id, model, view.SnapshotVersion >= last ? view.Snapshot : Location.None)
+            var last = Math.Min(inLedger, view.Version - (rules.Of(stream.Value)!.Events ?? 0));
+            if (last < 1 || services.Models.Now.AggregateOf(stream) is not { } model)
+                return 0;
+            await KeptState.KeepAsync(owner, stream, model, view.SnapshotVersion >= last ? view.Snapshot : Location.None)
                 .WaitAsync(cancellationToken).ConfigureAwait(false);
-            _expired[stream.Name] = last;
+            return last;
         }
         catch (DaybookException e)
         {
             Kept = e;
+            return 0;
         }
     }
 
@@ -115,8 +129,6 @@ internal sealed class LedgerExpiry(
             return Kept is null ? DateTimeOffset.MaxValue : now + rules.Pause;
         return now + (now - newest > rules.Pause ? now - newest : rules.Pause);
     }
-
-    private readonly record struct SurveyedStream(string Name, Retention Policy, long Last);
 }
 
 /// <summary>How far time had come at the end of a ledger.</summary>

@@ -1,4 +1,7 @@
 using System.Collections.Frozen;
+using System.Security.Cryptography;
+using System.Text;
+using Daybook.Core.Model;
 
 namespace Daybook.Core.Features;
 
@@ -18,6 +21,14 @@ internal sealed class RetentionRules(IReadOnlyDictionary<string, Retention> poli
     /// policy, or a day where numbers count.</summary>
     public TimeSpan LedgerAge { get; } = policies.Values.Select(policy => policy.Age ?? TimeSpan.FromDays(1)).Append(TimeSpan.MaxValue)
         .Min();
+
+    /// <summary>Identifies what expires under a model. The streams of a category that it lacks keep their events.</summary>
+    public string IdIn(BookModel model)
+    {
+        var states = model.Aggregates.Select(aggregate => aggregate.Category).Where(category => Of($"{category}/") is not null);
+        var lines = _policies.Select(policy => $"{policy.Key} {policy.Value}").Concat(states).Order(StringComparer.Ordinal);
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', lines))), 0, 8);
+    }
 
     /// <summary>The policy of a stream; null when its events are kept for ever.</summary>
     public Retention? Of(ReadOnlySpan<char> stream)

@@ -44,8 +44,7 @@ internal sealed class SharedEvents(RetentionRules rules, IPartitionClient partit
     /// <param name="age">The age of the newest event in the ledger.</param>
     /// <param name="pace">Leaves time to others.</param>
     /// <param name="cancellationToken">Stops it.</param>
-    /// <returns>Whether they keep any.</returns>
-    public async ValueTask<bool> ResolveAsync(TimeSpan age, Func<CancellationToken, ValueTask> pace, CancellationToken cancellationToken)
+    public async ValueTask ResolveAsync(TimeSpan age, Func<CancellationToken, ValueTask> pace, CancellationToken cancellationToken)
     {
         _age = age;
         foreach (var stream in _counted)
@@ -53,7 +52,6 @@ internal sealed class SharedEvents(RetentionRules rules, IPartitionClient partit
             await ReadRecentAsync(stream, rules.Of(stream)!.Events!.Value, cancellationToken).ConfigureAwait(false);
             await pace(cancellationToken).ConfigureAwait(false);
         }
-        return _recent.Count > 0 || _policies.Any(policy => policy.Age > age);
     }
 
     /// <summary>Whether a group must stay for another stream. Call it after <see cref="ResolveAsync"/>.</summary>

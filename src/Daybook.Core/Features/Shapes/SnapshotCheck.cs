@@ -11,8 +11,11 @@ namespace Daybook.Core.Features;
 /// <param name="model">The release.</param>
 internal sealed class SnapshotCheck(StoredBook storage, BookModel model)
 {
-    /// <summary>How many streams of each category and partition are read. They are the oldest, which lose their events first.</summary>
+    /// <summary>How many streams of each category and partition are read.</summary>
     private const int Sampled = 256;
+
+    /// <summary>How many are listed to find those with a snapshot.</summary>
+    private const int MostListed = 64 * Sampled;
 
     /// <param name="changed">The states that have changed incompatibly.</param>
     /// <param name="cancellationToken">Stops reading.</param>
@@ -51,7 +54,7 @@ internal sealed class SnapshotCheck(StoredBook storage, BookModel model)
     {
         foreach (var aggregate in model.Aggregates.Where(each => changed.Any(state => state.Name == each.Category)))
         {
-            var streams = partition.Streams($"{aggregate.Category}/").Select(found => new StreamId(found.Name))
+            var streams = partition.Streams($"{aggregate.Category}/").Take(MostListed).Select(found => new StreamId(found.Name))
                 .Where(stream => model.AggregateOf(stream) == aggregate && !partition.ViewOf(stream)!.Snapshot.IsNone);
             foreach (var stream in streams.Take(Sampled))
             {

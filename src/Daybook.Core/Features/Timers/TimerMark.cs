@@ -7,11 +7,14 @@ namespace Daybook.Core.Features;
 /// must be there before one is set.</summary>
 internal static class TimerMark
 {
-    /// <summary>Records the mark, unless the partition may have it.</summary>
+    /// <summary>The stream also has an event for each erasure of personal data, and a second mark does no harm.</summary>
+    private const int MostSearched = 64;
+
+    /// <summary>Records the mark, unless it may be among the latest events of the partition's own stream.</summary>
     public static async Task SetAsync(IReactingBook book, PartitionId partition, CancellationToken cancellationToken)
     {
         var events = book.Streams.ReadAsync(book.OwnStreamIn(partition), null, ReadDirection.Backwards, cancellationToken);
-        if (await IsInAsync(events, cancellationToken).ConfigureAwait(false) != false)
+        if (await IsInAsync(events.Take(MostSearched), cancellationToken).ConfigureAwait(false) != false)
             return;
         var id = new CommandId(NameBasedId.Of("daybook.timers.started", partition.ToString()));
         await book.RecordAsync(partition, new TimersEnded([]), id, cancellationToken).ConfigureAwait(false);

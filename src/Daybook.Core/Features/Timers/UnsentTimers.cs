@@ -9,11 +9,15 @@ namespace Daybook.Core.Features;
 
 /// <summary>
 /// Finds pending timers in a book that is opened without <c>AddTimers</c>. It reads a journal in the background, and only if that
-/// may have the <see cref="TimerMark"/>.
+/// may have the <see cref="TimerMark"/>. A long search is recorded, so that the next owner reads only what is new.
 /// </summary>
-internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
+internal sealed class UnsentTimers(Opening<StoredBook> storage, PartitionServices services, ILogger logger)
 {
     private const int Records = 4096;
+
+    // A search that reads no more than this is not worth a record.
+    private const int FewRecords = 1024;
+    private const int FewErasures = 64;
 
     private readonly ConcurrentDictionary<PartitionOwner, ProjectionStatus> _found = new();
 
@@ -33,15 +37,14 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
         await services.Scheduler.YieldAsync().ConfigureAwait(false);
         try
         {
-            var isMarked = owner is { Journal.Manifest.Timers.Ledger: not null } || owner.OwnStreamAtTakeover is not { } own ? true
-                : await TimerMark.IsInAsync(owner.Reads.Streams.BackwardsAsync(owner.OwnStream.Value, own, own.Version, closing), closing)
-                    .ConfigureAwait(false);
+            var searched = await TimerSearchRecord.ReadAsync(storage.Value!.Coordinator, owner.Id, closing).ConfigureAwait(false);
+            var isMarked = await IsMarkedAsync(owner, searched, closing).ConfigureAwait(false);
             if (isMarked == false)
                 return;
             // The only other events of that stream are erasures of personal data.
             if (!owner.Journal.Manifest.HasAllTimers && (isMarked ?? !Codec.Transforms))
                 logger.TimersUnknown(owner.Id, "an earlier release truncated the records that may have set them");
-            await FollowAsync(owner, closing).ConfigureAwait(false);
+            await FollowAsync(owner, searched, closing).ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -54,21 +57,51 @@ internal sealed class UnsentTimers(PartitionServices services, ILogger logger)
         }
     }
 
-    /// <summary>Reads the journal, and follows it until no timer is pending: handlers may still cancel them.</summary>
-    private async Task FollowAsync(PartitionOwner owner, CancellationToken closing)
+    /// <returns>Null if the mark may have been truncated.</returns>
+    private async Task<bool?> IsMarkedAsync(PartitionOwner owner, TimerSearchRecord searched, CancellationToken closing)
     {
-        var (pending, next) = (new PendingTimers(), owner.Feed.TakenOverAt);
-        await foreach (var recorded in new TimerHistory(owner.Id, owner.Journal.Reader).ReadAsync(next, closing).ConfigureAwait(false))
-            Apply(pending, recorded);
-        for (var hasChanged = true; pending.All.Count > 0;)
+        if (owner is { Journal.Manifest.Timers.Ledger: not null } || owner.OwnStreamAtTakeover is not { } own || searched.NonePending > 0)
+            return true;
+        var unread = int.CreateSaturating(searched.Unmarked <= own.Version ? own.Version - searched.Unmarked : own.Version);
+        var events = owner.Reads.Streams.BackwardsAsync(owner.OwnStream.Value, own, own.Version, closing).Take(unread);
+        var isMarked = await TimerMark.IsInAsync(events, closing).ConfigureAwait(false);
+        if (isMarked == false && unread > FewErasures)
+            await (searched with { Unmarked = own.Version }).WriteAsync(storage.Value!.Coordinator, owner.Id, closing)
+                .ConfigureAwait(false);
+        return isMarked;
+    }
+
+    /// <summary>Reads the journal, and follows it until no timer is pending: handlers may still cancel them.</summary>
+    private async Task FollowAsync(PartitionOwner owner, TimerSearchRecord searched, CancellationToken closing)
+    {
+        var (pending, end) = (new PendingTimers(), owner.Feed.TakenOverAt);
+        var next = await ResumeAsync(owner, new JournalOffset(searched.NonePending), pending, closing).ConfigureAwait(false);
+        for (var hasChanged = true; next < end || pending.All.Count > 0;)
         {
-            if (hasChanged)
+            if (hasChanged && next >= end)
                 Report(owner, pending, next);
             var batch = EventAudience.Timers.Narrow(await owner.Feed.ReadAsync(next, Records, closing).ConfigureAwait(false));
             foreach (var recorded in batch.Events)
                 Apply(pending, recorded);
-            (next, hasChanged) = (batch.Next, batch.Events.Count > 0);
+            (next, hasChanged) = (batch.Next, batch.Events.Count > 0 || next < end);
         }
+        _found.TryRemove(owner, out _);
+        if (next.Value - searched.NonePending > FewRecords)
+            await (searched with { NonePending = next.Value }).WriteAsync(storage.Value!.Coordinator, owner.Id, closing)
+                .ConfigureAwait(false);
+    }
+
+    /// <summary>Skips what an earlier owner has searched, or else reads the timers up to the takeover.</summary>
+    /// <returns>The offset from which to read the feed.</returns>
+    private async Task<JournalOffset> ResumeAsync(
+        PartitionOwner owner, JournalOffset nonePending, PendingTimers pending, CancellationToken closing)
+    {
+        var (manifest, end) = (owner.Journal.Manifest, owner.Feed.TakenOverAt);
+        if (nonePending > (manifest.Timers?.Next ?? default) && nonePending >= manifest.Start && nonePending <= end)
+            return nonePending;
+        await foreach (var recorded in new TimerHistory(owner.Id, owner.Journal.Reader).ReadAsync(end, closing).ConfigureAwait(false))
+            Apply(pending, recorded);
+        return end;
     }
 
     private void Apply(PendingTimers pending, RecordedEvent recorded)

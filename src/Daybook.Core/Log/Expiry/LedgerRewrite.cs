@@ -5,16 +5,11 @@ namespace Daybook.Core.Log;
 /// <summary>Writes the records of a closed ledger into a new one, without the events that have expired,
 /// and puts it in the place of the old one.</summary>
 /// <param name="journal">The owner's journal.</param>
-/// <param name="expired">The last version that has expired, by stream.</param>
-/// <param name="keeps">Exempts events.</param>
+/// <param name="expired">The groups that have expired.</param>
 /// <param name="pace">Leaves time to others.</param>
-internal sealed class LedgerRewrite(
-    Journal journal, IReadOnlyDictionary<string, long> expired, KeepsGroup keeps, Func<CancellationToken, ValueTask> pace)
+internal sealed class LedgerRewrite(Journal journal, ExpiringGroups expired, Func<CancellationToken, ValueTask> pace)
 {
     private const int StretchBytes = 4 << 20;
-
-    private readonly Dictionary<string, long>.AlternateLookup<ReadOnlySpan<char>> _expired =
-        new Dictionary<string, long>(expired, StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
 
     /// <param name="link">The ledger.</param>
     /// <param name="end">The offset after its last record.</param>
@@ -31,10 +26,10 @@ internal sealed class LedgerRewrite(
 
     private async ValueTask WriteAsync(ILedgerWriter writer, JournalLedger link, JournalOffset end, CancellationToken cancellationToken)
     {
-        var (appending, bytes) = (new List<Task>(), 0);
+        var (appending, bytes, groups) = (new List<Task>(), 0, 0L);
         await foreach (var entry in journal.ReadAsync(link.First, end, cancellationToken).ConfigureAwait(false))
         {
-            var kept = Without(entry);
+            var kept = Without(entry, ref groups);
             appending.Add(writer.AppendAsync(kept));
             if ((bytes += kept.Length) < StretchBytes)
                 continue;
@@ -48,19 +43,16 @@ internal sealed class LedgerRewrite(
     }
 
     /// <summary>An entry as it is to be stored. What expired earlier stays out.</summary>
-    private ReadOnlyMemory<byte> Without(JournalEntry entry)
+    private ReadOnlyMemory<byte> Without(JournalEntry entry, ref long number)
     {
         var gaps = new List<(int Start, int Length)>();
-        Span<char> buffer = stackalloc char[StreamId.MaxLength];
         for (var cursor = entry.Records; cursor.MoveNext();)
         {
             var record = cursor.Read();
-            for (var groups = record.Groups; groups.Left > 0;)
+            for (var groups = record.Groups; groups.Left > 0; number++)
             {
                 var group = groups.Next();
-                var name = buffer[..StreamTable.Decode(group.Stream, buffer)];
-                if (group.HasExpired || (_expired.TryGetValue(name, out var last) && group.LastVersion <= last
-                    && LedgerSurvey.CanExpire(group) && !keeps(record, name, group)))
+                if (group.HasExpired || expired.Contains(number))
                     gaps.Add((cursor.BodyStart + group.EventsStart, group.Events.Length));
             }
         }

@@ -12,10 +12,10 @@ internal delegate bool KeepsGroup(in JournalRecord record, ReadOnlySpan<char> st
 internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy, KeepsGroup? keeps = null)
 {
     private const int EntriesAtOnce = 64;
-    private readonly Dictionary<string, long> _streams = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _prefixes = new(StringComparer.Ordinal);
 
-    /// <summary>The version of the last such event, by stream.</summary>
-    public IReadOnlyDictionary<string, long> Streams => _streams;
+    /// <summary>The categories of such events, each with its slash.</summary>
+    public IReadOnlyCollection<string> Prefixes => _prefixes;
 
     /// <summary>Has followed the journal up to the ledger, and goes on through it.</summary>
     public JournalClock Clock { get; init; } = new(DateTimeOffset.MaxValue);
@@ -59,7 +59,7 @@ internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy, Kee
 
     private void Add(JournalEntry entry)
     {
-        var streams = _streams.GetAlternateLookup<ReadOnlySpan<char>>();
+        var prefixes = _prefixes.GetAlternateLookup<ReadOnlySpan<char>>();
         Span<char> buffer = stackalloc char[StreamId.MaxLength];
         for (var cursor = entry.Records; cursor.MoveNext();)
         {
@@ -72,8 +72,7 @@ internal sealed class LedgerSurvey(Func<ReadOnlySpan<char>, bool> hasPolicy, Kee
                 var name = buffer[..StreamTable.Decode(group.Stream, buffer)];
                 if (!hasPolicy(name) || !CanExpire(group) || keeps?.Invoke(record, name, group) == true)
                     continue;
-                streams.TryGetValue(name, out var last);
-                streams[name] = Math.Max(last, group.LastVersion);
+                prefixes.Add(name[..(name.IndexOf('/') + 1)]);
                 AddTime(record.Command, order);
             }
         }

@@ -31,6 +31,7 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
             return null;
         var entry = _ahead.Value;
         (_ahead, Next) = (null, entry.Frame.Next);
+        journal.EntryRead?.Invoke();
         return entry;
     }
 

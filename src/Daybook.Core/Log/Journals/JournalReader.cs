@@ -28,6 +28,9 @@ internal sealed class JournalReader(ILedgerStore store, string key, JournalManif
     /// some seconds after the takeover, when the aggregates in use have been read.</summary>
     public EntryCache Replayed { get; } = new();
 
+    /// <summary>Called for each entry that a takeover replays or restores, to show its progress; null at other times.</summary>
+    public Action? EntryRead { get; set; }
+
     /// <summary>The chain as it is known now.</summary>
     public JournalManifest Manifest
     {

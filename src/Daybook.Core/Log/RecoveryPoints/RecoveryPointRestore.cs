@@ -23,6 +23,7 @@ internal sealed class RecoveryPointRestore(PartitionState state)
             {
                 EntryFrame.Open(entry.Data.Span, ledger, entry.Id);
                 Apply(entry.Data.Span);
+                journal.EntryRead?.Invoke();
             }
         }
         return IsComplete ? state : throw new DaybookException(ErrorCode.Corrupted,

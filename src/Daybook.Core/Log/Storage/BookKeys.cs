@@ -44,6 +44,8 @@ internal static class BookKeys
     public const string Offloaded = "offloaded";
     public const string Incomplete = "incomplete";
     public const string FormerRoots = "former-roots";
+    public const string RetentionChecks = "checks/retention";
+    public const string TimerChecks = "checks/timers";
 
     /// <summary>The certificate with which replicas authenticate each other. No copy may carry it, and no listing may show it.</summary>
     public const string ReplicaSecret = "replicas/secret";

@@ -15,8 +15,14 @@ internal sealed class CheckRecords(string key)
     /// <summary>The latest keys and erasures of personal data.</summary>
     public static CheckRecords Keys { get; } = new(BookKeys.KeysCheck);
 
-    /// <summary>The build for which all unique values were backfilled.</summary>
+    /// <summary>How far unique values were backfilled, and for which code.</summary>
     public static CheckRecords Unique { get; } = new(BookKeys.UniqueCheck);
+
+    /// <summary>When the closed ledgers of a partition can have expired events.</summary>
+    public static CheckRecords Retention(PartitionId partition) => new($"{BookKeys.RetentionChecks}/{partition}");
+
+    /// <summary>How far a partition was searched for timers that nothing sends.</summary>
+    public static CheckRecords Timers(PartitionId partition) => new($"{BookKeys.TimerChecks}/{partition}");
 
     public ValueTask<CoordinationRecord?> ReadAsync(ICoordinator coordinator, CancellationToken cancellationToken) =>
         coordinator.ReadAsync(key, cancellationToken);
@@ -35,7 +41,7 @@ internal sealed class CheckRecords(string key)
         }
     }
 
-    /// <summary>Changes a record by compare-and-set.</summary>
+    /// <summary>Changes a record by compare-and-set. Content that stays the same is not written.</summary>
     /// <param name="coordinator">Where it is.</param>
     /// <param name="change">Gets the record, if any, and returns its new content; null to delete it.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
@@ -47,7 +53,10 @@ internal sealed class CheckRecords(string key)
             try
             {
                 var record = await coordinator.ReadAsync(key, cancellationToken).ConfigureAwait(false);
-                if (change(record) is { } value)
+                var value = change(record);
+                if (value is not null && record is not null && record.Value.Span.SequenceEqual(value))
+                    return;
+                if (value is not null)
                     await SettledWrite.WriteAsync(coordinator, key, value, record?.Version, cancellationToken).ConfigureAwait(false);
                 else if (record is not null)
                     await coordinator.DeleteAsync(key, record.Version, cancellationToken).ConfigureAwait(false);

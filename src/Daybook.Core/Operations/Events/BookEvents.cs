@@ -13,6 +13,9 @@ internal sealed class BookEvents(IReadOnlyList<MeasuredFeed> feeds)
     private const int FewestRecords = 256;
     private const int BatchRecords = 1024;
 
+    /// <summary>How many events are kept beyond those that are asked for, so that a wrong time among them is recognized.</summary>
+    private const int EarlierEvents = 4096;
+
     /// <summary>All that there were, partition by partition. What was truncated or has expired is left out.</summary>
     public IAsyncEnumerable<RecordedEvent> ReadAsync(CancellationToken cancellationToken) =>
         feeds.ToAsyncEnumerable().SelectMany(feed => ReadAsync(feed, feed.Start, cancellationToken));
@@ -57,7 +60,8 @@ internal sealed class BookEvents(IReadOnlyList<MeasuredFeed> feeds)
         for (var records = Math.Max(FewestRecords, 2L * count); ; records *= 8)
         {
             var from = new JournalOffset(Math.Max(feed.Start.Value, feed.End.Value - records));
-            var found = await ReadAsync(feed, from, cancellationToken).Where(wanted).ToListAsync(cancellationToken).ConfigureAwait(false);
+            var found = await ReadAsync(feed, from, cancellationToken).Where(wanted)
+                .TakeLast(int.CreateSaturating((long)count + EarlierEvents)).ToListAsync(cancellationToken).ConfigureAwait(false);
             if (found.Count >= count || from == feed.Start)
                 return found;
         }

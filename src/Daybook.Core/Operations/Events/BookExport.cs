@@ -12,7 +12,6 @@ namespace Daybook.Core.Operations;
 /// <param name="withCopies">Whether the events include copies and claims.</param>
 internal sealed class BookExport(BookOperations book, bool withCopies)
 {
-    private readonly TransactionCensus _census = new(withCopies);
     private (PartitionId Partition, SharePage Page, Dictionary<long, RecordShare> Shares)? _current;
 
     /// <param name="events">All events, partition by partition. Their ends must have been measured already.</param>
@@ -23,16 +22,18 @@ internal sealed class BookExport(BookOperations book, bool withCopies)
         IAsyncEnumerable<RecordedEvent> events, Func<RecordedEvent, bool> matches, Action<string> warn,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        using var census = new TransactionCensus(withCopies);
         var (exported, isFirst) = (await DescribeAsync(warn, cancellationToken).ConfigureAwait(false), true);
         for (var partition = 0; partition < exported?.Partitions; partition++)
-            await CountAsync(new PartitionId(partition), cancellationToken).ConfigureAwait(false);
+            await CountAsync(census, new PartitionId(partition), cancellationToken).ConfigureAwait(false);
         await foreach (var record in ByRecordAsync(events).ConfigureAwait(false))
         {
             foreach (var recorded in record.Where(matches))
             {
                 var line = EventJson.Of(recorded);
                 if (exported is not null)
-                    line = await WithTransactionAsync(line, recorded.Position, record.Count, cancellationToken).ConfigureAwait(false);
+                    line = await WithTransactionAsync(census, line, recorded.Position, record.Count, cancellationToken)
+                        .ConfigureAwait(false);
                 yield return (isFirst ? line with { BookPartitions = exported?.Partitions, BookRecords = exported?.Records } : line)
                     .ToLine();
                 isFirst = false;
@@ -70,13 +71,14 @@ internal sealed class BookExport(BookOperations book, bool withCopies)
         }
     }
 
-    private async Task CountAsync(PartitionId partition, CancellationToken cancellationToken)
+    private async Task CountAsync(TransactionCensus census, PartitionId partition, CancellationToken cancellationToken)
     {
         for (SharePage? page = null; page is not { IsLast: true };)
-            _census.Add(page = await PageAsync(partition, page?.Next, cancellationToken).ConfigureAwait(false));
+            census.Add(page = await PageAsync(partition, page?.Next, cancellationToken).ConfigureAwait(false));
     }
 
-    private async ValueTask<EventJson> WithTransactionAsync(EventJson line, Position at, int inRecord, CancellationToken cancellationToken)
+    private async ValueTask<EventJson> WithTransactionAsync(
+        TransactionCensus census, EventJson line, Position at, int inRecord, CancellationToken cancellationToken)
     {
         if (_current is not { } current || current.Partition != at.Partition || current.Page.Next <= at.Offset.Value)
         {
@@ -88,7 +90,7 @@ internal sealed class BookExport(BookOperations book, bool withCopies)
         var share = current.Shares.GetValueOrDefault(at.Offset.Value);
         if (share?.Coordinator is not { } coordinator)
             return line with { Transaction = at.ToString(), TransactionEvents = inRecord, LacksEvents = share is not null };
-        var (events, lacksEvents) = _census.Of(share);
+        var (events, lacksEvents) = census.Of(share);
         var id = new TransactionId(new PartitionId(coordinator), new Epoch(share.Epoch), share.Number);
         return line with { Transaction = id.ToString(), TransactionEvents = Math.Max(events, inRecord), LacksEvents = lacksEvents };
     }

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Daybook.Core.Log;
 
 namespace Daybook.Core.Operations;
@@ -6,11 +5,12 @@ namespace Daybook.Core.Operations;
 /// <summary>Counts the events of each transaction across partitions. Owners number their transactions, so neighbors share a block.
 /// </summary>
 /// <param name="withCopies">Whether copies of tagged events and claims count.</param>
-internal sealed class TransactionCensus(bool withCopies)
+internal sealed class TransactionCensus(bool withCopies) : IDisposable
 {
-    private const int BlockBits = 4;
+    private const int BlockBits = 10;
+    private const int BlocksInMemory = 2048;
 
-    private readonly Dictionary<(int? Coordinator, long Epoch, long Block), Tally[]> _blocks = [];
+    private readonly TallyBlocks<(int? Coordinator, long Epoch, long Block), Tally> _blocks = new(1 << BlockBits, BlocksInMemory);
     private bool _mayLackRecords;
 
     public void Add(SharePage page)
@@ -33,10 +33,12 @@ internal sealed class TransactionCensus(bool withCopies)
         return (tally.Events, tally.LacksEvents || !tally.IsDecided || (_mayLackRecords && tally.Unseen != 0));
     }
 
+    public void Dispose() => _blocks.Dispose();
+
     private ref Tally TallyOf(RecordShare share)
     {
         var key = (share.Coordinator, share.Epoch, share.Number >> BlockBits);
-        var block = CollectionsMarshal.GetValueRefOrAddDefault(_blocks, key, out _) ??= new Tally[1 << BlockBits];
+        var block = _blocks.Get(key);
         return ref block[share.Number & ((1 << BlockBits) - 1)];
     }
 

@@ -40,10 +40,12 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
         FoundStreams? page = null;
         do
         {
+            var isFirst = page is null; // it begins with the streams that have the text as their whole key, which may come again
             page = await RunAsync(StreamFinder.Search, [("search", prefix), ("from", page?.Next)], cancellationToken).ConfigureAwait(false);
             foreach (var row in page.Streams)
             {
-                if (row.Stream.StartsWith(prefix, StringComparison.Ordinal) && seen.Add(row.Stream)) // the search also matches whole keys
+                if (row.Stream.StartsWith(prefix, StringComparison.Ordinal)
+                    && (isFirst ? seen.Add(row.Stream) : !seen.Contains(row.Stream)))
                     yield return new StreamReport(row.Stream, row.Version, map.Of(new StreamId(row.Stream)).Value);
             }
         }

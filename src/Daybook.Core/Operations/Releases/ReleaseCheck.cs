@@ -33,10 +33,9 @@ internal static class ReleaseCheck
             fold.Add(recorded);
             timers.Add(recorded);
         }
-        await fold.ReadIncompleteAsync(book, cancellationToken).ConfigureAwait(false);
-        if (await book.Storage.Value!.ReadJournalsAsync(cancellationToken)
-            .AnyAsync((journal, token) => journal.LacksEventsAsync(token), cancellationToken).ConfigureAwait(false))
-            await fold.ReadSnapshotsAsync(book.Client.Partitions, cancellationToken).ConfigureAwait(false);
+        var lacksEvents = await book.Storage.Value!.ReadJournalsAsync(cancellationToken)
+            .AnyAsync((journal, token) => journal.LacksEventsAsync(token), cancellationToken).ConfigureAwait(false);
+        await fold.ReadRestAsync(book.Client.Partitions, lacksEvents, cancellationToken).ConfigureAwait(false);
         var unique = await UniqueFailuresAsync(book, cancellationToken).ConfigureAwait(false);
         var unsendable = await timers.FailuresAsync(cancellationToken).ConfigureAwait(false);
         List<ReleaseFailure> failures = [.. fold.Failures, .. unsendable, .. shapes.WithoutEvents, .. unique];

@@ -1,79 +1,94 @@
+using System.Collections;
 using Daybook.Core.Features;
 using Daybook.Core.Model;
 using Daybook.Core.Rpc;
 
 namespace Daybook.Core.Operations;
 
-/// <summary>Folds the events of a book, stream by stream, in the order of their partitions.</summary>
+/// <summary>
+/// Folds the events of a book in the order of their partitions, and keeps only the recent states. An aggregate that cannot be folded in
+/// that way is marked, and is read by itself afterwards.
+/// </summary>
 /// <param name="model">The program's types.</param>
 /// <param name="isProjected">Whether events matter that belong to no aggregate.</param>
 /// <param name="misread">Says why an event would be read with another meaning; null if it would not.</param>
-internal sealed class StoredFold(BookModel model, bool isProjected, Func<RecordedEvent, string?> misread)
+/// <param name="recentStates">About half of the states that are kept.</param>
+internal sealed class StoredFold(BookModel model, bool isProjected, Func<RecordedEvent, string?> misread, int recentStates = 50_000)
 {
-    private readonly Dictionary<StreamId, (object? State, long Version)> _states = [];
-    private readonly HashSet<StreamId> _unfolded = [];
-    // by stream, an event after or beside those that are not among all events
-    private readonly Dictionary<StreamId, RecordedEvent> _incomplete = [];
-    private readonly HashSet<StreamId> _unfoldable = [];
-    private readonly HashSet<StreamId> _withEvents = [];
+    private const int MarkBits = 1 << 26;
+
+    private readonly RecentStates _states = new(recentStates);
+    private readonly HashSet<StreamId> _failed = [];
     private readonly List<ReleaseFailure> _failures = [];
-    private PartitionId _partition;
+
+    /// <summary>The marked streams, by the hash of their names. A stream that shares a bit is only folded twice.</summary>
+    private BitArray? _marks;
 
     public IReadOnlyList<ReleaseFailure> Failures => _failures;
 
     public void Add(RecordedEvent recorded)
     {
-        if (recorded.Position.Partition != _partition)
-        {
-            _partition = recorded.Position.Partition;
-            _states.Clear();
-            _unfolded.Clear();
-        }
-        _withEvents.Add(recorded.Stream);
         foreach (var tag in recorded.Tags ?? [])
-            _incomplete.TryAdd(new StreamId(tag), recorded);
+            Mark(tag);
         TryFold(recorded);
         CheckTags(recorded);
     }
 
-    /// <summary>Folds the aggregates that have copies of events of others, or whose first events were truncated.
-    /// The latter are made of their snapshots.</summary>
-    public async Task ReadIncompleteAsync(Book book, CancellationToken cancellationToken)
+    /// <summary>Reads the marked aggregates: they have copies of other streams' events, have lost their first events, or were not recent.
+    /// </summary>
+    /// <param name="partitions">Lists and reads the streams.</param>
+    /// <param name="lacksEvents">Whether the book has deleted events, so that any aggregate may have only a snapshot.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async Task ReadRestAsync(IPartitionClient partitions, bool lacksEvents, CancellationToken cancellationToken)
     {
-        foreach (var (stream, known) in _incomplete.ToArray())
+        if (_marks is null && !lacksEvents)
+            return;
+        await foreach (var summary in partitions.StreamsAsync("", cancellationToken).ConfigureAwait(false))
         {
-            if (model.AggregateOf(stream) is not { } aggregate || _unfoldable.Contains(stream))
+            if (model.AggregateOf(summary.Stream) is not { } aggregate || _failed.Contains(summary.Stream))
                 continue;
-            _states.Remove(stream);
-            _unfolded.Remove(stream);
-            try
-            {
-                await foreach (var recorded in book.Client.Partitions
-                    .ReadEventsAsync(stream, null, ReadDirection.Forwards, cancellationToken).ConfigureAwait(false))
-                    TryFold(recorded);
-            }
-            catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
-            {
-                await ReadTruncatedAsync(book.Client, aggregate, known with { Stream = stream }, cancellationToken).ConfigureAwait(false);
-            }
+            var needsState = _marks?[BitOf(summary.Stream.Value)] == true
+                ? !await TryRefoldAsync(partitions, summary.Stream, cancellationToken).ConfigureAwait(false)
+                : lacksEvents;
+            if (needsState)
+                await ReadStateAsync(partitions, aggregate, summary, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Reads the aggregates that have no event left, only a snapshot.</summary>
-    public async Task ReadSnapshotsAsync(IPartitionClient partitions, CancellationToken cancellationToken)
+    private static int BitOf(string stream) => stream.GetHashCode(StringComparison.Ordinal) & (MarkBits - 1);
+
+    private void Mark(string stream) => (_marks ??= new BitArray(MarkBits))[BitOf(stream)] = true;
+
+    /// <returns>False if the stream has lost events.</returns>
+    private async Task<bool> TryRefoldAsync(IPartitionClient partitions, StreamId stream, CancellationToken cancellationToken)
     {
-        await foreach (var (stream, version, _) in partitions.StreamsAsync("", cancellationToken).ConfigureAwait(false))
+        _states.Take(stream);
+        try
         {
-            if (_withEvents.Contains(stream) || _incomplete.ContainsKey(stream) || model.AggregateOf(stream) is not { } aggregate)
-                continue;
-            try
-            {
-                await partitions.ReadStateAsync(stream, aggregate, null, cancellationToken).ConfigureAwait(false);
-            }
-            catch (DaybookException e) when (!e.IsTransient)
-            {
-                _failures.Add(new ReleaseFailure("", stream, version, e.Message));
-            }
+            await foreach (var recorded in partitions.ReadEventsAsync(stream, null, ReadDirection.Forwards, cancellationToken)
+                .ConfigureAwait(false))
+                TryFold(recorded);
+            return true;
+        }
+        catch (DaybookException e) when (e.Code == ErrorCode.Truncated)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Has the book make a state, from its snapshot if need be. A failure is reported for the oldest event that is left.</summary>
+    private async Task ReadStateAsync(
+        IPartitionClient partitions, AggregateModel aggregate, StreamSummary summary, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await partitions.ReadStateAsync(summary.Stream, aggregate, null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (!e.IsTransient)
+        {
+            var oldest = await partitions.KeptEventsAsync(summary.Stream, cancellationToken).LastOrDefaultAsync(cancellationToken)
+                .ConfigureAwait(false);
+            _failures.Add(new ReleaseFailure(oldest?.Type ?? "", summary.Stream, oldest?.Version ?? summary.Version, e.Message));
         }
     }
 
@@ -122,38 +137,23 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
         }
     }
 
-    private async Task ReadTruncatedAsync(BookClient book, AggregateModel aggregate, RecordedEvent known,
-        CancellationToken cancellationToken)
-    {
-        try
-        {
-            await book.Partitions.ReadStateAsync(known.Stream, aggregate, null, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e)
-        {
-            Fail(known, e.Message);
-        }
-    }
-
     private void Fail(RecordedEvent recorded, string error)
     {
-        _unfolded.Add(recorded.Stream);
-        _unfoldable.Add(recorded.Stream);
+        _failed.Add(recorded.Stream);
         _failures.Add(new ReleaseFailure(recorded.Type, recorded.Stream, recorded.Version, error));
     }
 
     private void Fold(AggregateModel aggregate, RecordedEvent recorded)
     {
-        var (state, version) = _states.GetValueOrDefault(recorded.Stream);
-        if (recorded.Version.Value != version + 1 && _unfolded.Add(recorded.Stream))
-            _incomplete.TryAdd(recorded.Stream, recorded);
-        if (_unfolded.Contains(recorded.Stream))
+        var (state, version) = _states.Take(recorded.Stream);
+        if (recorded.Version.Value != version + 1 || _failed.Contains(recorded.Stream))
         {
+            Mark(recorded.Stream.Value);
             Read(recorded);
             return;
         }
         var isFolded = aggregate.TryFold(ref state, recorded);
-        _states[recorded.Stream] = (state, recorded.Version.Value);
+        _states.Add(recorded, state);
         if (!isFolded && model.Codec.ChangesState(recorded.Type))
             throw new DaybookException(ErrorCode.UnknownType,
                 $"'{aggregate.StateType}' has no method {(state is null ? "Create" : "Apply")} for it, so the state would be built " +

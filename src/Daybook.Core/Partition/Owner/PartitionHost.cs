@@ -30,6 +30,7 @@ internal sealed partial class PartitionHost(
     private readonly Promise<bool> _firstOwner = new(services.Scheduler);
     private readonly Promise<bool> _caughtUp = new(services.Scheduler);
     private readonly FormerCommands _former = new();
+    private readonly ReplayProgress _replay = new(id, services);
     private readonly ConditionLog _takeoverFails = new(services.Time);
     private readonly ConditionLog _recoveryPointFails = new(services.Time);
     private volatile RecoveryPoint? _pointAtFailure;
@@ -223,9 +224,11 @@ internal sealed partial class PartitionHost(
         await CheckpointBounds.RecordAsync(journal, services.Consumers, stopping).ConfigureAwait(false);
         if (services.Arriving is { } arriving)
             await arriving(id, journal.Epoch, journal.RecoveredNext, stopping).ConfigureAwait(false);
+        _replay.Follow(journal.Reader, _logger);
         var state = await services.FilterLoader.ReplayAsync(() => standby.CompleteAsync(journal, stopping)).ConfigureAwait(false);
         using var index = new IndexWorker(id, journal, services);
         await index.PrepareAsync(state, stopping).ConfigureAwait(false);
+        journal.Reader.EntryRead = null;
         taking?.Stop(); // here, since the owner's work is no part of it
         var ended = new Promise<DaybookException>(services.Scheduler);
         var owner = new PartitionOwner(id, lease, journal, state, index, services, send, e => ended.TrySetResult(e), RecoveryPointFailed);

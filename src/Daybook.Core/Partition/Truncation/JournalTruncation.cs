@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
@@ -76,6 +77,8 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
     /// <summary>Keeps the states of all streams. One that comes meanwhile has no events before the plan.</summary>
     private async Task KeepAllAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken)
     {
+        var progress = new ProgressMeter(
+            services.Logging.CreateLogger(LogCategories.Partitions), services.Time, $"The truncation of partition {owner.Id}", "streams");
         for (var from = 0; from < plan.Places; from += KeptStreamsRequest.Most)
         {
             var request = new KeptStreamsRequest(from);
@@ -84,6 +87,7 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
             var keeping = streams.Select(kept => KeepAsync(owner, kept, plan.Start)).Where(task => !task.IsCompletedSuccessfully);
             foreach (var some in keeping.Chunk(SnapshotsAtOnce))
                 await Task.WhenAll(some).WaitAsync(cancellationToken).ConfigureAwait(false);
+            progress.Add(streams.Count);
         }
     }
 

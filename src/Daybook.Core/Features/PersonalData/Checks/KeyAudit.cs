@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Daybook.Core.Rpc;
 using Daybook.Subjects;
 
@@ -13,10 +14,17 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
     /// <summary>A smaller book is read again at each start until it has personal data.</summary>
     private const int FewEvents = 1000;
 
+    /// <summary>Beyond this, the subjects that were tried are forgotten, and may be tried again.</summary>
+    private const int MostSeen = 100_000;
+
     private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
     private readonly List<SealedPart> _untried = [];
     private SubjectKey? _lastRight;
     private long _events;
+    private bool _hasSubjects;
+
+    /// <summary>The audit ends once so many keys are lost and none is right. The list of all subjects may not fit in memory.</summary>
+    public int EnoughForeign { get; init; } = int.MaxValue;
 
     /// <summary>The subjects for which the store has no key or the wrong one.</summary>
     public HashSet<string> Lost { get; } = new(StringComparer.Ordinal);
@@ -24,40 +32,45 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
     /// <summary>Whether keys are missing and none is right: the store is empty, or belongs to another book.</summary>
     public bool IsForeign => Lost.Count > 0 && _lastRight is null;
 
-    /// <summary>The subjects that the book has recorded as forgotten. Truncation removes such a record only after all the events about
-    /// the subject in the same partition.</summary>
-    public static async Task<Dictionary<string, DateTimeOffset>> ForgottenAsync(CheckedBook book, CancellationToken cancellationToken)
+    /// <summary>The subjects that the book has recorded as forgotten, once for each partition. Truncation removes such a record only after
+    /// all the events about the subject in the same partition.</summary>
+    public static async IAsyncEnumerable<ErasedKey> ForgottenAsync(
+        CheckedBook book, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var forgotten = new Dictionary<string, DateTimeOffset>(StringComparer.Ordinal);
         foreach (var partition in book.All)
         {
             var own = book.Partitions.Map.OwnStreamOf(partition);
             await foreach (var e in book.Partitions.KeptEventsAsync(own, cancellationToken).ConfigureAwait(false))
             {
                 if (e.Type == DataSubjectForgotten.Type && book.Models.Now.Codec.Read(e.Type, e.Data.Span) is DataSubjectForgotten found)
-                    forgotten[found.Subject] = found.At;
+                    yield return new ErasedKey(found.Subject, found.At);
             }
         }
-        return forgotten;
     }
 
     /// <summary>Audits a book, and lists the subjects whose keys are lost.</summary>
     public static async Task<StreamId[]> FindLostAsync(CheckedBook book, CancellationToken cancellationToken)
     {
         var store = book.Models.Now.Codec.Personal.RequiredKeys.Store;
-        var audit = new KeyAudit(store, (await ForgottenAsync(book, cancellationToken).ConfigureAwait(false)).ContainsKey);
+        var forgotten = await ForgottenAsync(book, cancellationToken).Select(key => key.Subject)
+            .ToHashSetAsync(StringComparer.Ordinal, cancellationToken).ConfigureAwait(false);
+        var audit = new KeyAudit(store, forgotten.Contains);
         await audit.RunAsync(book, cancellationToken).ConfigureAwait(false);
         return [.. audit.Lost.Order(StringComparer.Ordinal).Select(subject => new StreamId(subject))];
     }
 
     public async Task RunAsync(CheckedBook book, CancellationToken cancellationToken)
     {
+        var progress = book.NewMeter("The comparison of the key store with the book", "events");
         await foreach (var recorded in book.EventsAsync(cancellationToken).ConfigureAwait(false))
         {
             _events++;
+            progress.Add();
             _untried.AddRange(SealedPartsOf(recorded).Where(part => _seen.Add(part.Subject)));
             if (_untried.Count >= AtOnce)
                 await TryKeysAsync(cancellationToken).ConfigureAwait(false);
+            if (IsForeign && Lost.Count >= EnoughForeign)
+                return;
         }
         if (_untried.Count > 0)
             await TryKeysAsync(cancellationToken).ConfigureAwait(false);
@@ -68,7 +81,7 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
     /// <returns>None for a small book that has no personal data yet.</returns>
     public async Task<IReadOnlyList<SubjectKey>> MarkAsync(Guid id, CancellationToken cancellationToken)
     {
-        if (_seen.Count == 0 && _events < FewEvents)
+        if (!_hasSubjects && _events < FewEvents)
             return [];
         var mark = await store.AddAsync([SubjectKeyRing.NewKey($"{SubjectKeyRing.OwnPrefix}check-{id:N}")], cancellationToken)
             .ConfigureAwait(false);
@@ -101,5 +114,8 @@ internal sealed class KeyAudit(ISubjectKeyStore store, Func<string, bool> isForg
                 Lost.Add(subject);
         }
         _untried.Clear();
+        _hasSubjects = true;
+        if (_seen.Count >= MostSeen)
+            _seen.Clear();
     }
 }

@@ -20,6 +20,7 @@ internal sealed partial class KeyStoreCheck(
     CheckedBook book, SubjectKeyRing keys, bool mayLackKeys, ILogger logger, CancellationToken closing)
     : IOpeningCheck, IAsyncDisposable
 {
+    private const int EnoughForeign = 250_000;
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -130,14 +131,13 @@ internal sealed partial class KeyStoreCheck(
         var witnesses = CheckRecords.Parse(record, WitnessJson.Default.KeyWitnesses);
         if (witnesses is not null && await witnesses.AreInAsync(keys.Store, closing).WaitAsync(closing).ConfigureAwait(false))
             return true;
-        var forgotten = await KeyAudit.ForgottenAsync(book, closing).ConfigureAwait(false);
-        foreach (var erased in witnesses?.Erased ?? [])
-            forgotten.TryAdd(erased.Subject, erased.At);
-        foreach (var some in forgotten.Keys.Chunk(1000))
+        var forgotten = (witnesses?.Erased ?? []).ToAsyncEnumerable().Concat(KeyAudit.ForgottenAsync(book, closing));
+        await foreach (var some in forgotten.Chunk(1000).ConfigureAwait(false))
         {
-            var known = await keys.Store.FindAsync(some, closing).ConfigureAwait(false);
-            foreach (var subject in some.Except(known.Where(key => key.ForgottenAt is not null).Select(key => key.Subject)))
-                _erasures[subject] = new SubjectKey(subject, default, forgotten[subject]);
+            var known = await keys.Store.FindAsync([.. some.Select(key => key.Subject).Distinct()], closing).ConfigureAwait(false);
+            var erased = known.Where(key => key.ForgottenAt is not null).Select(key => key.Subject).ToHashSet(StringComparer.Ordinal);
+            foreach (var (subject, at) in some.Where(key => !erased.Contains(key.Subject)))
+                _erasures[subject] = new SubjectKey(subject, default, at);
         }
         return false;
     }
@@ -150,7 +150,7 @@ internal sealed partial class KeyStoreCheck(
             _witnesses.AllowCreating();
             return;
         }
-        var audit = new KeyAudit(keys.Store, _erasures.ContainsKey);
+        var audit = new KeyAudit(keys.Store, _erasures.ContainsKey) { EnoughForeign = mayLackKeys ? int.MaxValue : EnoughForeign };
         await audit.RunAsync(book, closing).ConfigureAwait(false);
         _lost = audit.Lost;
         _missing = new MissingKeys(audit.Lost);
@@ -183,7 +183,8 @@ internal sealed partial class KeyStoreCheck(
     }
 
     private static DaybookException Foreign(HashSet<string> lost) => new(ErrorCode.Corrupted,
-        $"The key store has none of this book's keys. Keys are missing for {lost.Count} data subjects: {MissingKeys.Describe(lost)}. " +
+        $"The key store has none of this book's keys. Keys are missing for {(lost.Count < EnoughForeign ? "" : "at least ")}{lost.Count} " +
+        $"data subjects: {MissingKeys.Describe(lost)}. " +
         "Backups contain no keys, and keys move with a book only into PostgreSQL: copy them with 'daybook keys copy', or choose the " +
         "right store with UseSubjectKeys. If they are permanently lost, open the book with AllowMissingSubjectKeys and forget the " +
         "subjects that FindMissingSubjectKeysAsync returns.");

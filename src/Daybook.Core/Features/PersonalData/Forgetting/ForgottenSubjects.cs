@@ -19,7 +19,7 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(3);
 
-    private int _seen;
+    private int? _seen;
 
     /// <summary>The background work; null if no other process can erase a key that this one uses.</summary>
     public static BackgroundWork? Following(CheckedBook book, PartitionRouter router) =>
@@ -45,11 +45,24 @@ internal sealed class ForgottenSubjects(SubjectKeyRing keys, PartitionRouter rou
         }
     }
 
+    /// <summary>Earlier erasures are not listed. They matter only for the few keys that this process has loaded so far.</summary>
+    private async Task<int> SkipEarlierAsync(CancellationToken stopping)
+    {
+        var count = await keys.Store.CountForgottenAsync(stopping).AsTask().WaitAsync(s_timeout, time, stopping).ConfigureAwait(false);
+        if (count > 0)
+        {
+            keys.Clear();
+            router.Invalidate();
+        }
+        return count;
+    }
+
     private async Task<bool> TryFollowAsync(CancellationToken stopping)
     {
         try
         {
-            var forgotten = await keys.Store.ForgottenAsync(_seen, stopping).AsTask().WaitAsync(s_timeout, time,
+            _seen ??= await SkipEarlierAsync(stopping).ConfigureAwait(false);
+            var forgotten = await keys.Store.ForgottenAsync(_seen.Value, stopping).AsTask().WaitAsync(s_timeout, time,
                 stopping).ConfigureAwait(false);
             if (forgotten.Count > 0)
             {

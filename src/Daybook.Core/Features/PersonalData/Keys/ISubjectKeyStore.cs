@@ -35,6 +35,12 @@ public interface ISubjectKeyStore
     /// <param name="after">How many to pass over.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     ValueTask<IReadOnlyList<SubjectKey>> ForgottenAsync(int after, CancellationToken cancellationToken = default);
+
+    /// <summary>Counts the subjects that <see cref="ForgottenAsync"/> lists. Each process asks a shared store when it starts, so implement
+    /// this if there can be many: the default lists them.</summary>
+    /// <param name="cancellationToken">Stops reading.</param>
+    async ValueTask<int> CountForgottenAsync(CancellationToken cancellationToken = default) =>
+        (await ForgottenAsync(0, cancellationToken).ConfigureAwait(false)).Count;
 }
 
 /// <summary>The key of a data subject.</summary>

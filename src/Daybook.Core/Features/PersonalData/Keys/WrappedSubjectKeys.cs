@@ -35,6 +35,10 @@ internal sealed class WrappedSubjectKeys(ISubjectKeyStore store, IKeyProvider pr
     public ValueTask<IReadOnlyList<SubjectKey>> ForgottenAsync(int after, CancellationToken cancellationToken = default) =>
         store.ForgottenAsync(after, cancellationToken);
 
+    /// <inheritdoc/>
+    public ValueTask<int> CountForgottenAsync(CancellationToken cancellationToken = default) =>
+        store.CountForgottenAsync(cancellationToken);
+
     private static SubjectKey Wrap(SubjectKey key, EncryptionKey current)
     {
         var id = new byte[IdBytes];

@@ -1,11 +1,15 @@
 using System.Runtime.CompilerServices;
+using Daybook.Diagnostics;
 using Daybook.Ledgers;
 
-namespace Daybook.Cli.Progress;
+namespace Daybook.Tiering.Progress;
 
 /// <summary>Counts the entries that are read from ledgers or appended to them.</summary>
-internal sealed class MeteredLedgers(ILedgerStore inner, Meter meter) : ILedgerStore
+internal sealed class MeteredLedgers(ILedgerStore inner, ProgressMeter meter) : ILedgerStore
 {
+    /// <summary>Counts each opening of a ledger too, for work that reads little of each.</summary>
+    public bool CountsOpenings { get; init; }
+
     public int MaxEntryBytes => inner.MaxEntryBytes;
 
     public bool OrdersAcrossLedgers => inner.OrdersAcrossLedgers;
@@ -22,8 +26,12 @@ internal sealed class MeteredLedgers(ILedgerStore inner, Meter meter) : ILedgerS
         LedgerId ledger, ReadOnlyMemory<byte> metadata = default, CancellationToken cancellationToken = default) =>
         new Writer(await inner.CreateAtAsync(ledger, metadata, cancellationToken).ConfigureAwait(false), meter);
 
-    public async ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
-        new Reader(await inner.OpenAsync(ledger, cancellationToken).ConfigureAwait(false), meter);
+    public async ValueTask<ILedgerReader> OpenAsync(LedgerId ledger, CancellationToken cancellationToken = default)
+    {
+        if (CountsOpenings)
+            meter.Add();
+        return new Reader(await inner.OpenAsync(ledger, cancellationToken).ConfigureAwait(false), meter);
+    }
 
     public async ValueTask<ILedgerReader> RecoverAsync(LedgerId ledger, CancellationToken cancellationToken = default) =>
         new Reader(await inner.RecoverAsync(ledger, cancellationToken).ConfigureAwait(false), meter);
@@ -33,7 +41,7 @@ internal sealed class MeteredLedgers(ILedgerStore inner, Meter meter) : ILedgerS
 
     public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken = default) => inner.ListAsync(cancellationToken);
 
-    private sealed class Writer(ILedgerWriter inner, Meter meter) : ILedgerWriter
+    private sealed class Writer(ILedgerWriter inner, ProgressMeter meter) : ILedgerWriter
     {
         public LedgerId Id => inner.Id;
 
@@ -50,7 +58,7 @@ internal sealed class MeteredLedgers(ILedgerStore inner, Meter meter) : ILedgerS
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }
 
-    private sealed class Reader(ILedgerReader inner, Meter meter) : ILedgerReader
+    private sealed class Reader(ILedgerReader inner, ProgressMeter meter) : ILedgerReader
     {
         public LedgerId Id => inner.Id;
 

@@ -1,0 +1,141 @@
+using System.Collections.Concurrent;
+using Daybook.Core.Model;
+using Daybook.Core.Modeling;
+using Daybook.Core.Partition;
+
+namespace Daybook.Core.Features;
+
+/// <summary>
+/// Writes the missing claims of aggregates while the book is in use. It locks no aggregate: if a value changes before its claim is written,
+/// the claim does not count, because its owner no longer has the value.
+/// </summary>
+internal sealed class ClaimWriter(CheckedBook book, BookModel model, AggregateModel aggregate)
+{
+    private const int AtOnce = 64;
+
+    private readonly ConcurrentQueue<(UniqueRule Rule, StreamId Claim, StreamId Duplicate)> _duplicates = new();
+    private long _claimed;
+
+    public long Claimed => Volatile.Read(ref _claimed);
+
+    /// <param name="streams">The aggregates.</param>
+    /// <param name="surveyed">For those that were read already, the value to claim for each property, or null.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    /// <returns>Their conflicts.</returns>
+    public async Task<List<UniqueConflict>> FillAsync(
+        IEnumerable<StreamId> streams, IReadOnlyDictionary<StreamId, string?[]> surveyed, CancellationToken cancellationToken)
+    {
+        var conflicts = new List<UniqueConflict>();
+        foreach (var some in streams.Chunk(AtOnce))
+        {
+            var filling = some.Select(stream => FillAsync(stream, surveyed.GetValueOrDefault(stream), cancellationToken));
+            conflicts.AddRange((await Task.WhenAll(filling).ConfigureAwait(false)).SelectMany(found => found));
+        }
+        var byClaim = _duplicates.OrderBy(each => each.Duplicate).ToLookup(each => (each.Rule, each.Claim), each => each.Duplicate);
+        _duplicates.Clear();
+        foreach (var some in byClaim.Chunk(AtOnce))
+            await Task.WhenAll(some.Select(same => LinkAsync(same.Key.Rule, same.Key.Claim, [.. same], cancellationToken)))
+                .ConfigureAwait(false);
+        return conflicts;
+    }
+
+    private async Task<List<UniqueConflict>> FillAsync(StreamId stream, string?[]? values, CancellationToken cancellationToken)
+    {
+        var conflicts = new List<UniqueConflict>();
+        foreach (var (index, rule) in aggregate.Unique!.Rules.Index().Where(each => values is null || values[each.Index] is not null))
+        {
+            var conflict = await FillAsync(rule, stream, values?[index], cancellationToken).ConfigureAwait(false);
+            if (conflict is not null && !await IsErasedAsync(conflict, cancellationToken).ConfigureAwait(false))
+                conflicts.Add(conflict);
+            if (conflict?.Kind == UniqueConflictKind.Unreadable)
+                break; // its other properties would report the same
+        }
+        return conflicts;
+    }
+
+    private async Task<UniqueConflict?> FillAsync(UniqueRule rule, StreamId stream, string? known, CancellationToken cancellationToken)
+    {
+        for (; ; known = null)
+        {
+            var (value, conflict) = known is null ? await ValueAsync(rule, stream, cancellationToken).ConfigureAwait(false) : (known, null);
+            if (value is null)
+                return conflict;
+            var claim = await ClaimSurvey.ClaimOfAsync(aggregate, rule, stream, value, cancellationToken).ConfigureAwait(false);
+            var (version, state) = await book.Partitions.ReadStateAsync(claim, rule.Claims, null, cancellationToken).ConfigureAwait(false);
+            var owner = ((UniqueValue?)state)?.Owner is { } name ? new StreamId(name) : (StreamId?)null;
+            if (owner == stream)
+                return null;
+            if (owner is { } other && (await ValueAsync(rule, other, cancellationToken).ConfigureAwait(false)).Value == value)
+            {
+                if ((await ValueAsync(rule, stream, cancellationToken).ConfigureAwait(false)).Value != value)
+                    continue;
+                _duplicates.Enqueue((rule, claim, stream));
+                return new(UniqueConflictKind.Duplicate, stream, rule.Property,
+                    $"'{stream}' and '{other}' have the same [Unique] {rule.Property}. Change it in one of them.") { Other = other };
+            }
+            if (await TryClaimAsync(claim, version, stream, cancellationToken).ConfigureAwait(false))
+            {
+                Interlocked.Increment(ref _claimed);
+                return null;
+            }
+        }
+    }
+
+    /// <summary>Adds the duplicates of a value to its claim's chain, so that it stays taken when the claim's owner gives it up.</summary>
+    private async Task LinkAsync(UniqueRule rule, StreamId claim, List<StreamId> duplicates, CancellationToken cancellationToken)
+    {
+        for (var link = rule.NextLinkOf(claim).Stream; duplicates.Count > 0;)
+        {
+            var (version, state) = await book.Partitions.ReadStateAsync(link, rule.Claims, null, cancellationToken).ConfigureAwait(false);
+            if (state is UniqueValue taken)
+            {
+                duplicates.RemoveAll(duplicate => duplicate.Value == taken.Owner);
+                link = rule.NextLinkOf(link).Stream;
+            }
+            else
+            {
+                await TryClaimAsync(link, version, duplicates[0], cancellationToken).ConfigureAwait(false); // the next read shows who won
+            }
+        }
+    }
+
+    /// <returns>The value if it is valid, or else what is wrong; neither for an aggregate without a value.</returns>
+    private async Task<(string? Value, UniqueConflict? Conflict)> ValueAsync(
+        UniqueRule rule, StreamId stream, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (_, state) = await book.Partitions.ReadStateAsync(stream, aggregate, null, cancellationToken).ConfigureAwait(false);
+            var value = rule.ValueOf(state, out var failure);
+            var flaw = failure is not null ? $"The property {rule.Property} throws {failure.GetType()}."
+                : value is null ? null : rule.FlawOf(value, rule.ScopeOf(stream));
+            return flaw is null ? (value, null)
+                : (null, new(UniqueConflictKind.Invalid, stream, rule.Property, $"'{stream}' has an invalid value. {flaw}"));
+        }
+        catch (DaybookException e) when (!e.IsTransient && e.Code != ErrorCode.Closed)
+        {
+            return (null, new(UniqueConflictKind.Unreadable, stream, rule.Property, $"'{stream}' cannot be read. {e.Message}"));
+        }
+    }
+
+    /// <returns>False if the claim has changed since it was read, or if the outcome is in doubt.</returns>
+    private async Task<bool> TryClaimAsync(StreamId claim, StreamVersion read, StreamId owner, CancellationToken cancellationToken)
+    {
+        var request = AppendRequest.For(model, claim, ExpectedVersion.Exactly(read), [model.Codec.Encode(new ValueTaken(owner.Value))],
+            new CommandId(book.Scheduler.NewId()), new CommandOptions { Tenant = model.Codec.Reserved.ScopeOf(claim).Tenant });
+        return await book.Partitions.SendAsync(request).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false) is Outcome.Accepted;
+    }
+
+    /// <summary>Forgotten people all have the same replacement, which is not a conflict.</summary>
+    private async Task<bool> IsErasedAsync(UniqueConflict conflict, CancellationToken cancellationToken)
+    {
+        if (!aggregate.HoldsPersonalData || conflict.Kind == UniqueConflictKind.Unreadable)
+            return false;
+        var events = book.Partitions.ReadEventsAsync(conflict.Aggregate, null, ReadDirection.Backwards, cancellationToken);
+        if (await events.FirstOrDefaultAsync(e => SealedBody.Is(e.Data.Span), cancellationToken).ConfigureAwait(false) is not { } latest)
+            return false;
+        await model.Codec.Transform.PrepareAsync(latest, cancellationToken).ConfigureAwait(false);
+        return SealedBody.Read(latest.Data.Span, out _)
+            .Exists(part => model.Codec.Personal.Keys!.Find(part.Subject)?.ForgottenAt is not null);
+    }
+}
