@@ -32,6 +32,7 @@ internal sealed class RecoveryPointRestore(PartitionState state)
             {
                 EntryFrame.Open(entry.Data.Span, ledger, entry.Id);
                 Apply(entry.Data.Span);
+                journal.EntryRead?.Invoke();
                 if (Relieve is not null && state.Streams.Changes.IsDue)
                     await Relieve(cancellationToken).ConfigureAwait(false);
             }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
+using Daybook.Diagnostics;
 using Daybook.Scheduling;
 
 namespace Daybook.Core.Partition;
@@ -74,15 +75,20 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
     }
 
     /// <summary>Keeps the states of all streams. One that comes meanwhile has no events before the plan.</summary>
-    private ValueTask KeepAllAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken) =>
-        owner.Reads.Heads.VisitAsync(
-            async streams =>
-            {
-                var keeping = streams.Select(kept => KeepAsync(owner, new StreamId(kept.Name), kept.Head.Snapshot, plan.Start));
-                foreach (var some in keeping.Where(task => !task.IsCompletedSuccessfully).Chunk(SnapshotsAtOnce))
-                    await Task.WhenAll(some).WaitAsync(cancellationToken).ConfigureAwait(false);
-            },
-            cancellationToken);
+    private ValueTask KeepAllAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken)
+    {
+        var progress = new ProgressMeter(
+            services.Logging.CreateLogger(LogCategories.Partitions), services.Time, $"The truncation of partition {owner.Id}", "streams");
+        return owner.Reads.Heads.VisitAsync(KeepSomeAsync, cancellationToken);
+
+        async ValueTask KeepSomeAsync(List<NamedHead> streams)
+        {
+            var keeping = streams.Select(kept => KeepAsync(owner, new StreamId(kept.Name), kept.Head.Snapshot, plan.Start));
+            foreach (var some in keeping.Where(task => !task.IsCompletedSuccessfully).Chunk(SnapshotsAtOnce))
+                await Task.WhenAll(some).WaitAsync(cancellationToken).ConfigureAwait(false);
+            progress.Add(streams.Count);
+        }
+    }
 
     /// <summary>Sees to it that a stream's state can be folded from what is kept. A stream of no aggregate has none.</summary>
     private async Task KeepAsync(PartitionOwner owner, StreamId stream, Location snapshot, JournalOffset start)
