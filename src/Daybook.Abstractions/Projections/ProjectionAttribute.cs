@@ -14,6 +14,15 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// <summary>Whether every commit of the read model holds whole transactions only. Changing it needs a new version.</summary>
     public bool Atomic { get; init; }
 
+    /// <summary>Limits the projection to events whose stream, or one of whose tags, has one of these categories. A build then skips the
+    /// parts of the journal that have none. Changing it needs a new version. Default: all categories.</summary>
+    public string[]? Categories { get; init; }
+
+    /// <summary>Limits the projection to these stored type names (<see cref="EventTypeAttribute.Name"/>), with the versions that upcasts
+    /// connect them with. A build then skips the parts of the journal that have none. Changing it needs a new version. Default: all types.
+    /// </summary>
+    public string[]? Types { get; init; }
+
     internal static bool IsAtomic(Type projection) => GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute
         { Atomic: true };
 }

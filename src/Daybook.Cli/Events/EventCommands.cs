@@ -23,7 +23,7 @@ internal static class EventCommands
         command.SetAction(async (words, token) =>
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var events = await book.OpenEventsAsync(token).ConfigureAwait(false);
+            var events = await book.OpenEventsAsync(withCopies: false, query.Only(words), token).ConfigureAwait(false);
             var found = events.Where(query.Of(words)).Take(words.GetValue(most));
             return await lines.WriteAsync(words, found).ConfigureAwait(false) > 0 ? 0 : 1;
         });
@@ -48,7 +48,8 @@ internal static class EventCommands
                     "--follow needs a running book, but the tool reads a folder only while it is closed. Omit --follow, or specify " +
                     "the running node as http://HOST:PORT.");
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
-            var events = await book.TailAsync(words.GetValue(last), query.Of(words), words.GetValue(follow), token).ConfigureAwait(false);
+            var events = await book.TailAsync(words.GetValue(last), query.Of(words), query.Only(words), words.GetValue(follow), token)
+                .ConfigureAwait(false);
             await lines.WriteAsync(words, events).ConfigureAwait(false);
         });
         return command;

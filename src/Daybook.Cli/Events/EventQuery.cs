@@ -24,6 +24,9 @@ internal sealed class EventQuery
             command.Options.Add(option);
     }
 
+    /// <summary>The conditions by which the book can skip records without reading them.</summary>
+    public (string? Prefix, string? Type) Only(ParseResult words) => (words.GetValue(_stream), words.GetValue(_type));
+
     /// <summary>Whether an event is wanted.</summary>
     public Func<RecordedEvent, bool> Of(ParseResult words)
     {

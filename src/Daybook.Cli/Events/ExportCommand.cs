@@ -29,7 +29,8 @@ internal static class ExportCommand
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var (withCopies, console) = (words.GetValue(copies), words.InvocationConfiguration);
-            var lines = await book.OpenExportAsync(withCopies, query.Of(words), text => console.Error.WriteLine($"Warning: {text}"), token)
+            var lines = await book.OpenExportAsync(
+                withCopies, query.Of(words), query.Only(words), text => console.Error.WriteLine($"Warning: {text}"), token)
                 .ConfigureAwait(false);
             await CheckWholeAsync(book, withCopies, console.Error, token).ConfigureAwait(false);
             await RunAsync(lines, words.GetValue(to), console).ConfigureAwait(false);

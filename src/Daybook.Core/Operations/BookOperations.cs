@@ -44,32 +44,43 @@ internal abstract class BookOperations : IAsyncDisposable
     public abstract IAsyncEnumerable<RecordedEvent> EventsAsync(StreamId stream, long from, int? last, CancellationToken cancellationToken);
 
     /// <summary>Opens all events that the book has at this moment, partition by partition.</summary>
-    public async Task<IAsyncEnumerable<RecordedEvent>> OpenEventsAsync(CancellationToken cancellationToken) =>
-        new BookEvents(await FeedsAsync(cancellationToken).ConfigureAwait(false)).ReadAsync(cancellationToken);
+    public Task<IAsyncEnumerable<RecordedEvent>> OpenEventsAsync(CancellationToken cancellationToken) =>
+        OpenEventsAsync(withCopies: false, default, cancellationToken);
 
     /// <summary>The same, with a tagged event in each of its streams, and with the claims of unique values.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the book is read through a node.</exception>
-    public virtual Task<IAsyncEnumerable<RecordedEvent>> OpenEventsWithCopiesAsync(CancellationToken cancellationToken) =>
-        throw new DaybookException(ErrorCode.InvalidArgument,
-            "A node does not serve the copies of tagged events. Stop the application, and pass the book's folder or store as --book.");
+    public Task<IAsyncEnumerable<RecordedEvent>> OpenEventsWithCopiesAsync(CancellationToken cancellationToken) =>
+        OpenEventsAsync(withCopies: true, default, cancellationToken);
+
+    /// <summary>Opens the events that the book has at this moment, and skips records that cannot have a wanted one.</summary>
+    /// <param name="withCopies">See <see cref="OpenEventsWithCopiesAsync"/>.</param>
+    /// <param name="only">A prefix of a stream or tag, and a stored type name, that all wanted events have; each null for any. Other
+    /// events may come too.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    public async Task<IAsyncEnumerable<RecordedEvent>> OpenEventsAsync(
+        bool withCopies, (string? Prefix, string? Type) only, CancellationToken cancellationToken) =>
+        new BookEvents(await FeedsAsync(withCopies, only, cancellationToken).ConfigureAwait(false)).ReadAsync(cancellationToken);
 
     /// <summary>Opens the lines of an export: all matching events that the book has at this moment, partition by partition.</summary>
     /// <param name="withCopies">See <see cref="OpenEventsWithCopiesAsync"/>.</param>
     /// <param name="matches">Selects the events.</param>
+    /// <param name="only">What all matching events have.</param>
     /// <param name="warn">Receives what the lines lack.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     public async Task<IAsyncEnumerable<string>> OpenExportAsync(
-        bool withCopies, Func<RecordedEvent, bool> matches, Action<string> warn, CancellationToken cancellationToken)
+        bool withCopies, Func<RecordedEvent, bool> matches, (string? Prefix, string? Type) only, Action<string> warn,
+        CancellationToken cancellationToken)
     {
-        var opening = withCopies ? OpenEventsWithCopiesAsync(cancellationToken) : OpenEventsAsync(cancellationToken);
+        var opening = OpenEventsAsync(withCopies, only, cancellationToken);
         return new BookExport(this, withCopies).LinesAsync(await opening.ConfigureAwait(false), matches, warn, cancellationToken);
     }
 
     /// <summary>The last matching events, oldest first, and if it <paramref name="follows"/>, all later ones.</summary>
     public async Task<IAsyncEnumerable<RecordedEvent>> TailAsync(
-        int count, Func<RecordedEvent, bool> matches, bool follows, CancellationToken cancellationToken)
+        int count, Func<RecordedEvent, bool> matches, (string? Prefix, string? Type) only, bool follows,
+        CancellationToken cancellationToken)
     {
-        var events = new BookEvents(await FeedsAsync(cancellationToken).ConfigureAwait(false));
+        var events = new BookEvents(await FeedsAsync(withCopies: false, only, cancellationToken).ConfigureAwait(false));
         var last = (await events.LastAsync(count, matches, cancellationToken).ConfigureAwait(false)).ToAsyncEnumerable();
         return follows ? last.Concat(events.FollowAsync(cancellationToken).Where(matches)) : last;
     }
@@ -146,7 +157,8 @@ internal abstract class BookOperations : IAsyncDisposable
         Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken);
 
     /// <summary>The partitions with the ranges that they have at this moment. They can be read beyond that.</summary>
-    protected abstract Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(CancellationToken cancellationToken);
+    protected abstract Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(
+        bool withCopies, (string? Prefix, string? Type) only, CancellationToken cancellationToken);
 
     private static JsonObject AddressOf(DeadLetter letter) =>
         new() { ["reaction"] = letter.Reaction, ["stream"] = letter.Stream.Value, ["version"] = letter.Version.Value };

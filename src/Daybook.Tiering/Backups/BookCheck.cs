@@ -16,8 +16,15 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
     {
         var found = new List<string>();
         await foreach (var ledger in ledgers.ListAsync(cancellationToken).ConfigureAwait(false))
-            await CheckAsync(ledger, "Restore the book from a backup.", found,
-                () => JournalCheck.VerifyLedgerAsync(ledgers, ledger, cancellationToken)).ConfigureAwait(false);
+        {
+            var cure = "Restore the book from a backup.";
+            await CheckAsync(ledger, () => cure, found, async () =>
+            {
+                if (await JournalCheck.HasSummariesAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false))
+                    cure = "It holds only summaries, so nothing is lost. The application replaces it after a filtered read has met it.";
+                await JournalCheck.VerifyLedgerAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false);
+            }).ConfigureAwait(false);
+        }
         if (under is null)
             return found;
         var (copies, objects) = (new LedgerCopies(coordinator), new CopiedObjects(under));
@@ -25,7 +32,7 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
         {
             if (await copies.FindAsync(ledger, cancellationToken).ConfigureAwait(false) is { } copy)
                 await CheckAsync(ledger,
-                    "If the ledger is still in its original store, it is copied again before it is deleted there.", found,
+                    () => "If the ledger is still in its original store, it is copied again before it is deleted there.", found,
                     () => VerifyCopyAsync(ledger, copy)).ConfigureAwait(false);
         }
         return found;
@@ -45,7 +52,7 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
         }
     }
 
-    private static async ValueTask CheckAsync(LedgerId ledger, string cure, List<string> found, Func<ValueTask> read)
+    private static async ValueTask CheckAsync(LedgerId ledger, Func<string> cure, List<string> found, Func<ValueTask> read)
     {
         try
         {
@@ -57,7 +64,7 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
         }
         catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchObject)
         {
-            found.Add($"Ledger {ledger}: {e.Message} {cure}");
+            found.Add($"Ledger {ledger}: {e.Message} {cure()}");
         }
     }
 }

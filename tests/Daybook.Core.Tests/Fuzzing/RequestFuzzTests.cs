@@ -36,6 +36,7 @@ public sealed class RequestFuzzTests
         await FuzzAsync(book, new OutcomeRpc(default, id), OutcomeRpc.Read);
         await FuzzAsync(book, new EventsRpc(default, stream, null, ReadDirection.Forwards, 10), EventsRpc.Read);
         await FuzzAsync(book, new FeedRpc(default, default, 10), FeedRpc.Read);
+        await FuzzAsync(book, new FeedRpc(default, default, 10) { Filter = RangeFilter.OfPrefix("wallet/", "test.opened") }, FeedRpc.Read);
         await FuzzAsync(book, new StreamsRpc(default, "", 0), StreamsRpc.Read);
         await FuzzAsync(book, new StatusQuery(default), StatusQuery.Read);
         await FuzzAsync(book, new SubscriptionRpc(default, "name", new RecordChange("{}"u8.ToArray(), null)),

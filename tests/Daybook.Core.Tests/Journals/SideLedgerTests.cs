@@ -94,6 +94,7 @@ public sealed class SideLedgerTests
         JournalManifest Name(JournalManifest manifest, LedgerId ledger) => purpose switch
         {
             LedgerPurpose.RecoveryPoint => manifest with { RecoveryPoint = new(ledger, default) },
+            LedgerPurpose.Summaries => manifest with { Summaries = [new(ledger, default, default)] },
             LedgerPurpose.Timers => manifest with { Timers = new(ledger, default) },
             _ => manifest with { Commands = IndexIn(ledger) },
         };

@@ -32,7 +32,8 @@ public sealed class GoldenBytesTests
                 found.Add(cursor.Kind);
         }
         RecordKind[] ofRuns = [RecordKind.RunItems, RecordKind.RunFilter, RecordKind.RunSummary]; // RunFormatTests pins their bytes
-        Assert.Equal(Enum.GetValues<RecordKind>().Except([RecordKind.Staged, .. ofRuns]), found.Order());
+        RecordKind[] ofSummaries = [RecordKind.SummaryRanges, RecordKind.SummaryTenants]; // and SummaryFormatTests
+        Assert.Equal(Enum.GetValues<RecordKind>().Except([RecordKind.Staged, .. ofRuns, .. ofSummaries]), found.Order());
     }
 
     [Theory]

@@ -75,6 +75,7 @@ internal sealed class Inspection(Life life)
             foreach (var feature in life.Expected.Features)
                 await feature.CompareAsync(inspection);
             await life.Transactions.CompareAsync(inspection);
+            await FilterAudit.CompareAsync(inspection, life.Begun);
             await new Levels(life).CompareAsync(inspection);
         }
         catch (DaybookException e)

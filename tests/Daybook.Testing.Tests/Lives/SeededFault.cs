@@ -35,6 +35,10 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         ["an incomplete read model looks healthy"] = new(Operation.Expire, "read model", life => Erase(life, BookKeys.Incomplete, "")),
         ["a new member makes snapshots unreadable"] = Erasing(Operation.Deploy, "read", BookKeys.Shapes, ""),
         ["truncation without handlers destroys states"] = Erasing(Operation.TruncateWithoutHandlers, "read", BookKeys.Shapes, ""),
+        ["a skipped range held a match"] = During(Operation.Restart, FilterAudit.Subject, ForgetTransactionsInSummaries) with
+        {
+            Script = [Operation.Work, Operation.Work, Operation.Restart],
+        },
         ["a tenant's alarms are set for another"] = new(Operation.Wait, "alarm", MisdirectAlarms),
         ["the ids of a tenant's orders are not scoped"] = new(Operation.Work, nameof(DaybookException), ShareIdsOfOrders),
     };
@@ -94,6 +98,35 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
             var without = manifest with { Timers = timers with { Ledger = null } };
             Done(site.Records.UpdateAsync(record.Key, without.ToBytes(), record.Version));
             site.Ledgers.DeleteAsync(ledger).AsTask().GetAwaiter().GetResult();
+        }
+    }
+
+    /// <summary>Writes each stored summary again as if the events of transactions across partitions had no tenant.</summary>
+    private static void ForgetTransactionsInSummaries(Life life)
+    {
+        var site = life.Deployment.Site;
+        foreach (var record in Done(site.Records.ListAsync(BookKeys.Journals)).Select(key => Done(site.Records.ReadAsync(key))!))
+        {
+            var manifest = JournalManifest.Parse(record.Key, record.Value.Span);
+            var faulty = manifest with { Summaries = manifest.Summaries?.Select(each => Done(RewriteAsync(each))).ToList() };
+            Done(site.Records.UpdateAsync(record.Key, faulty.ToBytes(), record.Version));
+        }
+
+        async ValueTask<SummaryLedger> RewriteAsync(SummaryLedger ledger)
+        {
+            var stored = await site.Ledgers.OpenAsync(ledger.Ledger);
+            var reader = new SummaryReader(ledger, stored);
+            var writer = new SummaryWriter(await site.Ledgers.CreateAsync(stored.Metadata), default, blockRanges: 4);
+            for (var next = ledger.From; next < ledger.End; next = writer.Written!.End)
+            {
+                var ranges = await reader.ReadAsync(next, withTenants: true, default);
+                await writer.AddAsync(ranges.Select(range => range.Keys.Traits.HasFlag(RangeTraits.Branches)
+                    ? range with { Keys = range.Keys with { Tenants = [] } }
+                    : range), default);
+            }
+            await writer.CloseAsync(default);
+            await site.Ledgers.DeleteAsync(ledger.Ledger);
+            return writer.Written!;
         }
     }
 

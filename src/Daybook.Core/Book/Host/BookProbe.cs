@@ -97,7 +97,8 @@ internal sealed class BookProbe(Book book)
         book.Client.Partitions.ReadEventsAsync(stream, from, direction, CancellationToken.None);
 
     /// <summary>Reads the events that a projection or reaction of this class receives, partition by partition.</summary>
-    public IAsyncEnumerable<RecordedEvent> ReadAllFor(Type consumer) => book.StoredEventsAsync().Where(EventAudience.Of(consumer).Gets);
+    public IAsyncEnumerable<RecordedEvent> ReadAllFor(Type consumer) =>
+        book.StoredEventsAsync().Where((EventAudience.Of(consumer) with { Versions = () => book.Model.Codec.Versions }).Gets);
 
     /// <summary>The body of an event as it was before its personal data was encrypted.</summary>
     public ValueTask<ReadOnlyMemory<byte>> RevealAsync(RecordedEvent recorded) =>

@@ -44,7 +44,7 @@ internal sealed class BookEngine
             NewTruncation(), _agreement,
             new SubscriptionRecords(Storage, _closing, new SubscriptionSizeWarning(plan.Logger, time),
                 new SubscriptionHistory(plan.Logger, time))) { DeadLetters = DeadLetters };
-        Feeds = new BookFeeds(Storage, _closing, options.Partitions, Router.HeadOf, scheduler, time);
+        Feeds = new BookFeeds(Storage, _closing, options.Partitions, Router.FeedOf, scheduler, time);
         var remote = Network is null ? null
             : new RemotePartitions(plan.Models, BookId, options, Network.AskAsync, _closing, scheduler, time);
         var partitions = remote is null ? (IPartitionClient)Local : new RoutedPartitions(Router, Local, remote);

@@ -10,6 +10,8 @@ internal sealed class ModuleDecoder(EventCodec codec) : IEventDecoder
 
     RegisteredEvents IEventDecoder.Registered => codec.Registered;
 
+    EventVersions IEventDecoder.Versions => codec.Versions;
+
     public object Decode(RecordedEvent recorded) => codec.IsKnown(recorded.Type) ? codec.Read(recorded.Type, recorded.Data.Span) : recorded;
 
     public ValueTask PrepareAsync(IReadOnlyList<RecordedEvent> events, CancellationToken cancellationToken) =>

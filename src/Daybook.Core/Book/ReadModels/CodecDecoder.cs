@@ -10,6 +10,8 @@ internal sealed class CodecDecoder(CurrentModel models) : IEventDecoder, IRedact
 
     RegisteredEvents IEventDecoder.Registered => models.Now.Codec.Registered;
 
+    EventVersions IEventDecoder.Versions => models.Now.Codec.Versions;
+
     public object? Decode(RecordedEvent recorded)
     {
         var codec = models.Now.Codec;

@@ -21,6 +21,8 @@ internal static class ConsumerChecks
             if (!plan.MayRun)
                 return consumers;
             RequireEvents(consumers, plan.Decoder.Registered);
+            foreach (var consumer in consumers)
+                consumer.Audience.Declared?.RequireTypes(plan.Decoder.Registered);
             var writers = consumers.Select(consumer => consumer.Writer).OfType<ICheckedWriter>().ToList();
             writers.ForEach(CheckCode);
             return await CompareAsync(writers, cancellationToken).ConfigureAwait(false) is { } changed ? throw changed : consumers;

@@ -29,12 +29,13 @@ internal sealed class Completeness(IncompleteRecord record, IProjectionWriter wr
         _isLoaded = true;
     }
 
-    /// <inheritdoc cref="IEventFeed.ReadAsync"/>
-    public async ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken)
+    /// <inheritdoc cref="PartitionFeed.ReadFilteredAsync"/>
+    public async ValueTask<FeedBatch> ReadAsync(
+        JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
     {
         try
         {
-            var batch = await feed.ReadAsync(from, maxRecords, cancellationToken).ConfigureAwait(false);
+            var batch = await feed.ReadFilteredAsync(from, maxRecords, filter, cancellationToken).ConfigureAwait(false);
             if (batch.LacksEvents)
                 await NoteLossAsync(cancellationToken).ConfigureAwait(false);
             return batch;

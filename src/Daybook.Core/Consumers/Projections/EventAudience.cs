@@ -1,4 +1,5 @@
 using System.Reflection;
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 
 namespace Daybook.Projections;
@@ -7,6 +8,8 @@ namespace Daybook.Projections;
 /// <param name="Named">The stored names of the event types that its code mentions. Most readers never need them.</param>
 internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
 {
+    private static readonly RangeFilter? s_timers = RangeFilter.Of(null, EngineEvents.OfTimers, null, RangeTraits.None);
+
     /// <summary>All events but those of the engine (<see cref="EngineEvents"/>).</summary>
     public static EventAudience Default { get; } = new(new Lazy<IReadOnlySet<string>>(new HashSet<string>()));
 
@@ -25,11 +28,27 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
     /// <summary>Finds the types that its code uses; null if that cannot be read.</summary>
     public Func<EventUses?> Uses { get; init; } = static () => null;
 
+    /// <summary>What a projection has limited itself to; null if it has not.</summary>
+    public DeclaredEvents? Declared { get; init; }
+
+    /// <summary>Returns the versions of the <see cref="Declared"/> types.</summary>
+    public Func<EventVersions> Versions { get; init; } = static () => EventVersions.None;
+
+    /// <summary>Returns the filter for the ranges that may have its events; null if it needs all.</summary>
+    public Func<RangeFilter?>? Ranges => Declared is { } declared ? () => declared.FilterFor(Versions())
+        : Named == Timers.Named ? static () => s_timers
+        : null;
+
+    /// <summary>The audience of a projection that a host runs.</summary>
+    public static EventAudience In(ProjectionRunnerContext context, string projection) =>
+        context.Audiences.GetValueOrDefault(projection, Default) with { Versions = () => context.Decoder.Versions };
+
     /// <summary>The application's events, and the public events of the engine that the code of a class mentions.</summary>
     public static EventAudience Of(Type reader) =>
         new(new Lazy<IReadOnlySet<string>>(() => TypeReflection.IsSupported ? MentionedEvents.In(reader) : Default.Named.Value))
         {
             Uses = () => TypeReflection.IsSupported ? MentionedEvents.UsesOf(reader) : null,
+            Declared = DeclaredEvents.Of(reader),
         };
 
     /// <summary>The same for the code of a method.</summary>
@@ -40,7 +59,8 @@ internal sealed record EventAudience(Lazy<IReadOnlySet<string>> Named)
         };
 
     public bool Gets(RecordedEvent recorded) =>
-        (!GetsNamedOnly && (GetsEngineEvents || !EngineEvents.Has(recorded.Type))) || Named.Value.Contains(recorded.Type);
+        ((!GetsNamedOnly && (GetsEngineEvents || !EngineEvents.Has(recorded.Type))) || Named.Value.Contains(recorded.Type))
+        && Declared?.Includes(recorded, Versions()) != false;
 
     /// <summary>A reader that has a class for an unregistered type needs its events, so it parks at them.</summary>
     public bool GetsUndecoded(RecordedEvent recorded, IEventDecoder decoder) =>

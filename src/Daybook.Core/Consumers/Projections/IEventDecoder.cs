@@ -23,6 +23,9 @@ public interface IEventDecoder
     /// <inheritdoc cref="EventCodec.Registered"/>
     internal RegisteredEvents Registered => RegisteredEvents.None;
 
+    /// <inheritdoc cref="EventCodec.Versions"/>
+    internal EventVersions Versions => EventVersions.None;
+
     /// <summary>Whether an event has no registered type and belongs to no aggregate, such as a raw event of another program.</summary>
     internal bool IsForeign(RecordedEvent recorded) => false;
 }

@@ -1,3 +1,6 @@
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+
 namespace Daybook.Projections;
 
 /// <summary>Reads and decodes the batches of one runner, from the shared tail or the feed, and one batch ahead during a catch-up.</summary>
@@ -13,7 +16,7 @@ internal sealed class RunnerReader(
 {
     private const int MostLoggedTypes = 100;
 
-    private readonly EventAudience _audience = context.Audiences.GetValueOrDefault(writer.Projection.Name, EventAudience.Default);
+    private readonly EventAudience _audience = EventAudience.In(context, writer.Projection.Name);
     private readonly HashSet<string> _undecoded = new(StringComparer.Ordinal);
     private readonly ReadAhead _ahead = new();
     private readonly Lock _lock = new();
@@ -81,21 +84,29 @@ internal sealed class RunnerReader(
         await context.Scheduler.YieldAsync().ConfigureAwait(false);
         var head = feed.Head;
         var records = paceNow() is null ? context.Options.RecordsOf(head.Value - from.Value) : context.Options.BatchRecords;
+        // The tail has all events, so a reader that can skip uses it only once it has caught up.
+        var ranges = _audience.Ranges;
         if (tail is not null && paceNow() is null && !machine.SkipsAny
+            && (ranges is null || head <= from || machine.State == ProjectionState.Running)
             && await tail.ReadAsync(from, records, stop).ConfigureAwait(false) is { } shared)
         {
             shared.Events.RemoveAll(projected => !_audience.Gets(projected.Recorded));
             return shared;
         }
-        var batch = _audience.Narrow(Completeness is null
-            ? await feed.ReadAsync(from, records, stop).ConfigureAwait(false)
-            : await Completeness.ReadAsync(from, records, stop).ConfigureAwait(false));
+        var batch = _audience.Narrow(ranges is null
+            ? await ReadFeedAsync(from, records, null, stop).ConfigureAwait(false)
+            : await RangeFilter.ReadAsync(ranges, filter => ReadFeedAsync(from, records, filter, stop)).ConfigureAwait(false));
         if (batch.First != from || batch.Next <= from)
             throw new InvalidOperationException(
                 $"The feed of partition {feed.Partition} was read from {from} but returned {batch.First} to {batch.Next}.");
         await context.Decoder.PrepareAsync(batch.Events, stop).ConfigureAwait(false);
         return BatchDecoder.Decode(batch, head, writer.Projection.Name, context.Decoder, skips, StaysUndecoded);
     }
+
+    private ValueTask<FeedBatch> ReadFeedAsync(JournalOffset from, int records, RangeFilter? filter, CancellationToken stop) =>
+        Completeness is not null ? Completeness.ReadAsync(from, records, filter, stop)
+        : feed is PartitionFeed owned ? owned.ReadFilteredAsync(from, records, filter, stop)
+        : feed.ReadAsync(from, records, stop);
 
     private bool StaysUndecoded(RecordedEvent recorded)
     {

@@ -9,14 +9,17 @@ namespace Daybook.Core.Consumers;
 /// <param name="storage">Where the ledgers are.</param>
 /// <param name="closing">Ends all reads.</param>
 /// <param name="partitions">How many there are.</param>
-/// <param name="owned">The head of a partition that is owned in this process; null for any other.</param>
+/// <param name="owned">The feed of a partition that is owned in this process; null for any other.</param>
 /// <param name="scheduler">Runs the pauses.</param>
 /// <param name="time">Measures them.</param>
 internal sealed class BookFeeds(
-    Opening<StoredBook> storage, BookClosing closing, int partitions, Func<PartitionId, JournalOffset?> owned, Scheduler scheduler,
+    Opening<StoredBook> storage, BookClosing closing, int partitions, Func<PartitionId, PartitionFeed?> owned, Scheduler scheduler,
     TimeProvider time)
     : IFeedSource
 {
+    /// <summary>With more records than this to read, a subscriber is catching up again.</summary>
+    private const int FarBehind = 16_384;
+
     /// <summary>A store may hear a little later than its writer of what is confirmed.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
@@ -38,16 +41,21 @@ internal sealed class BookFeeds(
         return new EndingFeed(await closing.EndsAsync(OpenLedgersAsync, partition, cancellationToken).ConfigureAwait(false), closing);
     }
 
-    public ValueTask<MeasuredFeed> MeasureAsync(PartitionId partition, JournalOffset wanted, CancellationToken cancellationToken) =>
-        closing.EndsAsync(
+    public ValueTask<MeasuredFeed> MeasureAsync(
+        PartitionId partition, JournalOffset wanted, Func<RangeFilter?>? filter, CancellationToken cancellationToken) => closing.EndsAsync(
         async (asked, token) =>
         {
             var feed = await OpenLedgersAsync(asked, token).ConfigureAwait(false);
+            // The current owner knows the end without reading the last entry, which may be larger than all that a filter selects.
+            if (filter is not null && owned(asked) is { IsStopped: false } owner && owner.Epoch == feed.Epoch && owner.Head >= wanted)
+                return Filtered(feed, feed.Start, owner.Head, filter);
             var (range, start) = (await feed.RangeAsync(token).ConfigureAwait(false), time.GetTimestamp());
             for (; EndOf(asked, range) < wanted && time.GetElapsedTime(start) < s_patience; range = await feed.RangeAsync(token)
                 .ConfigureAwait(false))
                 await scheduler.DelayAsync(s_pause, time, token).ConfigureAwait(false);
-            return new MeasuredFeed(asked, range.Start, EndOf(asked, range), feed.ReadAsync);
+            return filter is null
+                ? new MeasuredFeed(asked, range.Start, EndOf(asked, range), feed.ReadAsync)
+                : Filtered(feed, range.Start, EndOf(asked, range), filter);
         },
         partition, cancellationToken);
 
@@ -70,8 +78,32 @@ internal sealed class BookFeeds(
             cancellationToken).ConfigureAwait(false);
     }
 
-    private JournalOffset EndOf(PartitionId partition, FeedRange range) => owned(partition) is { } head && head > range.End ? head
+    private JournalOffset EndOf(PartitionId partition, FeedRange range) => owned(partition)?.Head is { } head && head > range.End ? head
         : range.End;
+
+    /// <summary>A reader that catches up asks an owner in this process, which also has the summaries that are not stored yet. It waits for
+    /// new records at the ledgers, which outlive any owner.</summary>
+    private MeasuredFeed Filtered(LedgerFeed feed, JournalOffset start, JournalOffset end, Func<RangeFilter?> filter)
+    {
+        return new(feed.Partition, start, end, (from, most, token) =>
+            RangeFilter.ReadAsync(filter, now => ReadAsync(from, most, now, token)));
+
+        async ValueTask<FeedBatch> ReadAsync(JournalOffset from, int most, RangeFilter? now, CancellationToken token)
+        {
+            if (owned(feed.Partition) is { } owner && owner.Head.Value - from.Value > (from < end ? 0 : FarBehind))
+            {
+                try
+                {
+                    return await owner.ReadPastCutCommitsAsync(from, most, now, token).ConfigureAwait(false);
+                }
+                catch (DaybookException e) when (e.Code is ErrorCode.NotOwner or ErrorCode.NoSuchLedger)
+                {
+                    // It was replaced, and may not know that yet.
+                }
+            }
+            return await feed.ReadAsync(from, most, withCopies: false, now, token).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>A feed of the application's events, whose reads end when the book is closed.</summary>
     private sealed class EndingFeed(LedgerFeed feed, BookClosing closing) : IEventFeed

@@ -26,7 +26,7 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
 
     /// <summary>The offset after the last record of a partition.</summary>
     public async ValueTask<JournalOffset> EndOfAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        (await feeds.MeasureAsync(partition, default, cancellationToken).ConfigureAwait(false)).End;
+        (await feeds.MeasureAsync(partition, default, null, cancellationToken).ConfigureAwait(false)).End;
 
     /// <summary>Reads from a position on.</summary>
     /// <param name="from">The position; null for the first event that is kept.</param>
@@ -91,8 +91,8 @@ internal sealed class BookReader(IFeedSource feeds, CurrentModel models, Retries
 
     private Task<MeasuredFeed[]> OpenAsync(EventSelection selection, BookPosition? from, CancellationToken cancellationToken) =>
         Task.WhenAll(selection.Partitions.Select(partition => retries.RunAsync(
-            _ => feeds.MeasureAsync(partition, from?.Places[partition.Value].Next ?? default, cancellationToken), isEndless: false,
-            cancellationToken).AsTask()));
+            _ => feeds.MeasureAsync(partition, from?.Places[partition.Value].Next ?? default, selection.Ranges, cancellationToken),
+            isEndless: false, cancellationToken).AsTask()));
 
     private BookPosition Start(Guid book, MeasuredFeed[] opened)
     {

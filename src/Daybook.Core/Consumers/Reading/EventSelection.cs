@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Model;
 using Daybook.Core.Partition;
 using Daybook.Projections;
@@ -9,6 +10,7 @@ internal sealed class EventSelection
 {
     private readonly CurrentModel _models;
     private readonly TenantScope _scope;
+    private readonly string[]? _categories;
     private readonly string? _prefix;
     private readonly HashSet<string>? _types;
     private readonly PartitionId? _only;
@@ -21,7 +23,7 @@ internal sealed class EventSelection
         if (filter?.Tenant is { } tenant)
             _scope = models.Now.Codec.Reserved.Checked(TenantScope.Named(tenant));
         if (filter?.Category is { } category)
-            _prefix = Prefix(category) + _scope.Prefix;
+            (_categories, _prefix) = ([category], Prefix(category) + _scope.Prefix);
         if (filter?.Types is { } types)
             _types = types.Count > 0 && !types.Any(string.IsNullOrEmpty)
                 ? [.. types]
@@ -30,10 +32,17 @@ internal sealed class EventSelection
             RequestCheck.Partition(one, partitions);
         (_models, _only, _includesEngineEvents) = (models, filter?.Partition, filter is { IncludesEngineEvents: true });
         Partitions = _only is { } only ? [only] : [.. Enumerable.Range(0, partitions).Select(i => new PartitionId(i))];
+        if (_types is { } named)
+            Ranges = () => Expansion(named).Ranges;
+        else if (RangesOf(null) is { } ranges)
+            Ranges = () => ranges;
     }
 
     /// <summary>The partitions to be read.</summary>
     public IReadOnlyList<PartitionId> Partitions { get; }
+
+    /// <summary>Returns the filter for the ranges that may have its events; null if it needs all.</summary>
+    public Func<RangeFilter?>? Ranges { get; }
 
     /// <summary>The events of a batch that a position counts: all but copies, and the copies in the filter's category.</summary>
     public IReadOnlyList<RecordedEvent> CountedIn(FeedBatch batch) => _prefix is not null && batch.WithCopies is { } all
@@ -99,15 +108,22 @@ internal sealed class EventSelection
             : null;
 
     /// <summary>The types with their other versions. A plugin may add a version while the reader runs.</summary>
-    private HashSet<string> Expanded(HashSet<string> types)
+    private HashSet<string> Expanded(HashSet<string> types) => Expansion(types).Types;
+
+    private ExpandedTypes Expansion(HashSet<string> types)
     {
-        var (versions, expanded) = (_models.Now.Codec.Versions, _expanded);
-        if (expanded?.By != versions)
-            _expanded = expanded = new ExpandedTypes(versions, versions.Expand(types));
-        return expanded.Types;
+        var versions = _models.Now.Codec.Versions;
+        if (_expanded is { } known && known.By == versions)
+            return known;
+        var all = versions.Expand(types);
+        return _expanded = new ExpandedTypes(versions, all, RangesOf(all));
     }
+
+    /// <summary>A notice about a tenant's name is stored in a stream that does not name the tenant.</summary>
+    private RangeFilter? RangesOf(HashSet<string>? types) =>
+        RangeFilter.Of(_categories, types, _scope.Tenant, _prefix is null && !_scope.IsNone ? RangeTraits.Notices : RangeTraits.None);
 
     private static DaybookException Bad(string what) => new(ErrorCode.InvalidArgument, $"{what}.");
 
-    private sealed record ExpandedTypes(EventVersions By, HashSet<string> Types);
+    private sealed record ExpandedTypes(EventVersions By, HashSet<string> Types, RangeFilter? Ranges);
 }

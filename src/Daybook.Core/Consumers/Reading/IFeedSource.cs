@@ -23,8 +23,10 @@ internal interface IFeedSource
     /// <param name="partition">The partition.</param>
     /// <param name="wanted">What a reader has seen of it: if the end is not known to be that far,
     /// it is looked at again for a while.</param>
+    /// <param name="filter">Returns what each read may skip; null for a reader of all events.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
-    ValueTask<MeasuredFeed> MeasureAsync(PartitionId partition, JournalOffset wanted, CancellationToken cancellationToken);
+    ValueTask<MeasuredFeed> MeasureAsync(
+        PartitionId partition, JournalOffset wanted, Func<RangeFilter?>? filter, CancellationToken cancellationToken);
 }
 
 /// <summary>A feed, and what it held when it was opened.</summary>

@@ -1,3 +1,4 @@
+using Daybook.Core.Log;
 using Daybook.Core.Rpc;
 using Daybook.Projections;
 
@@ -15,18 +16,23 @@ internal sealed class OwnersFeeds(IPartitionClient owners, Guid book, BookClosin
 
     public ValueTask<Guid> BookAsync(CancellationToken cancellationToken) => new(book);
 
-    public async ValueTask<MeasuredFeed> MeasureAsync(PartitionId partition, JournalOffset wanted, CancellationToken cancellationToken)
+    public async ValueTask<MeasuredFeed> MeasureAsync(
+        PartitionId partition, JournalOffset wanted, Func<RangeFilter?>? filter, CancellationToken cancellationToken)
     {
         var range = await owners.RangeAsync(partition, cancellationToken).ConfigureAwait(false);
-        return new MeasuredFeed(partition, range.Start, range.End, (from, most, token) => ReadAsync(partition, from, most, token));
+        return new MeasuredFeed(partition, range.Start, range.End, (from, most, token) => filter is not null && range.TakesFilters
+            ? RangeFilter.ReadAsync(filter, now => ReadAsync(partition, from, most, now, token))
+            : ReadAsync(partition, from, most, null, token));
     }
 
     /// <summary>An owner that has nothing new answers so after a while; it is asked again without a pause.</summary>
-    private async ValueTask<FeedBatch> ReadAsync(PartitionId partition, JournalOffset from, int most, CancellationToken cancellationToken)
+    private async ValueTask<FeedBatch> ReadAsync(
+        PartitionId partition, JournalOffset from, int most, RangeFilter? filter, CancellationToken cancellationToken)
     {
         FeedBatch batch;
         do
-            batch = await owners.ReadFeedAsync(partition, from, most, cancellationToken).ConfigureAwait(false);
+            batch = await owners.QueryAsync(new FeedRpc(partition, from, most) { Filter = filter }, cancellationToken)
+                .ConfigureAwait(false);
         while (batch.Next == from);
         return batch;
     }

@@ -17,6 +17,11 @@ internal interface IStepSource
 
     /// <summary>Reads on; waits when there is nothing new.</summary>
     ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken);
+
+    /// <summary>The same, but it may leave out commands of one partition that fail a filter.</summary>
+    ValueTask<StepBatch> ReadFilteredAsync(
+        PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
+        ReadAsync(partition, from, maxRecords, cancellationToken);
 }
 
 /// <summary>Asks the owners, which know of a record as soon as it is durable. A process that cannot reach them reads the ledgers.</summary>
@@ -31,12 +36,16 @@ internal sealed class JournalSteps(IPartitionClient partitions, BookFeeds? store
             ? stored.ExtentAsync(partition, cancellationToken)
             : partitions.QueryAsync(new ExtentRpc(partition), cancellationToken);
 
-    public async ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords,
-        CancellationToken cancellationToken)
+    public ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
+        ReadFilteredAsync(partition, from, maxRecords, null, cancellationToken);
+
+    public async ValueTask<StepBatch> ReadFilteredAsync(
+        PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
     {
         if (stored?.IsOwned(partition) is not false)
-            return await partitions.QueryAsync(new StepsRpc(partition, from, maxRecords), cancellationToken).ConfigureAwait(false);
+            return await partitions.QueryAsync(new StepsRpc(partition, from, maxRecords) { Filter = filter }, cancellationToken)
+                .ConfigureAwait(false);
         var feed = _feeds[partition.Value] ??= await stored.OpenLedgersAsync(partition, cancellationToken).ConfigureAwait(false);
-        return await feed.ReadStepsAsync(from, maxRecords, cancellationToken).ConfigureAwait(false);
+        return await feed.ReadStepsAsync(from, maxRecords, filter, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -18,6 +18,10 @@ internal sealed class OutlastingSteps(IStepSource journals, BookClosing closing)
     public ValueTask<StepBatch> ReadAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
         AskAsync(partition, () => journals.ReadAsync(partition, from, maxRecords, cancellationToken));
 
+    public ValueTask<StepBatch> ReadFilteredAsync(
+        PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
+        AskAsync(partition, () => journals.ReadFilteredAsync(partition, from, maxRecords, filter, cancellationToken));
+
     private async ValueTask<T> AskAsync<T>(PartitionId partition, Func<ValueTask<T>> ask)
     {
         try

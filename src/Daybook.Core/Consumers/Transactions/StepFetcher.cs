@@ -24,6 +24,9 @@ internal sealed class StepFetcher(
     private readonly Signal _read = new(scheduler);
     private readonly CancellationTokenSource _stop = closing.Link(CancellationToken.None);
 
+    /// <inheritdoc cref="TransactionReaders.Ranges"/>
+    public Func<RangeFilter?>? Ranges { get; init; }
+
     /// <summary>Why a partition cannot be read now; null if it can.</summary>
     public ReadFailure? FailureOf(PartitionId partition) => Volatile.Read(ref _failures[partition.Value]);
 
@@ -46,8 +49,12 @@ internal sealed class StepFetcher(
     {
         for (var i = 0; i < partitions; i++)
         {
-            if (_reading[i] is null && merge.Wants(merge.Lanes[i]))
-                _ = RaiseAsync(_reading[i] = FetchAsync(source, new PartitionId(i), merge.Lanes[i].Read, _stop.Token));
+            var lane = merge.Lanes[i];
+            if (_reading[i] is not null || !merge.Wants(lane))
+                continue;
+            // Among the records that re-partitioning placed, any may be a part of a transaction that a census has counted.
+            var ranges = lane.Extent.TakesFilters && lane.Read >= lane.Extent.CopiedEnd ? Ranges : null;
+            _ = RaiseAsync(_reading[i] = FetchAsync(source, lane.Partition, lane.Read, ranges, _stop.Token));
         }
     }
 
@@ -80,7 +87,7 @@ internal sealed class StepFetcher(
                     .ConfigureAwait(false)).End;
             for (var next = from.LowestOf(partition); next < end;)
             {
-                var batch = await FetchAsync(source.Unlimited, partition, next, cancellationToken).ConfigureAwait(false);
+                var batch = await FetchAsync(source.Unlimited, partition, next, null, cancellationToken).ConfigureAwait(false);
                 foreach (var step in batch.Steps.Where(step => step.Position.Offset < end && !from.Covers(step.Position)))
                     take(step);
                 next = batch.Next;
@@ -95,11 +102,14 @@ internal sealed class StepFetcher(
     }
 
     private async Task<StepBatch> FetchAsync(
-        IStepSource steps, PartitionId partition, JournalOffset from, CancellationToken cancellationToken)
+        IStepSource steps, PartitionId partition, JournalOffset from, Func<RangeFilter?>? ranges, CancellationToken cancellationToken)
     {
         await scheduler.YieldAsync().ConfigureAwait(false); // the reader has the last run meanwhile
-        return await RetryAsync(partition, () => steps.ReadAsync(partition, from, _maxRecords, cancellationToken), cancellationToken)
-            .ConfigureAwait(false);
+        return await RetryAsync(partition, ReadAsync, cancellationToken).ConfigureAwait(false);
+
+        ValueTask<StepBatch> ReadAsync() => ranges is null
+            ? steps.ReadAsync(partition, from, _maxRecords, cancellationToken)
+            : RangeFilter.ReadAsync(ranges, filter => steps.ReadFilteredAsync(partition, from, _maxRecords, filter, cancellationToken));
     }
 
     private ValueTask<T> RetryAsync<T>(PartitionId partition, Func<ValueTask<T>> read, CancellationToken cancellationToken) =>

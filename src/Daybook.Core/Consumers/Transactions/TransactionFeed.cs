@@ -28,7 +28,8 @@ public sealed class TransactionFeed : IAsyncEnumerable<BookTransaction>
         var (readers, models) = await _store.TransactionsAsync(token).ConfigureAwait(false);
         var selection = new EventSelection(_request.Filter, readers.Feeds.Partitions, models);
         Func<RecordedEvent, object> decode = recorded => models.Now.Codec.Read(recorded.Type, recorded.Data.Span);
-        var reader = _reader = await readers.OpenAsync(_request.From, _request.IsEndless, token).ConfigureAwait(false);
+        var filtered = readers with { Ranges = selection.Ranges };
+        var reader = _reader = await filtered.OpenAsync(_request.From, _request.IsEndless, token).ConfigureAwait(false);
         try
         {
             while (await reader.ReadAsync(UnitsOfRun, token).ConfigureAwait(false) is { } run)

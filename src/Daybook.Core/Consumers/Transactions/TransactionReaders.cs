@@ -13,6 +13,9 @@ namespace Daybook.Core.Consumers;
 internal sealed record TransactionReaders(
     IFeedSource Feeds, Func<IStepSource> Source, Retries Retries, Scheduler Scheduler, TimeProvider Time)
 {
+    /// <summary>Returns the filter for the events that the reader selects; null for a reader of all events.</summary>
+    public Func<RangeFilter?>? Ranges { get; init; }
+
     /// <summary>Checks a position, and opens a reader there.</summary>
     /// <param name="from">The position; null for the first record that is kept.</param>
     /// <param name="isEndless">Whether to go on after what is committed now.</param>
@@ -33,7 +36,7 @@ internal sealed record TransactionReaders(
             var later = await MeasureAsync(source, cancellationToken).ConfigureAwait(false);
             extents = [.. extents.Select((extent, i) => extent with { End = later[i].End })];
         }
-        var fetcher = new StepFetcher(source, extents.Length, Retries, Feeds.Closing, Scheduler, Time);
+        var fetcher = new StepFetcher(source, extents.Length, Retries, Feeds.Closing, Scheduler, Time) { Ranges = Ranges };
         var merge = new TransactionMerge(start, extents, isEndless) { LimitOf = source.LimitOf };
         return new TransactionReader(merge, fetcher, Feeds.Closing, Time)
         {

@@ -103,6 +103,7 @@ internal sealed class BookPromotion(StoredBook from, StoredBook to, Func<Task> f
             var journals = await LedgerAudit.ReadManifestsAsync(from.Coordinator, cancellationToken).ConfigureAwait(false);
             if (journals.Values.SelectMany(journal => journal.Ledgers).All(ledger => mirror.Has(ledger.Stored))
                 && journals.Values.SelectMany(journal => journal.SideLedgers)
+                    .Where(side => side.Purpose != LedgerPurpose.Summaries) // the next owner rebuilds those that are lost
                     .All(side => side.Purpose == LedgerPurpose.RecoveryPoint || mirror.Has(side.Ledger))) // that one can be rebuilt
                 return journals;
         }

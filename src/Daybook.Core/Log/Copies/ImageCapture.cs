@@ -71,7 +71,7 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
         for (var i = 0; i < before.Length; i++)
         {
             var manifest = await ForRunsAsync(before[i].Manifest, AddAsync, cancellationToken).ConfigureAwait(false);
-            before[i] = before[i] with { Manifest = manifest };
+            before[i] = before[i] with { Manifest = await ForSummariesAsync(manifest, AddAsync, cancellationToken).ConfigureAwait(false) };
         }
         await CarryAsync(CopyKind.BeforeCut).ConfigureAwait(false);
         var (moment, cut) = await BookCut.TakeAsync(ends, before, cancellationToken).ConfigureAwait(false);
@@ -133,6 +133,29 @@ internal sealed class ImageCapture(StoredBook book, JournalEnds ends, Func<Ledge
             }
         }
         return journal;
+    }
+
+    /// <summary>Visits the ledgers of summaries. One that was merged meanwhile, or is damaged, is left out, and the first owner of a
+    /// restored book summarizes its records again.</summary>
+    /// <returns>The manifest with those that were visited.</returns>
+    private async ValueTask<JournalManifest> ForSummariesAsync<T>(
+        JournalManifest journal, Func<LedgerId, LedgerEnd, ValueTask<T>> visit, CancellationToken cancellationToken)
+    {
+        var visited = new List<SummaryLedger>();
+        foreach (var each in journal.Summaries ?? [])
+        {
+            try
+            {
+                var end = await ends.OfAsync(each.Ledger, null, cancellationToken).ConfigureAwait(false);
+                await visit(each.Ledger, end).ConfigureAwait(false);
+                visited.Add(each);
+            }
+            catch (DaybookException e) when (SummaryReader.IsLoss(e))
+            {
+                continue;
+            }
+        }
+        return journal with { Summaries = SummaryLedger.ListOf(visited) };
     }
 
     /// <summary>Visits every ledger of a journal except the last, which may still be written.</summary>

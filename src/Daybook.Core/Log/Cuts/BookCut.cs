@@ -35,6 +35,7 @@ internal sealed record BookCut(
             journals[new PartitionId(i)] = manifest with
             {
                 RecoveryPoint = point, Commands = commands, Truncated = null, Loose = null, Unchecked = null,
+                Summaries = SummaryLedger.Before(before[i].Manifest.Summaries, offsets[i]),
             };
             cuts[manifest.Ledgers[^1].Stored] = last;
         }

@@ -26,6 +26,11 @@ internal static class JournalCheck
     /// <summary>Whether a ledger was written as a link of a journal, as opposed to derived from links.</summary>
     public static bool IsLink(ReadOnlySpan<byte> metadata) => LedgerOrigin.TryRead(metadata) is { Purpose: LedgerPurpose.Journal };
 
+    /// <summary>Whether a ledger has only summaries, which its owner can build again.</summary>
+    public static async ValueTask<bool> HasSummariesAsync(ILedgerStore ledgers, LedgerId ledger, CancellationToken cancellationToken) =>
+        await FoundLedger.FindAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false) is
+            { Origin.Purpose: LedgerPurpose.Summaries };
+
     /// <summary>Whether an entry of a link records a command, with its id and time.</summary>
     public static bool HasCommand(LedgerId ledger, LedgerEntry entry) =>
         CutRecord.In(JournalReader.Verified(ledger, entry)).Exists(record => record.Time is not null);

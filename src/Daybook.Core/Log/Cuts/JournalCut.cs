@@ -19,6 +19,7 @@ internal static class JournalCut
         CancellationToken cancellationToken)
     {
         var (manifest, last) = (journal.Manifest with { Commands = journal.Manifest.Commands?.Before(end) }, new LedgerEnd(0, default));
+        manifest = manifest with { Summaries = SummaryLedger.Before(manifest.Summaries, end) };
         var kept = manifest.Ledgers.TakeWhile(link => link.First < end).ToList();
         if (kept.Count == 0)
             return (manifest with { Ledgers = [manifest.Ledgers[0]] }, last);

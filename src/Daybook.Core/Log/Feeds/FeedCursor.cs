@@ -5,16 +5,22 @@ namespace Daybook.Core.Log;
 
 /// <summary>Reads the committed events of a partition on from the place that it keeps, and passes over those that have expired,
 /// and over <see cref="CutCommits"/>. <see cref="TagCopies"/> decides in which streams a tagged event appears.
+/// With a <see cref="RangeFilter"/> it skips ranges by their summaries, so a batch may span far more records than were asked for.
 /// One user at a time.</summary>
-internal sealed class FeedCursor(PartitionId partition, JournalReader journal, JournalOffset from) : IAsyncDisposable
+internal sealed class FeedCursor(PartitionId partition, JournalReader journal, JournalOffset from, JournalSummaries? summaries = null)
+    : IAsyncDisposable
 {
     // What one batch may hold in memory; at least one entry is returned however large it is.
     private const long MaxBatchBytes = 32 << 20;
 
     private const long MaxStepBytes = 1 << 20;
 
+    /// <summary>Each skip may fetch a block of summaries, so a batch ends after this many and the reader sees progress.</summary>
+    private const int MaxSkips = 32;
+
     private readonly JournalCursor _entries = new(journal, from);
     private readonly RecordReader _records = new(journal);
+    private RangeSkipper? _skipper;
     private bool _lacksEvents;
     private bool _hasCutCommit;
     private bool _withCopies;
@@ -29,37 +35,50 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     /// <returns>Null when nothing more is known to be confirmed: see <see cref="WaitAsync"/>.</returns>
     /// <exception cref="DaybookException">As for <see cref="JournalCursor.ReadAsync"/>; the cursor is then of no more use.</exception>
     public ValueTask<FeedBatch?> ReadAsync(JournalOffset end, int maxRecords, CancellationToken cancellationToken) =>
-        ReadAsync(end, maxRecords, withCopies: false, cancellationToken);
+        ReadAsync(end, maxRecords, withCopies: false, filter: null, cancellationToken);
 
     /// <summary>Reads the next records. <paramref name="withCopies"/> returns a tagged event in each of its streams.</summary>
-    public async ValueTask<FeedBatch?> ReadAsync(JournalOffset end, int maxRecords, bool withCopies, CancellationToken cancellationToken)
+    public async ValueTask<FeedBatch?> ReadAsync(
+        JournalOffset end, int maxRecords, bool withCopies, RangeFilter? filter, CancellationToken cancellationToken)
     {
         var first = Next;
         (_lacksEvents, _hasCutCommit, _withCopies) = (false, false, withCopies);
         var events = new List<RecordedEvent>();
         maxRecords = Math.Max(maxRecords, 1); // reading nothing would look like the end of the journal
-        for (var bytes = 0L; Next.Value - first.Value < maxRecords && events.Count < maxRecords && bytes < MaxBatchBytes;)
+        for (var read = default(Progress); read.Records < maxRecords && events.Count < maxRecords && read.IsBelow(MaxBatchBytes);)
         {
+            var at = Next;
+            if (filter is not null && await TrySkipAsync(filter, end, cancellationToken).ConfigureAwait(false))
+            {
+                read.Skips++;
+                continue;
+            }
             if (await _entries.ReadAsync(end, cancellationToken).ConfigureAwait(false) is not { } entry)
                 break;
             await ReadEntryAsync(entry, first, events, cancellationToken).ConfigureAwait(false);
-            bytes += entry.Data.Length;
+            read.Add(entry, at);
         }
         var batch = Next <= first ? null : withCopies ? new FeedBatch(first, Next, events) : TagCopies.Batch(first, Next, events);
         return batch is not null && _lacksEvents ? batch with { LacksEvents = true, HasCutCommit = _hasCutCommit } : batch;
     }
 
     /// <summary>Reads the next records for a reader by transaction.</summary>
-    /// <inheritdoc cref="ReadAsync(JournalOffset, int, CancellationToken)"/>
-    public async ValueTask<StepBatch?> ReadStepsAsync(JournalOffset end, int maxRecords, CancellationToken cancellationToken)
+    public async ValueTask<StepBatch?> ReadStepsAsync(
+        JournalOffset end, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken)
     {
         var (first, steps) = (Next, new List<JournalStep>());
-        for (var bytes = 0L; Next.Value - first.Value < Math.Max(maxRecords, 1) && bytes < MaxStepBytes;)
+        for (var read = default(Progress); read.Records < Math.Max(maxRecords, 1) && read.IsBelow(MaxStepBytes);)
         {
+            var at = Next;
+            if (filter is not null && await TrySkipAsync(filter.WithBranches, end, cancellationToken).ConfigureAwait(false))
+            {
+                read.Skips++;
+                continue;
+            }
             if (await _entries.ReadAsync(end, cancellationToken).ConfigureAwait(false) is not { } entry)
                 break;
             JournalStep.Read(partition, entry, first, steps);
-            bytes += entry.Data.Length;
+            read.Add(entry, at);
         }
         return Next > first ? new StepBatch(Next, steps) : null;
     }
@@ -68,6 +87,9 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
     public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) => _entries.WaitAsync(cancellationToken);
 
     public ValueTask DisposeAsync() => _entries.DisposeAsync();
+
+    private ValueTask<bool> TrySkipAsync(RangeFilter filter, JournalOffset end, CancellationToken cancellationToken) =>
+        summaries is null ? new(false) : (_skipper ??= new(summaries, _entries)).TrySkipAsync(filter, end, cancellationToken);
 
     private async ValueTask ReadEntryAsync(JournalEntry entry, JournalOffset first, List<RecordedEvent> events,
         CancellationToken cancellationToken)
@@ -100,5 +122,14 @@ internal sealed class FeedCursor(PartitionId partition, JournalReader journal, J
             if (_withCopies || TagCopies.IsFirstOfCategory(recorded))
                 events.Add(recorded);
         }
+    }
+
+    /// <summary>The work that has gone into a batch.</summary>
+    private record struct Progress(long Records, long Bytes, int Skips)
+    {
+        public readonly bool IsBelow(long maxBytes) => Bytes < maxBytes && Skips < MaxSkips;
+
+        public void Add(in JournalEntry entry, JournalOffset from) =>
+            (Records, Bytes) = (Records + entry.Frame.Next.Value - from.Value, Bytes + entry.Data.Length);
     }
 }

@@ -4,7 +4,7 @@ namespace Daybook.Core.Log;
 /// The cursors of a feed between two reads. A reader that asks for what follows its last batch gets the cursor that read it, and nothing is
 /// searched for. There are at most <see cref="Most"/>. Safe for many threads.
 /// </summary>
-internal sealed class IdleCursors(PartitionId partition, JournalReader journal)
+internal sealed class IdleCursors(PartitionId partition, JournalReader journal, JournalSummaries? summaries)
 {
     private const int Most = 8;
 
@@ -18,7 +18,7 @@ internal sealed class IdleCursors(PartitionId partition, JournalReader journal)
         {
             var at = _idle.FindLastIndex(cursor => cursor.Next == from);
             if (at < 0)
-                return new FeedCursor(partition, journal, from);
+                return new FeedCursor(partition, journal, from, summaries);
             var found = _idle[at];
             _idle.RemoveAt(at);
             return found;

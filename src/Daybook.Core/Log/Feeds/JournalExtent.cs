@@ -1,3 +1,5 @@
+using Daybook.Coordination;
+
 namespace Daybook.Core.Log;
 
 /// <summary>What a reader by transaction must know of a journal before it starts.</summary>
@@ -12,10 +14,13 @@ internal sealed record JournalExtent(
     /// <summary>Whether it comes from the ledgers, which may not show the last records until the partition has an owner again.</summary>
     public bool MayEndLater { get; init; }
 
+    /// <inheritdoc cref="FeedRange.TakesFilters"/>
+    public bool TakesFilters { get; init; }
+
     /// <summary>Whether whole records may be missing, and not only their events.</summary>
     public bool MayLackRecords => Start.Value > 0 || BeganWithoutEvents;
 
     public static JournalExtent Of(PartitionId partition, JournalManifest manifest, JournalOffset end, FormerPositions? former) => new(
         manifest.Start, end, new JournalOffset(former?.Marks[^1][former.Partitions + partition.Value] ?? 0), former?.Book ?? Guid.Empty,
-        manifest.BeganWithoutEvents);
+        manifest.BeganWithoutEvents) { TakesFilters = manifest.WritesAt >= BookLevels.V03 };
 }

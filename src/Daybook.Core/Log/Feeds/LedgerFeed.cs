@@ -26,7 +26,7 @@ internal sealed class LedgerFeed : IEventFeed
     {
         (Partition, _manifest, _scheduler, _time) = (partition, manifest, scheduler, time);
         _journal = new JournalReader(ledgers, manifest.Key, manifest.Now, manifest.Pages);
-        _cursors = new IdleCursors(partition, _journal);
+        _cursors = new IdleCursors(partition, _journal, new JournalSummaries(_journal) { Refresh = RefreshAsync });
         _head = manifest.Now.Recent[^1].First.Value;
     }
 
@@ -56,21 +56,22 @@ internal sealed class LedgerFeed : IEventFeed
     }
 
     public ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken = default) =>
-        FollowAsync(
-            () => TryReadAsync(from, cursor => cursor.ReadAsync(s_noEnd, maxRecords, cancellationToken), cancellationToken),
-            cancellationToken);
+        ReadAsync(from, maxRecords, withCopies: false, filter: null, cancellationToken);
 
-    /// <summary>Reads the next records, and returns a tagged event in each of its streams.</summary>
-    public ValueTask<FeedBatch> ReadWithCopiesAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
+    /// <summary>Reads the next records that a filter may need. <paramref name="withCopies"/> returns a tagged event in each of its
+    /// streams.</summary>
+    public ValueTask<FeedBatch> ReadAsync(
+        JournalOffset from, int maxRecords, bool withCopies, RangeFilter? filter, CancellationToken cancellationToken) =>
         FollowAsync(
             () => TryReadAsync(
-                from, cursor => cursor.ReadAsync(s_noEnd, maxRecords, withCopies: true, cancellationToken), cancellationToken),
+                from, cursor => cursor.ReadAsync(s_noEnd, maxRecords, withCopies, filter, cancellationToken), cancellationToken),
             cancellationToken);
 
     /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>
-    public ValueTask<StepBatch> ReadStepsAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
+    public ValueTask<StepBatch> ReadStepsAsync(
+        JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
         FollowAsync(
-            () => TryReadAsync(from, cursor => cursor.ReadStepsAsync(s_noEnd, maxRecords, cancellationToken), cancellationToken),
+            () => TryReadAsync(from, cursor => cursor.ReadStepsAsync(s_noEnd, maxRecords, filter, cancellationToken), cancellationToken),
             cancellationToken);
 
     /// <summary>What is kept and confirmed now, as far as the store knows here.</summary>
@@ -78,6 +79,12 @@ internal sealed class LedgerFeed : IEventFeed
     {
         await _manifest.RefreshAsync(cancellationToken).ConfigureAwait(false);
         return await FollowAsync(() => TryMeasureAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask RefreshAsync(CancellationToken cancellationToken)
+    {
+        await _manifest.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        _journal.Manifest = _manifest.Now;
     }
 
     /// <summary>Tries with the newest manifest until there is something.</summary>
@@ -145,4 +152,8 @@ internal sealed class LedgerFeed : IEventFeed
 /// <summary>The records of a partition that can be read.</summary>
 /// <param name="Start">The first that is kept.</param>
 /// <param name="End">The offset after the last.</param>
-internal sealed record FeedRange(JournalOffset Start, JournalOffset End);
+internal sealed record FeedRange(JournalOffset Start, JournalOffset End)
+{
+    /// <summary>Whether a request to this owner, or to a later one, may carry a <see cref="RangeFilter"/>.</summary>
+    public bool TakesFilters { get; init; }
+}

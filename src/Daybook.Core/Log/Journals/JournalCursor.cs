@@ -16,6 +16,7 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
     private ILedgerReader? _reader;
     private IAsyncEnumerator<LedgerEntry>? _run;
     private CancellationToken _runToken;
+    private (LedgerId Ledger, EntryId Entry)? _lastWanted;
 
     /// <summary>The offset of the next record.</summary>
     public JournalOffset Next { get; private set; } = next;
@@ -32,6 +33,26 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
         var entry = _ahead.Value;
         (_ahead, Next) = (null, entry.Frame.Next);
         return entry;
+    }
+
+    /// <summary>Passes over records without reading them.</summary>
+    /// <param name="next">The first record of an entry.</param>
+    /// <param name="ledger">The link that has the record before it.</param>
+    /// <param name="entry">The entry after that record's; ignored if the link ends there.</param>
+    public ValueTask SkipAsync(JournalOffset next, LedgerId ledger, EntryId entry)
+    {
+        (Next, _last, _ahead) = (next, null, null);
+        Enter(ledger, entry);
+        return DisposeAsync();
+    }
+
+    /// <summary>Tells which entries will be read next, so that the first need not be searched and none after the last is read ahead.
+    /// The first must begin at or before <see cref="Next"/>, in its link.</summary>
+    public void Expect(LedgerId ledger, EntryId first, EntryId last)
+    {
+        if (_index is null)
+            Enter(ledger, first);
+        _lastWanted = (ledger, last);
     }
 
     /// <summary>Waits until there may be more to read; call it when there was nothing.</summary>
@@ -81,6 +102,8 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
     {
         var (chain, link) = await journal.SearchAsync(Next, LinkOfAsync, cancellationToken).ConfigureAwait(false);
         _reader = await journal.OpenAsync(link.Id, cancellationToken).ConfigureAwait(false);
+        if (_last?.Next < Next)
+            _last = null; // an older manifest has led to an earlier ledger, all of which lies before the first record wanted
         if (_index is null || _ledger != link.Id)
             Enter(link.Id, Next == link.First ? new EntryId(0)
                 : await journal.FindAsync(link.Id, _reader, Next, cancellationToken).ConfigureAwait(false));
@@ -89,6 +112,8 @@ internal sealed class JournalCursor(JournalReader journal, JournalOffset next) :
         if (_entry > last)
             return isClosed && link != chain.Manifest.Recent[^1]
                 ? throw Hole(link, await chain.WholeAsync(cancellationToken).ConfigureAwait(false)) : false;
+        if (_lastWanted is { } wanted && wanted.Ledger == link.Id && wanted.Entry >= _entry && wanted.Entry < last)
+            last = wanted.Entry;
         (_run, _runToken) = (_reader.ReadAsync(_entry, last, cancellationToken).GetAsyncEnumerator(cancellationToken), cancellationToken);
         return true;
     }

@@ -81,6 +81,10 @@ internal sealed record JournalManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CommandIndex? Commands { get; init; }
 
+    /// <summary>The ledgers with summaries for filtered reads, in order; null when there are none. Only from level 0.3.0 on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<SummaryLedger>? Summaries { get; init; }
+
     /// <summary>Ledgers that were truncated and whose deletion may not be done; null when there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LedgerId>? Truncated { get; init; }
@@ -121,6 +125,8 @@ internal sealed record JournalManifest
                 yield return new(point.Ledger, LedgerPurpose.RecoveryPoint);
             if (Timers?.Ledger is { } timers)
                 yield return new(timers, LedgerPurpose.Timers);
+            foreach (var summaries in Summaries ?? [])
+                yield return new(summaries.Ledger, LedgerPurpose.Summaries);
             foreach (var run in Runs)
                 yield return new(run, LedgerPurpose.Commands);
         }
@@ -164,6 +170,8 @@ internal sealed record JournalManifest
             throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' names no ledgers.");
         if (!ChainPart.AreValid(manifest.Earlier ?? []))
             throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' has a damaged reference to older ledgers.");
+        if (!SummaryLedger.AreValid(manifest.Summaries ?? []))
+            throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' has a damaged list of summaries.");
         if (manifest.Commands is { IsValid: false })
             throw new DaybookException(ErrorCode.Corrupted, $"The coordination record '{key}' has a damaged list of command runs.");
         return manifest;

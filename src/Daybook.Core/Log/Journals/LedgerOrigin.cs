@@ -23,6 +23,9 @@ internal enum LedgerPurpose
 
     /// <summary>A run of the command index. It counts only once the manifest names it.</summary>
     Commands,
+
+    /// <summary>Summaries of ranges of the journal. It counts only once the manifest names it.</summary>
+    Summaries,
 }
 
 /// <summary>

@@ -60,6 +60,7 @@ internal sealed class TakeoverMachine(Epoch leaseEpoch, Version? level = null)
         _created = ledger;
         var kept = _manifest.Recent.Where(x => x != _emptied);
         _manifest = _manifest with { Recent = [.. kept, new JournalLedger(ledger, Next)] };
+        _manifest = _manifest with { Summaries = SummaryLedger.UpTo(_manifest.Summaries, Next) }; // the store may have lost its tail
         return new TakeoverEffect.WriteManifest(_manifest, _version);
     }
 

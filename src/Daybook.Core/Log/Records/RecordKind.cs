@@ -54,4 +54,10 @@ internal enum RecordKind : byte
 
     /// <summary>In a run: its description, after which nothing follows.</summary>
     RunSummary = 34,
+
+    /// <summary>In a ledger of summaries: ranges of the journal, with their categories and event types.</summary>
+    SummaryRanges = 48,
+
+    /// <summary>In a ledger of summaries: the tenants of the ranges in the entry before.</summary>
+    SummaryTenants = 49,
 }

@@ -32,4 +32,7 @@ internal static class EngineEvents
 
     /// <summary>Whether a stream is one in which a partition records what belongs to no aggregate.</summary>
     public static bool IsPartitionStream(StreamId stream) => stream.Value.StartsWith("daybook.timers/", StringComparison.Ordinal);
+
+    /// <summary>The same for a name in UTF-8.</summary>
+    public static bool IsPartitionStream(ReadOnlySpan<byte> stream) => stream.StartsWith("daybook.timers/"u8);
 }

@@ -25,6 +25,24 @@ internal readonly ref struct EventAttributes
     /// <summary>The tags, in order.</summary>
     public List<string> Tags() => Texts(Kind.Tag);
 
+    /// <summary>Reads the next tag in UTF-8, without allocating.</summary>
+    /// <param name="position">0 for the first tag; it is moved on.</param>
+    /// <param name="tag">The tag.</param>
+    public bool TryReadTag(scoped ref int position, out ReadOnlySpan<byte> tag)
+    {
+        while (position < _block.Length)
+        {
+            var decoder = new RecordDecoder(_block[position..]);
+            var kind = (Kind)decoder.ReadByte();
+            tag = decoder.ReadBytes();
+            position += decoder.Position;
+            if (kind == Kind.Tag)
+                return true;
+        }
+        tag = default;
+        return false;
+    }
+
     /// <summary>Begins an event that has attributes; <see cref="StoredEvent.Begin"/> goes on with it.</summary>
     /// <param name="encoder">The record.</param>
     /// <param name="contentType">The format of the body; null for that of the book's serializer.</param>

@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Daybook.Core.Log;
 using Daybook.Core.Partition;
 using Daybook.Core.Rpc;
 
@@ -24,9 +25,11 @@ internal sealed record RecordPage(
     public static Query<RecordPage> OfStream { get; } =
         Query.OfRunningBook("api/records?stream&[from]", RecordPageJson.Relaxed.RecordPage, ReadStreamAsync);
 
-    /// <summary>The events of about <c>count</c> records <c>from</c> an offset, as a long poll. Without an offset, the range.</summary>
+    /// <summary>The events of about <c>count</c> records <c>from</c> an offset, as a long poll. Without an offset, the range.
+    /// It may leave out events that have no stream with a <c>prefix</c>, or another <c>type</c>.</summary>
     public static Query<RecordPage> OfPartition { get; } =
-        Query.OfRunningBook("api/records/{partition:int}?[from]&[count]", RecordPageJson.Relaxed.RecordPage, ReadPartitionAsync);
+        Query.OfRunningBook(
+            "api/records/{partition:int}?[from]&[count]&[prefix]&[type]", RecordPageJson.Relaxed.RecordPage, ReadPartitionAsync);
 
     private static async Task<RecordPage> ReadStreamAsync(RunningBook book, QueryArguments arguments, CancellationToken cancellationToken)
     {
@@ -55,10 +58,13 @@ internal sealed record RecordPage(
             var range = await partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false);
             return new RecordPage([], Start: range.Start.Value, End: range.End.Value);
         }
+        var filter = RangeFilter.OfPrefix(arguments.Text("prefix"), arguments.Text("type"));
+        if (filter is not null && !(await partitions.RangeAsync(partition, cancellationToken).ConfigureAwait(false)).TakesFilters)
+            filter = null;
         using var timeout = new CancellationTokenSource(s_longestWait, book.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var batch = await new FeedRpc(partition, new JournalOffset(from), arguments.Optional<int>("count") ?? MaxEvents)
-            .ReadAsync(partitions, linked.Token).ConfigureAwait(false);
+        var request = new FeedRpc(partition, new JournalOffset(from), arguments.Optional<int>("count") ?? MaxEvents) { Filter = filter };
+        var batch = await partitions.QueryAsync(request, linked.Token).ConfigureAwait(false);
         return new RecordPage([.. batch.Events.Select(EventJson.Of)], batch.Next.Value);
     }
 }

@@ -98,18 +98,24 @@ internal sealed class NodeOperations(NodeClient node) : BookOperations
         Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken) =>
         query.Read(await node.GetAsync(AddressOf(query.Route, arguments), cancellationToken).ConfigureAwait(false));
 
-    protected override async Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(CancellationToken cancellationToken) =>
-        await ForEachAsync(await CountAsync(cancellationToken).ConfigureAwait(false), async (partition, token) =>
+    protected override async Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(
+        bool withCopies, (string? Prefix, string? Type) only, CancellationToken cancellationToken) => withCopies
+        ? throw new DaybookException(ErrorCode.InvalidArgument,
+            "A node does not serve the copies of tagged events. Stop the application, and pass the book's folder or store as --book.")
+        : await ForEachAsync(await CountAsync(cancellationToken).ConfigureAwait(false), async (partition, token) =>
         {
             var range = await RunAsync(RecordPage.OfPartition, [("partition", Text(partition))], token).ConfigureAwait(false);
             return new MeasuredFeed(new PartitionId(partition), new JournalOffset(range.Start ?? 0), new JournalOffset(range.End ?? 0),
-                (from, count, reading) => PollAsync(partition, from, count, reading));
+                (from, count, reading) => PollAsync(partition, from, count, only, reading));
         }, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Repeats the long poll until the partition has new records.</summary>
-    private async ValueTask<FeedBatch> PollAsync(int partition, JournalOffset from, int count, CancellationToken cancellationToken)
+    private async ValueTask<FeedBatch> PollAsync(
+        int partition, JournalOffset from, int count, (string? Prefix, string? Type) only, CancellationToken cancellationToken)
     {
-        (string, string?)[] arguments = [("partition", Text(partition)), ("from", Text(from.Value)), ("count", Text(count))];
+        (string, string?)[] arguments =
+            [("partition", Text(partition)), ("from", Text(from.Value)), ("count", Text(count)),
+                ("prefix", only.Prefix), ("type", only.Type)];
         while (true)
         {
             var page = await RunAsync(RecordPage.OfPartition, arguments, cancellationToken).ConfigureAwait(false);

@@ -64,28 +64,24 @@ internal sealed class StoredOperations(StoredBook book, KeySource keys, Func<Can
         "Only the owners of the partitions can resolve a transaction. Specify a node of the book as http://HOST:PORT. A book in a folder " +
         "resolves its transactions when it is opened.");
 
-    public override async Task<IAsyncEnumerable<RecordedEvent>> OpenEventsWithCopiesAsync(CancellationToken cancellationToken) =>
-        new BookEvents(await FeedsAsync(withCopies: true, cancellationToken).ConfigureAwait(false)).ReadAsync(cancellationToken);
-
     public override ValueTask DisposeAsync() => book.DisposeAsync();
 
     protected override Task<TReport> RunAsync<TReport>(
         Query<TReport> query, (string Name, string? Value)[] arguments, CancellationToken cancellationToken) =>
         query.RunAsync(_source, QueryArguments.Of(arguments), cancellationToken);
 
-    protected override Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(CancellationToken cancellationToken) =>
-        FeedsAsync(withCopies: false, cancellationToken);
-
-    private async Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(bool withCopies, CancellationToken cancellationToken)
+    protected override async Task<IReadOnlyList<MeasuredFeed>> FeedsAsync(
+        bool withCopies, (string? Prefix, string? Type) only, CancellationToken cancellationToken)
     {
-        var feeds = new List<MeasuredFeed>();
+        var (feeds, filter) = (new List<MeasuredFeed>(), RangeFilter.OfPrefix(only.Prefix, only.Type));
         await foreach (var journal in book.ReadJournalsAsync(cancellationToken).ConfigureAwait(false))
         {
             var feed = await LedgerFeed.OpenAsync(
                 journal.Partition, book.Ledgers, book.Coordinator, Scheduler.ThreadPool, TimeProvider.System, cancellationToken)
                 .ConfigureAwait(false);
             var range = await feed.RangeAsync(cancellationToken).ConfigureAwait(false);
-            feeds.Add(new MeasuredFeed(feed.Partition, range.Start, range.End, withCopies ? feed.ReadWithCopiesAsync : feed.ReadAsync));
+            feeds.Add(new MeasuredFeed(
+                feed.Partition, range.Start, range.End, (from, most, token) => feed.ReadAsync(from, most, withCopies, filter, token)));
         }
         return feeds;
     }

@@ -56,6 +56,9 @@ internal sealed record PartitionLimits
     /// <summary>The number of bytes after which the journal continues in a new ledger.</summary>
     public long LedgerBytes { get; init; } = 256L * 1024 * 1024;
 
+    /// <inheritdoc cref="SummaryLimits"/>
+    public SummaryLimits Summaries { get; init; } = new();
+
     /// <summary>How long a message to another partition may stay unanswered before it is sent again.</summary>
     public TimeSpan ResendAfter { get; init; } = TimeSpan.FromMilliseconds(500);
 

@@ -9,9 +9,11 @@ namespace Daybook.Core.Partition;
 /// <param name="journal">Its journal.</param>
 /// <param name="head">The offset after the last durable record.</param>
 /// <param name="scheduler">Runs what readers do next.</param>
-internal sealed class PartitionFeed(PartitionId partition, Journal journal, JournalOffset head, Scheduler scheduler) : IEventFeed
+/// <param name="summaries">Lets filtered reads skip; null to scan.</param>
+internal sealed class PartitionFeed(
+    PartitionId partition, Journal journal, JournalOffset head, Scheduler scheduler, JournalSummaries? summaries = null) : IEventFeed
 {
-    private readonly IdleCursors _cursors = new(partition, journal.Reader);
+    private readonly IdleCursors _cursors = new(partition, journal.Reader, summaries);
     private readonly Signal _changed = new(scheduler);
     private long _head = head.Value;
     private volatile DaybookException? _stopped;
@@ -79,22 +81,29 @@ internal sealed class PartitionFeed(PartitionId partition, Journal journal, Jour
         return _changed.WaitForAsync(() => Head > at || _stopped is not null, cancellationToken);
     }
 
-    public async ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken = default) =>
-        CutCommits.RequireNone(await ReadPastCutCommitsAsync(from, maxRecords, cancellationToken).ConfigureAwait(false), partition);
+    public ValueTask<FeedBatch> ReadAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken = default) =>
+        ReadFilteredAsync(from, maxRecords, null, cancellationToken);
 
-    /// <summary>Like <see cref="IEventFeed.ReadAsync"/>, but it leaves <see cref="CutCommits"/> to the caller.</summary>
-    public ValueTask<FeedBatch> ReadPastCutCommitsAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
-        ReadAsync(from, cursor => cursor.ReadAsync(Head, maxRecords, cancellationToken), cancellationToken);
+    /// <summary>Like <see cref="IEventFeed.ReadAsync"/>, but it may leave out what fails a filter.</summary>
+    public async ValueTask<FeedBatch> ReadFilteredAsync(
+        JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
+        CutCommits.RequireNone(await ReadPastCutCommitsAsync(from, maxRecords, filter, cancellationToken).ConfigureAwait(false), partition);
+
+    /// <summary>The same, but it leaves <see cref="CutCommits"/> to the caller.</summary>
+    public ValueTask<FeedBatch> ReadPastCutCommitsAsync(
+        JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
+        ReadAsync(from, cursor => cursor.ReadAsync(Head, maxRecords, withCopies: false, filter, cancellationToken), cancellationToken);
 
     /// <summary>The same, but it also passes over the records before the start of the journal.</summary>
     public ValueTask<FeedBatch> ReadKeptAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
         journal.Manifest.Start is var start && from < start
             ? new(new FeedBatch(from, start, []) { LacksEvents = true })
-            : ReadPastCutCommitsAsync(from, maxRecords, cancellationToken);
+            : ReadPastCutCommitsAsync(from, maxRecords, null, cancellationToken);
 
     /// <summary>Reads on for a reader by transaction; waits when there is nothing new.</summary>
-    public ValueTask<StepBatch> ReadStepsAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
-        ReadAsync(from, cursor => cursor.ReadStepsAsync(Head, maxRecords, cancellationToken), cancellationToken);
+    public ValueTask<StepBatch> ReadStepsAsync(
+        JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken cancellationToken) =>
+        ReadAsync(from, cursor => cursor.ReadStepsAsync(Head, maxRecords, filter, cancellationToken), cancellationToken);
 
     private async ValueTask<T> ReadAsync<T>(JournalOffset from, Func<FeedCursor, ValueTask<T?>> read, CancellationToken cancellationToken)
         where T : class

@@ -261,6 +261,8 @@ internal sealed partial class PartitionHost(
         {
             if (index.IsRunning) // a promotion copies the manifest next
                 await IsDoneWithinAsync(s_grace, index.IdleAsync()).ConfigureAwait(false);
+            if (owner.Summaries.IsRunning)
+                await IsDoneWithinAsync(s_grace, owner.Summaries.IdleAsync()).ConfigureAwait(false);
             await CloseAsync(journal).ConfigureAwait(false);
             if (services.Leaving is { } left)
                 await left(id).ConfigureAwait(false);
@@ -291,6 +293,7 @@ internal sealed partial class PartitionHost(
         owner.EndIfStuck();
         owner.Index.Tick();
         owner.Journal.Reader.Replayed.Clear();
+        owner.Summaries.Tick();
         if (_recoveryPointFails.IsActive && owner.Journal.Manifest.RecoveryPoint != _pointAtFailure && _recoveryPointFails.End(out _))
             LogRecoveryPointTaken(id);
     }

@@ -46,7 +46,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         (Id, Journal, Index, _window, _services, _failed) = (id, journal, index, state.Commands, services, failed);
         (_sender, _gauges) = (new OutputSender(id, lease, services, send), new OwnerGauges(services.Time));
         Reads = new OwnerReads(id, journal, index.Runs, services, Post, _ended.Token);
-        Feed = new PartitionFeed(id, journal, next, services.Scheduler) { Fenced = Stop };
+        Summaries = new SummaryWorker(this, services);
+        Feed = new PartitionFeed(id, journal, next, services.Scheduler, Summaries.Source) { Fenced = Stop };
         if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
             OwnStreamAtTakeover = new StreamView(own.Version, own.Last, own.Snapshot, own.SnapshotVersion, null);
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
@@ -75,6 +76,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     public OwnerReads Reads { get; }
 
     public PartitionFeed Feed { get; }
+
+    public SummaryWorker Summaries { get; }
 
     /// <summary>Is cancelled when the ownership ends.</summary>
     public CancellationToken Ended => _ended.Token;
@@ -114,13 +117,13 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     /// <summary>Takes a recovery point for the next owner, unless that takes too long. The partition serves meanwhile.</summary>
     public async ValueTask PrepareToLeaveAsync()
     {
-        var taken = _recoveryPoints.TakeLastAsync();
+        var taken = Task.WhenAll(_recoveryPoints.TakeLastAsync(), Summaries.LeaveAsync());
         Post(new Tick()); // it is begun at the end of a turn
         await Task.WhenAny(taken, _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token)).ConfigureAwait(false);
     }
 
     /// <summary>Takes the next recovery point early if it is at least half due, so that the next opening replays less.</summary>
-    public Task PrepareToCloseAsync() => _recoveryPoints.IsDueAtClose(Feed.Head) ? PrepareToLeaveAsync().AsTask() : Task.CompletedTask;
+    public Task PrepareToCloseAsync() => _recoveryPoints.IsDueAtClose(Feed.Head) ? PrepareToLeaveAsync().AsTask() : Summaries.LeaveAsync();
 
     /// <summary>Takes no new commands, and waits a limited time until its transactions are complete and durable. Stop it
     /// afterwards.</summary>
@@ -216,6 +219,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             _ticks.Arm();
         _recoveryPoints.StartIfDue(_machine.Next);
         Index.EndTurn(_window, _machine.Next);
+        Summaries.EndTurn();
     }
 
     /// <summary>Carries out all but the messages.</summary>
@@ -223,6 +227,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     {
         foreach (var batch in _output.Entries)
         {
+            if (_failure is null)
+                Summaries.Offer(batch.Entry);
             if (_failure is null && _entries.Append(batch) is { } error)
                 Fail(error);
         }

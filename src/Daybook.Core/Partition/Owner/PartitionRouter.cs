@@ -96,6 +96,9 @@ internal sealed class PartitionRouter : IAsyncDisposable
     /// <summary>The offset after the last durable record of a partition that is owned here; null for any other.</summary>
     public JournalOffset? HeadOf(PartitionId partition) => _hosts[partition.Value].Owner?.Feed.Head;
 
+    /// <summary>The feed of a partition that is owned here; null for any other.</summary>
+    public PartitionFeed? FeedOf(PartitionId partition) => _hosts[partition.Value].Owner?.Feed;
+
     /// <summary>
     /// Takes a message from another process. A coordinator that finds no owner here is told so: it ends the attempt and gives its locks
     /// back, instead of waiting for the next owner. All other messages are sent again by their senders.

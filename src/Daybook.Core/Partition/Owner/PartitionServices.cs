@@ -8,6 +8,8 @@ namespace Daybook.Core.Partition;
 /// <summary>What all partitions of a book share.</summary>
 internal sealed record PartitionServices
 {
+    private AsyncLock? _backfilling;
+
     public required IBookOwnership Ownership { get; init; }
 
     public required BookReadiness Readiness { get; init; }
@@ -36,6 +38,9 @@ internal sealed record PartitionServices
     public required ITransport Transport { get; init; }
 
     public required ILoggerFactory Logging { get; init; }
+
+    /// <summary>Lets one partition at a time read its journal for missing summaries.</summary>
+    public AsyncLock Backfilling => LazyInitializer.EnsureInitialized(ref _backfilling, () => new(Scheduler));
 
     /// <summary>The names of the program's projections, reactions and outlets, for their <see cref="CheckpointBounds"/>.</summary>
     public IReadOnlyCollection<string> Consumers { get; init; } = [];

@@ -106,7 +106,7 @@ internal sealed class LocalPartitionClient(
 
     public ValueTask<FeedBatch> ReadFeedAsync(PartitionId partition, JournalOffset from, int maxRecords,
         CancellationToken cancellationToken) =>
-        ReadOnAsync(partition, from, (feed, token) => feed.ReadPastCutCommitsAsync(from, maxRecords, token), cancellationToken);
+        ReadOnAsync(partition, from, (feed, token) => feed.ReadPastCutCommitsAsync(from, maxRecords, null, token), cancellationToken);
 
     /// <summary>Waits for a record, and reads from there. A cursor drops what it has read ahead when it gets another token, so the read has
     /// that of the book, which is the same in every call.</summary>
@@ -124,7 +124,8 @@ internal sealed class LocalPartitionClient(
     /// <summary>Reads a feed like <see cref="ReadFeedAsync"/>, but waits for its next record only until a token is cancelled. That token
     /// does not cancel the read, which may take longer.</summary>
     /// <returns>An empty batch when no record came in time.</returns>
-    public ValueTask<FeedBatch> PollFeedAsync(PartitionId partition, JournalOffset from, int maxRecords, CancellationToken waitLimit) =>
+    public ValueTask<FeedBatch> PollFeedAsync(
+        PartitionId partition, JournalOffset from, int maxRecords, RangeFilter? filter, CancellationToken waitLimit) =>
         router.Closing.EndsAsync<JournalOffset, FeedBatch>(
             async (start, closing) =>
             {
@@ -137,7 +138,7 @@ internal sealed class LocalPartitionClient(
                 {
                     return new FeedBatch(start, start, []);
                 }
-                return await feed.ReadPastCutCommitsAsync(start, maxRecords, closing).ConfigureAwait(false);
+                return await feed.ReadPastCutCommitsAsync(start, maxRecords, filter, closing).ConfigureAwait(false);
             },
             from, CancellationToken.None);
 

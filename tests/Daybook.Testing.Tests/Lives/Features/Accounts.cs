@@ -51,7 +51,7 @@ public abstract class Balances : IDocumentProjection<Balance>
 [Projection("balances", Version = 1)]
 public sealed class FirstBalances : Balances;
 
-[Projection("balances", Version = 2)]
+[Projection("balances", Version = 2, Categories = ["account"])]
 public sealed class SecondBalances : Balances;
 
 /// <summary>Transactions, results, an outlet, a subscription, and a read model that release 3 rebuilds.</summary>

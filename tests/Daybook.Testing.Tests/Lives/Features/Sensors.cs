@@ -36,7 +36,7 @@ public static class SecondSensorHandlers
 
 public sealed record Total(int Sum);
 
-[Projection("totals", Version = 1)]
+[Projection("totals", Version = 1, Types = ["life.measured"])]
 public sealed class Totals : IDocumentProjection<Total>
 {
     public IEnumerable<string> KeysOf(ProjectedEvent projected) => projected.Body is Measured ? [projected.Recorded.Stream.Value] : [];

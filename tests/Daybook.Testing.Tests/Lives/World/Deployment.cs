@@ -25,6 +25,11 @@ internal sealed class Deployment
         {
             SnapshotEvery = snapshots, RecoveryPointEvery = points, LedgerBytes = ledger, CachedStates = cached,
             BusyRate = cached % 2 == 0 ? 0 : limits.BusyRate,
+            Summaries = new()
+            {
+                RangeBytes = 1 + (ledger % 3 * 300), BlockRanges = snapshots, LeastRecords = 1, StepBytes = ledger / 2,
+                FillAfter = TimeSpan.Zero,
+            },
         };
     }
 

@@ -15,7 +15,7 @@ internal sealed class AtomicReader(
     /// <summary>How long a batch collects records that are known to exist.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(500);
 
-    private readonly EventAudience _audience = context.Audiences.GetValueOrDefault(projection, EventAudience.Default);
+    private readonly EventAudience _audience = EventAudience.In(context, projection);
     private readonly CancellationTokenSource _end = new();
     private AtomicCheckpoint _read = new(merge.Position);
     private Task<MergedBatch>? _reading;

@@ -143,7 +143,8 @@ internal sealed class AtomicRunner : IProjectionRunner
         var claim = new AtomicClaim(_writer, _lead, _source, _heads);
         var (at, skipped) = await claim.ClaimAsync(stop).ConfigureAwait(false);
         _status.Checkpoint = at;
-        var merge = await claim.OpenAsync(at, _limit, Completeness, stop).ConfigureAwait(false);
+        var ranges = EventAudience.In(_context, _writer.Projection.Name).Ranges;
+        var merge = await claim.OpenAsync(at, _limit, ranges, Completeness, stop).ConfigureAwait(false);
         _reader = new AtomicReader(merge, _writer.Projection.Name, _heads, [.. _skips], _context);
         return new RunnerInput.Started(at.Sum, at.Sum.Plus(_heads.AreReachedBy(at) ? 0 : 1), skipped);
     }

@@ -39,9 +39,11 @@ internal sealed class AtomicSource(int count)
     /// <summary>Opens the merge.</summary>
     /// <param name="from">Null for the first records that are kept.</param>
     /// <param name="limit">How far it may read; null for no limit.</param>
+    /// <param name="ranges">See <see cref="TransactionReaders.Ranges"/>. A merge with a limit skips nothing.</param>
     /// <param name="cancellationToken">Stops opening.</param>
-    public Task<TransactionReader> OpenAsync(TransactionPosition? from, BuildLimit? limit, CancellationToken cancellationToken) =>
-        OwnedAsync((limit is null ? _readers : _readers with { Source = () => limit.Bound(_readers.Source()) })
+    public Task<TransactionReader> OpenAsync(
+        TransactionPosition? from, BuildLimit? limit, Func<RangeFilter?>? ranges, CancellationToken cancellationToken) =>
+        OwnedAsync((limit is null ? _readers with { Ranges = ranges } : _readers with { Source = () => limit.Bound(_readers.Source()) })
             .OpenAsync(from, isEndless: true, cancellationToken));
 
     /// <summary>A runner stops at <see cref="ErrorCode.NotOwner"/>, but this one has not lost its own partition.</summary>

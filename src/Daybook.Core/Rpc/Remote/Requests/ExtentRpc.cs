@@ -22,7 +22,7 @@ internal sealed class ExtentRpc(PartitionId partition) : RpcRequest<JournalExten
 
     public override JournalExtent ReadResponse(ref RecordDecoder decoder) => new(
         new JournalOffset(decoder.ReadVarint()), new JournalOffset(decoder.ReadVarint()), new JournalOffset(decoder.ReadVarint()),
-        decoder.ReadGuid(), decoder.ReadByte() == 1);
+        decoder.ReadGuid(), decoder.ReadByte() == 1) { TakesFilters = !decoder.AtEnd && decoder.ReadByte() == 1 };
 
     protected override void WriteResponse(RecordEncoder encoder, JournalExtent response)
     {
@@ -31,5 +31,7 @@ internal sealed class ExtentRpc(PartitionId partition) : RpcRequest<JournalExten
         encoder.WriteVarint(response.CopiedEnd.Value);
         encoder.WriteGuid(response.FormerBook);
         encoder.WriteByte(response.BeganWithoutEvents ? (byte)1 : (byte)0);
+        if (response.TakesFilters)
+            encoder.WriteByte(1);
     }
 }

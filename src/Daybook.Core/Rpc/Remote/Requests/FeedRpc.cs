@@ -13,30 +13,36 @@ internal sealed class FeedRpc(PartitionId partition, JournalOffset from, int mos
     private const int MostRecords = 1000;
     private const int EnoughBytes = 1 << 20;
 
+    /// <summary>Set it only for an owner that <see cref="FeedRange.TakesFilters"/>.</summary>
+    public RangeFilter? Filter { get; init; }
+
     public override bool MayBeSlow => true;
 
     public override bool Waits => true;
 
     public static FeedRpc Read(ref RecordDecoder decoder) =>
-        new(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint()), decoder.ReadCount());
+        new(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint()), decoder.ReadCount())
+        {
+            Filter = RangeFilter.Read(ref decoder),
+        };
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
         encoder.WriteVarint(from.Value);
         encoder.WriteVarint(most);
+        Filter?.Write(encoder);
     }
 
-    public override ValueTask<FeedBatch> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
-        ReadAsync(owner, cancellationToken);
-
     /// <summary>Reads a batch that fits in one response.</summary>
-    public async ValueTask<FeedBatch> ReadAsync(IPartitionClient partitions, CancellationToken cancellationToken) =>
-        Enough(await partitions.ReadFeedAsync(Partition, from, Math.Min(most, MostRecords), cancellationToken).ConfigureAwait(false));
+    public override async ValueTask<FeedBatch> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
+        Enough(await owner.ReadOnAsync(
+            Partition, from, (feed, token) => feed.ReadPastCutCommitsAsync(from, Math.Min(most, MostRecords), Filter, token),
+            cancellationToken).ConfigureAwait(false));
 
     public override async ValueTask PollAsync(LocalPartitionClient owner, RecordEncoder response, CancellationToken waitLimit) =>
         WriteResponse(response,
-            Enough(await owner.PollFeedAsync(Partition, from, Math.Min(most, MostRecords), waitLimit).ConfigureAwait(false)));
+            Enough(await owner.PollFeedAsync(Partition, from, Math.Min(most, MostRecords), Filter, waitLimit).ConfigureAwait(false)));
 
     public override FeedBatch ReadResponse(ref RecordDecoder decoder)
     {

@@ -1,3 +1,4 @@
+using Daybook.Coordination;
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 
@@ -11,15 +12,21 @@ internal sealed class RangeRpc(PartitionId partition) : RpcRequest<FeedRange>(Rp
     public override ValueTask<FeedRange> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken)
     {
         var partition = owner.Router.OwnerOf(Partition);
-        return new(new FeedRange(partition.Journal.Manifest.Start, partition.Feed.Head));
+        var manifest = partition.Journal.Manifest;
+        return new(new FeedRange(manifest.Start, partition.Feed.Head) { TakesFilters = manifest.WritesAt >= BookLevels.V03 });
     }
 
     public override FeedRange ReadResponse(ref RecordDecoder decoder) =>
-        new(new JournalOffset(decoder.ReadVarint()), new JournalOffset(decoder.ReadVarint()));
+        new(new JournalOffset(decoder.ReadVarint()), new JournalOffset(decoder.ReadVarint()))
+        {
+            TakesFilters = !decoder.AtEnd && decoder.ReadByte() == 1,
+        };
 
     protected override void WriteResponse(RecordEncoder encoder, FeedRange response)
     {
         encoder.WriteVarint(response.Start.Value);
         encoder.WriteVarint(response.End.Value);
+        if (response.TakesFilters)
+            encoder.WriteByte(1);
     }
 }

@@ -13,21 +13,28 @@ internal sealed class StepsRpc(PartitionId partition, JournalOffset from, int mo
     private const int MostRecords = 1000;
     private const int LeastStepBytes = 16;
 
+    /// <inheritdoc cref="FeedRpc.Filter"/>
+    public RangeFilter? Filter { get; init; }
+
     public override bool MayBeSlow => true;
 
     public static StepsRpc Read(ref RecordDecoder decoder) =>
-        new(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint()), decoder.ReadCount());
+        new(new PartitionId(decoder.ReadCount()), new JournalOffset(decoder.ReadVarint()), decoder.ReadCount())
+        {
+            Filter = RangeFilter.Read(ref decoder),
+        };
 
     public override void Write(RecordEncoder encoder)
     {
         base.Write(encoder);
         encoder.WriteVarint(from.Value);
         encoder.WriteVarint(most);
+        Filter?.Write(encoder);
     }
 
     public override ValueTask<StepBatch> ExecuteAsync(LocalPartitionClient owner, CancellationToken cancellationToken) =>
         owner.ReadOnAsync(
-            Partition, from, (feed, token) => feed.ReadStepsAsync(from, Math.Min(most, MostRecords), token), cancellationToken);
+            Partition, from, (feed, token) => feed.ReadStepsAsync(from, Math.Min(most, MostRecords), Filter, token), cancellationToken);
 
     public override StepBatch ReadResponse(ref RecordDecoder decoder)
     {

@@ -1,0 +1,72 @@
+using System.Reflection;
+using Daybook.Core.Log;
+using Daybook.Core.Model;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// The events that a projection has limited itself to in its <see cref="ProjectionAttribute"/>. It also gets the engine's notices, so that
+/// no declaration can hide that a data subject was forgotten. Safe for many threads.
+/// </summary>
+internal sealed class DeclaredEvents
+{
+    private readonly string _projection;
+    private readonly string[]? _categories;
+    private readonly HashSet<string>? _types;
+    private Expansion? _expansion;
+
+    private DeclaredEvents(ProjectionAttribute attribute)
+    {
+        (_projection, _categories, _types) = (attribute.Name, attribute.Categories, attribute.Types?.ToHashSet(StringComparer.Ordinal));
+        if (_categories is [] || _categories?.Any(name => name is null or "" || name.Contains('/', StringComparison.Ordinal)) == true)
+            throw Invalid("invalid Categories. List at least one; a category is the part of a stream's name before the first '/'");
+        if (_types is { Count: 0 } || _types?.Any(string.IsNullOrEmpty) == true)
+            throw Invalid("invalid Types. List at least one stored type name, and no empty ones");
+    }
+
+    /// <summary>Null for a class that gets all events.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no event can match.</exception>
+    public static DeclaredEvents? Of(Type projection) =>
+        projection.GetCustomAttribute<ProjectionAttribute>() is { } attribute && (attribute.Categories ?? attribute.Types) is not null
+            ? new(attribute)
+            : null;
+
+    /// <summary>A misspelled name would leave the read model without those events, and nobody would notice.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>.</exception>
+    public void RequireTypes(RegisteredEvents events)
+    {
+        if (_types?.FirstOrDefault(type => !events.Types.ContainsKey(type) && !events.Ignored.Contains(type)) is { } unknown)
+            throw Invalid($"'{unknown}' among its Types, but no event type is registered under that name. Use the name in [EventType]");
+    }
+
+    public bool Includes(RecordedEvent recorded, EventVersions versions) =>
+        (EngineEvents.IsPartitionStream(recorded.Stream) && !EngineEvents.Has(recorded.Type))
+        || (ExpandedBy(versions).Types?.Contains(recorded.Type) != false
+            && (_categories is null || IsInCategories(recorded.Stream.Value) || recorded.Tags?.Any(IsInCategories) == true));
+
+    /// <summary>It lets ranges with expired events through, because the projection must report that it may lack some.</summary>
+    public RangeFilter FilterFor(EventVersions versions) => ExpandedBy(versions).Filter;
+
+    private bool IsInCategories(string stream)
+    {
+        var slash = stream.IndexOf('/', StringComparison.Ordinal);
+        foreach (var category in _categories!)
+        {
+            if (category.Length == slash && stream.StartsWith(category, StringComparison.Ordinal))
+                return true;
+        }
+        return false;
+    }
+
+    private Expansion ExpandedBy(EventVersions versions)
+    {
+        if (_expansion is { } known && known.By == versions)
+            return known;
+        var types = _types is null ? null : versions.Expand(_types);
+        return _expansion = new(versions, types, RangeFilter.Of(_categories, types, null, RangeTraits.Notices | RangeTraits.Expired)!);
+    }
+
+    private DaybookException Invalid(string what) => new(ErrorCode.InvalidArgument, $"The projection '{_projection}' has {what}.");
+
+    private sealed record Expansion(EventVersions By, HashSet<string>? Types, RangeFilter Filter);
+}

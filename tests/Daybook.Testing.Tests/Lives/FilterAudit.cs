@@ -1,0 +1,58 @@
+using Daybook.Core.Consumers;
+using Daybook.Projections;
+
+namespace Daybook.Testing.Tests.Lives;
+
+/// <summary>
+/// Checks that a read that skips ranges by their summaries returns what the same filter selects from a read of all records. Each step
+/// tries a few of the filters.
+/// </summary>
+internal static class FilterAudit
+{
+    public const string Subject = "filtered read";
+
+    private const int FiltersInStep = 3;
+
+    private static readonly EventFilter[] s_filters =
+    [
+        new() { Category = "account" }, new() { Tenant = "north" }, new() { Types = ["life.measured", "life.rang"] },
+        new() { Category = "shelf" }, new() { Types = ["life.moved"] }, new() { Category = "order", Tenant = "northeast" },
+        new() { Category = "product", Types = ["life.stocked"] }, new() { Tenant = "northeast", Types = ["life.registered"] },
+    ];
+
+    public static async Task CompareAsync(Inspection inspection, int step)
+    {
+        var book = inspection.Book;
+        var ends = book.Partitions.Select(each => book.OwnerOf(each.Partition).Feed.Head).ToList();
+        var all = new List<FeedBatch>();
+        foreach (var owner in book.Partitions.Select(each => book.OwnerOf(each.Partition)))
+        {
+            for (var next = owner.Journal.Manifest.Start; next < ends[owner.Id.Value]; next = all[^1].Next)
+                all.Add(await owner.Feed.ReadPastCutCommitsAsync(next, 1000, filter: null, default));
+        }
+        foreach (var filter in Enumerable.Range(step * FiltersInStep, FiltersInStep).Select(i => s_filters[i % s_filters.Length]))
+        {
+            var selection = new EventSelection(filter, ends.Count, book.Client.Models);
+            var expected = all.SelectMany(selection.CountedIn).Where(selection.Has).Select(selection.Present);
+            var found = await book.Streams.ReadAllAsync(filter: filter).Select(each => each.Recorded).ToListAsync();
+            inspection.Expect(Subject, $"of {selection}", Describe(expected), Describe(found));
+        }
+        await CompareTransactionsAsync(inspection, step % 2 == 0 ? "life.moved" : "life.measured");
+
+        string Describe(IEnumerable<RecordedEvent> events) => string.Join(' ', events
+            .Where(each => each.Position.Offset < ends[each.Position.Partition.Value]).OrderBy(each => each.Position.Partition.Value)
+            .Select(each => $"{each.Stream}@{each.Version}"));
+    }
+
+    /// <summary>Timers may add events between the two reads, so the filtered one comes last.</summary>
+    private static async Task CompareTransactionsAsync(Inspection inspection, string type)
+    {
+        var streams = inspection.Book.Streams;
+        var expected = await streams.ReadTransactionsAsync().Select(Describe).Where(each => each.Length > 0).ToListAsync();
+        var found = await streams.ReadTransactionsAsync(filter: new() { Types = [type] }).Select(Describe).ToListAsync();
+        inspection.Expect(Subject, $"of transactions with {type}, missing", "", string.Join(", ", expected.Except(found)));
+
+        string Describe(BookTransaction transaction) => string.Join(' ', transaction.Events.Select(each => each.Recorded)
+            .Where(each => each.Type == type).Select(each => $"{each.Stream}@{each.Version}").Order(StringComparer.Ordinal));
+    }
+}
