@@ -36,6 +36,7 @@ internal sealed record BookCut(
             {
                 RecoveryPoint = point, Commands = commands, Truncated = null, Loose = null, Unchecked = null,
                 Heads = before[i].Manifest.Heads,
+                Summaries = SummaryLedger.Before(before[i].Manifest.Summaries, offsets[i]),
             };
             cuts[manifest.Ledgers[^1].Stored] = last;
         }

@@ -26,6 +26,9 @@ internal enum LedgerPurpose
 
     /// <summary>A run of stream heads. It counts only once the manifest names it.</summary>
     Heads,
+
+    /// <summary>Summaries of ranges of the journal. It counts only once the manifest names it.</summary>
+    Summaries,
 }
 
 /// <summary>

@@ -57,4 +57,10 @@ internal enum RecordKind : byte
 
     /// <summary>In a run that is sorted by key: where the keys of some entries begin.</summary>
     RunKeys = 35,
+
+    /// <summary>In a ledger of summaries: ranges of the journal, with their categories and event types.</summary>
+    SummaryRanges = 48,
+
+    /// <summary>In a ledger of summaries: the tenants of the ranges in the entry before.</summary>
+    SummaryTenants = 49,
 }

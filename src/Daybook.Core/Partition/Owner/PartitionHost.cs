@@ -265,8 +265,11 @@ internal sealed partial class PartitionHost(
         _owner = null;
         if (stopping.IsCancellationRequested)
         {
-            if (index.IsRunning || heads.IsRunning) // a promotion copies the manifest next
-                await IsDoneWithinAsync(s_grace, Task.WhenAll(index.IdleAsync(), heads.IdleAsync())).ConfigureAwait(false);
+            if (index.IsRunning || heads.IsRunning || owner.Summaries.IsRunning) // a promotion copies the manifest next
+            {
+                await IsDoneWithinAsync(s_grace, Task.WhenAll(index.IdleAsync(), heads.IdleAsync(), owner.Summaries.IdleAsync()))
+                    .ConfigureAwait(false);
+            }
             await CloseAsync(journal).ConfigureAwait(false);
             if (services.Leaving is { } left)
                 await left(id).ConfigureAwait(false);
@@ -298,6 +301,7 @@ internal sealed partial class PartitionHost(
         owner.Index.Tick();
         owner.Heads.Tick();
         owner.Journal.Reader.Replayed.Clear();
+        owner.Summaries.Tick();
         if (_recoveryPointFails.IsActive && owner.Journal.Manifest.RecoveryPoint != _pointAtFailure && _recoveryPointFails.End(out _))
             LogRecoveryPointTaken(id);
     }

@@ -48,7 +48,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         (Heads, _changes) = (heads, state.Streams.Changes);
         (_sender, _gauges) = (new OutputSender(id, lease, services, send), new OwnerGauges(services.Time));
         Reads = new OwnerReads(id, journal, index.Runs, heads, services, Post, _ended.Token);
-        Feed = new PartitionFeed(id, journal, next, services.Scheduler) { Fenced = Stop };
+        Summaries = new SummaryWorker(this, services);
+        Feed = new PartitionFeed(id, journal, next, services.Scheduler, Summaries.Source) { Fenced = Stop };
         if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
             OwnStreamAtTakeover = own.ViewWith(null);
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
@@ -82,6 +83,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     public OwnerReads Reads { get; }
 
     public PartitionFeed Feed { get; }
+
+    public SummaryWorker Summaries { get; }
 
     /// <summary>Is cancelled when the ownership ends.</summary>
     public CancellationToken Ended => _ended.Token;
@@ -122,7 +125,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     /// <summary>Takes a recovery point for the next owner, unless that takes too long. The partition serves meanwhile.</summary>
     public async ValueTask PrepareToLeaveAsync()
     {
-        var taken = _recoveryPoints.TakeLastAsync();
+        var taken = Task.WhenAll(_recoveryPoints.TakeLastAsync(), Summaries.LeaveAsync());
         Post(new Tick()); // it is begun at the end of a turn
         await Task.WhenAny(taken, _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token)).ConfigureAwait(false);
     }
@@ -131,8 +134,10 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     /// states the next owner would have to fold.</summary>
     public Task PrepareToCloseAsync() =>
         _recoveryPoints.IsDueAtClose(Feed.Head, _changes.Limit > 0 ? _window.Count : null) ? PrepareToLeaveAsync().AsTask()
-        : _changes.Added - _changes.Released < RecoveryPointWriter.FewAtClose ? Task.CompletedTask
-        : Task.WhenAny(Heads.TryFlushAsync(), _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token));
+        : _changes.Added - _changes.Released < RecoveryPointWriter.FewAtClose ? Summaries.LeaveAsync()
+        : Task.WhenAny(
+            Task.WhenAll(Heads.TryFlushAsync(), Summaries.LeaveAsync()),
+            _services.Scheduler.DelayAsync(s_preparation, _services.Time, _ended.Token));
 
     /// <summary>Takes no new commands, and waits a limited time until its transactions are complete and durable. Stop it
     /// afterwards.</summary>
@@ -230,6 +235,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         Index.EndTurn(_window, _machine.Next);
         if (_machine.IsFlushDue)
             Heads.Wake();
+        Summaries.EndTurn();
     }
 
     /// <summary>Carries out all but the messages.</summary>
@@ -237,6 +243,8 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     {
         foreach (var batch in _output.Entries)
         {
+            if (_failure is null)
+                Summaries.Offer(batch.Entry);
             if (_failure is null && _entries.Append(batch) is { } error)
                 Fail(error);
         }

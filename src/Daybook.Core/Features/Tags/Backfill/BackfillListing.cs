@@ -48,9 +48,10 @@ internal sealed class BackfillListing(IPartitionClient partitions, string catego
     private async IAsyncEnumerable<StreamSummary> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var partition = new PartitionId(start.Partition);
-        for (StreamPage? page = null; page?.Next != 0;)
+        for (StreamPage? page = null; page is null || page.Next != default;)
         {
-            page = await partitions.ListStreamsAsync(partition, $"{category}/", page?.Next ?? 0, cancellationToken).ConfigureAwait(false);
+            page = await partitions.ListStreamsAsync(partition, $"{category}/", page?.Next ?? default, cancellationToken)
+                .ConfigureAwait(false);
             if (page.Epoch != (_owner ??= page.Epoch))
                 throw new DaybookException(ErrorCode.NotOwner, $"Partition {partition} changed owner during a backfill; run it again.");
             foreach (var each in page.Streams.Where(each => string.CompareOrdinal(each.Stream.Value, start.After) > 0))
