@@ -118,8 +118,8 @@ public sealed class TaggedExpiryTests : IAsyncLifetime
         Assert.Equal(["1", "2"], await _book.ReadModel<Line>().QueryAsync().Select(pair => pair.Key).ToListAsync());
         await _book.DisposeAsync();
         await using var stored = BookOperations.Of(new StoredBook(_ledgers, _coordinator), null, _ => default);
-        Assert.Equal(2, await (await stored.OpenExportAsync(withCopies: false, _ => true, Assert.Fail, default)).CountAsync());
-        Assert.Equal(4, await (await stored.OpenExportAsync(withCopies: true, _ => true, Assert.Fail, default)).CountAsync());
+        Assert.Equal(2, await (await stored.OpenExportAsync(withCopies: false, _ => true, default, Assert.Fail, default)).CountAsync());
+        Assert.Equal(4, await (await stored.OpenExportAsync(withCopies: true, _ => true, default, Assert.Fail, default)).CountAsync());
     }
 
     private static IEnumerable<int> Items(List<BookEvent> events) => events.Select(each => ((Ordered)each.Deserialize()).Item).Order();
