@@ -1,5 +1,3 @@
-using Daybook.Core.Common;
-
 namespace Daybook.Core.Log;
 
 /// <summary>Prepares streams for the loss of their events.</summary>
