@@ -72,8 +72,10 @@ internal sealed class JournalImport(StoredBook book, long ledgerBytes, TimeProvi
             if (journal.LedgerBytes < ledgerBytes && !journal.State.Streams.Changes.IsDue)
                 continue;
             await FlushAsync().ConfigureAwait(false);
-            await (journal.LedgerBytes < ledgerBytes ? journal.SpillAsync(cancellationToken) : journal.RollAsync(cancellationToken))
-                .ConfigureAwait(false);
+            if (journal.LedgerBytes < ledgerBytes)
+                await journal.SpillAsync(cancellationToken).ConfigureAwait(false);
+            else
+                await journal.RollAsync(cancellationToken).ConfigureAwait(false);
         }
         if (_unended.Count >= MostUnended)
             await EndTransactionsAsync().ConfigureAwait(false);

@@ -76,8 +76,10 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
         var guard = Volatile.Read(ref _guard);
         if (guard is not null)
             await guard.BeforeLoadingAsync(cancellationToken).ConfigureAwait(false);
-        await (guard is null ? ReadAsync(subjects, null, cancellationToken) : _loads!.RunAsync(subjects, cancellationToken))
-            .ConfigureAwait(false);
+        if (guard is null)
+            await ReadAsync(subjects, null, cancellationToken).ConfigureAwait(false);
+        else
+            await _loads!.RunAsync(subjects, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Loads the keys that are not in memory.</summary>
@@ -96,8 +98,10 @@ internal sealed class SubjectKeyRing(ISubjectKeyStore store)
         missing = Array.FindAll(missing, subject => !IsLost(subject));
         if (missing.Length == 0)
             return;
-        await (guard is null ? CreateAsync(missing, null, cancellationToken) : _creations!.RunAsync(missing, cancellationToken))
-            .ConfigureAwait(false);
+        if (guard is null)
+            await CreateAsync(missing, null, cancellationToken).ConfigureAwait(false);
+        else
+            await _creations!.RunAsync(missing, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Erases a key from the store.</summary>
