@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using Daybook.Core.Common;
+using Daybook.Scheduling;
 
 namespace Daybook.Core.Log;
 
@@ -34,10 +35,11 @@ internal sealed class HeadRuns(HeadIndex? index, HeadRunReader[] runs)
                 head = head.Over(await runs[at].FindAsync(key, cancellationToken).ConfigureAwait(false));
                 continue;
             }
-            List<Task<StoredHead>> reads = [runs[at].FindAsync(key, cancellationToken).AsTask()];
+            List<HeadRunReader> together = [runs[at]];
             while (runs[at].Filter is null && Next(hash, at + 1) is var next && next < runs.Length)
-                reads.Add(runs[at = next].FindAsync(key, cancellationToken).AsTask());
-            foreach (var found in await Task.WhenAll(reads).ConfigureAwait(false))
+                together.Add(runs[at = next]);
+            var reading = TogetherAsync(together, run => run.FindAsync(key, cancellationToken).AsTask());
+            foreach (var found in await reading.ConfigureAwait(false))
                 head = head.Over(found);
         }
         return head with { IsComplete = true };
@@ -68,7 +70,7 @@ internal sealed class HeadRuns(HeadIndex? index, HeadRunReader[] runs)
         string name, long from, long to, CancellationToken cancellationToken)
     {
         var (key, hash) = (HeadKeys.OfPlaces(name, from, new byte[HeadKeys.MostBytes]).ToArray(), HashOf(name));
-        var lists = await Task.WhenAll(runs.Where(run => run.Filter?.MayContain(hash) != false).Select(ReadAsync)).ConfigureAwait(false);
+        var lists = await TogetherAsync(runs.Where(run => run.Filter?.MayContain(hash) != false), ReadAsync).ConfigureAwait(false);
         return lists.SelectMany(list => list);
 
         async Task<List<(long Version, Location At)>> ReadAsync(HeadRunReader run)
@@ -84,6 +86,13 @@ internal sealed class HeadRuns(HeadIndex? index, HeadRunReader[] runs)
             }
             return places;
         }
+    }
+
+    /// <summary>Starts a read of each run, so that a store can send them as one request.</summary>
+    public static Task<T[]> TogetherAsync<T>(IEnumerable<HeadRunReader> runs, Func<HeadRunReader, Task<T>> read)
+    {
+        using var burst = CallBurst.Begin();
+        return Task.WhenAll(runs.Select(read));
     }
 
     [SkipLocalsInit]

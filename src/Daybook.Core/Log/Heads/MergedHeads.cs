@@ -30,7 +30,7 @@ internal sealed class MergedHeads
     /// <param name="cancellationToken">Stops reading.</param>
     public static async ValueTask<MergedHeads> OpenAsync(IEnumerable<HeadRunReader> runs, byte[] from, CancellationToken cancellationToken)
     {
-        var cursors = await Task.WhenAll(runs.Select(run => HeadCursor.SeekAsync(run, from, cancellationToken).AsTask()))
+        var cursors = await HeadRuns.TogetherAsync(runs, run => HeadCursor.SeekAsync(run, from, cancellationToken).AsTask())
             .ConfigureAwait(false);
         return new([.. cursors.OfType<HeadCursor>()]);
     }
