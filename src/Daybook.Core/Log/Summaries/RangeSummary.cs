@@ -55,7 +55,7 @@ internal enum RangeTraits : byte
     /// <summary>It prepares, decides, commits or aborts a transaction across partitions.</summary>
     Branches = 4,
 
-    /// <summary>It has an event that the engine addresses to the application, such as the forgetting of a data subject.</summary>
+    /// <summary>It has an event that the engine addresses to the application, in the stream of the partition itself.</summary>
     Notices = 8,
 
     /// <summary>Some of its events had expired when it was summarized, so their types and tags are unknown.</summary>
