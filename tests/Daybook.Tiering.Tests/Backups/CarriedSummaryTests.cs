@@ -1,5 +1,4 @@
 using Daybook.Core.Log;
-using Daybook.Tiering.Backups;
 using Daybook.Tiering.Tests.Support;
 
 namespace Daybook.Tiering.Tests.Backups;
