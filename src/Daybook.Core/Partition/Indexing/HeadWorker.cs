@@ -12,7 +12,7 @@ internal sealed partial class HeadWorker : IDisposable
     private readonly Lock _publishing = new();
     private readonly CancellationTokenSource _ended = new();
     private readonly PartitionId _partition;
-    private readonly Journal _journal;
+    private readonly JournalHeads _store;
     private readonly PartitionServices _services;
     private readonly InlineStates _states;
     private readonly AsyncLock _flushing;
@@ -24,8 +24,8 @@ internal sealed partial class HeadWorker : IDisposable
 
     public HeadWorker(PartitionId partition, Journal journal, PartitionServices services)
     {
-        (_partition, _journal, _services, _fails) = (partition, journal, services, new ConditionLog(services.Time));
-        (Indexer, _states, _flushing) = (new(new JournalHeads(journal), services.HeadMemory), new(services), new(services.Scheduler));
+        (_partition, _store, _services, _fails) = (partition, new JournalHeads(journal), services, new ConditionLog(services.Time));
+        (Indexer, _states, _flushing) = (new(_store, services.HeadMemory), new(services), new(services.Scheduler));
         _flushes = new IndexJob(FlushIfDueAsync, FlushFailed, services, _ended.Token);
         _merges = new IndexJob(() => MergeAsync(long.MaxValue), Failed, services, _ended.Token);
         _filters = new IndexJob(() => Indexer.Open.LoadFilterAsync(_ended.Token), Failed, services, _ended.Token);
@@ -38,12 +38,7 @@ internal sealed partial class HeadWorker : IDisposable
     /// <summary>Runs the replay of a takeover, and looks up the streams that an owner uses before it takes any request.</summary>
     public async ValueTask<PartitionState> PrepareAsync(Func<HeadIndexer, ValueTask<PartitionState>> replay, CancellationToken stopping)
     {
-        if (_journal.Manifest.HeadsEnd > _journal.RecoveredNext) // the store has lost records that the runs show
-        {
-            var fewer = _journal.Manifest.WithOnly(_journal.Manifest.Heads!.Before(_journal.RecoveredNext))
-                ?? throw PartitionErrors.HeadsAhead(_partition, _journal.RecoveredNext);
-            await _journal.Side.CommitAsync(null, (_, _) => new(fewer)).ConfigureAwait(false);
-        }
+        await _store.DropAheadAsync(_partition).ConfigureAwait(false);
         PartitionState state;
         try
         {
@@ -66,7 +61,7 @@ internal sealed partial class HeadWorker : IDisposable
     public void Start(PartitionOwner owner)
     {
         _owner = owner;
-        if (_journal.Manifest.Heads is not null)
+        if (Indexer.Open.Current.Index is not null)
             _merges.Wake();
     }
 
@@ -201,12 +196,12 @@ internal sealed partial class HeadWorker : IDisposable
     {
         if (_ended.IsCancellationRequested || Indexer.Open.Current.All.LastOrDefault(open => open.IsDamaged) is not { Run: var damaged })
             return null;
-        if (Without(_journal.Manifest) is null)
+        if (!_store.CanDrop(damaged))
             return damaged.Layout.Ledger;
         await _services.Scheduler.CancelAsync(_ended).ConfigureAwait(false); // no flush may continue the shorter index
         try
         {
-            await _journal.Side.CommitAsync(null, (manifest, _) => new(Without(manifest) ?? manifest)).ConfigureAwait(false);
+            await _store.DropAsync(damaged).ConfigureAwait(false);
         }
         catch (DaybookException e)
         {
@@ -214,9 +209,6 @@ internal sealed partial class HeadWorker : IDisposable
         }
         _owner?.Stop(PartitionErrors.HeadsDamaged(_partition, damaged.Layout.Ledger));
         return null;
-
-        JournalManifest? Without(JournalManifest manifest) =>
-            manifest.WithOnly(manifest.Heads?.Take(manifest.Heads.Runs.Count(run => run.Last < damaged.First))?.Before(manifest.HeadsEnd));
     }
 
     private void FlushFailed(Exception failure)

@@ -63,10 +63,6 @@ internal static class PartitionErrors
         $"Ledger {ledger} of the stream index of partition {partition} is damaged or lost, and cannot be rebuilt because the journal " +
         $"was truncated. Restore the book from a backup. The read failed with: {ExceptionText.Of(why)}", why);
 
-    public static DaybookException HeadsAhead(PartitionId partition, JournalOffset end) => new(ErrorCode.Corrupted,
-        $"The journal of partition {partition} ends at offset {end}, but its stream index shows later records. Restore the book from a " +
-        "backup.");
-
     public static DaybookException ListedDuringUpgrade(PartitionId partition) => new(ErrorCode.NotOwner,
         $"The level of partition {partition} was raised while its streams were being listed; list them again.");
 

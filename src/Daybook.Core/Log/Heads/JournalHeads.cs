@@ -1,0 +1,39 @@
+using Daybook.Coordination;
+using Daybook.Ledgers;
+
+namespace Daybook.Core.Log;
+
+/// <summary>The runs of a journal that is owned here. Its book must have level 0.3.0, to which the first run raises the journal.</summary>
+internal sealed class JournalHeads(Journal journal) : IHeadStore
+{
+    public ILedgerStore Ledgers => journal.Reader.Store;
+
+    public JournalManifest Manifest => journal.Manifest;
+
+    public ValueTask<LedgerId> WriteAsync(Func<ILedgerWriter, ValueTask> fill, CancellationToken cancellationToken) =>
+        journal.Side.WriteAsync(journal.Side.Origin(LedgerPurpose.Heads), fill, cancellationToken);
+
+    public ValueTask CommitAsync(LedgerId written, Func<HeadIndex?, HeadIndex> change, Action changed) => journal.Side.CommitAsync(
+        written, (manifest, _) => new(manifest with { Heads = change(manifest.Heads), Level = manifest.Level ?? BookLevels.V03 }), changed);
+
+    /// <summary>Whether a replay can make up for a run and all later ones. It cannot if their records were truncated.</summary>
+    public bool CanDrop(HeadRun run) => Without(Manifest, run) is not null;
+
+    /// <summary>Takes a run and all later ones out of the manifest. No flush may follow in this ownership.</summary>
+    public ValueTask DropAsync(HeadRun run) => journal.Side.CommitAsync(null, (manifest, _) => new(Without(manifest, run) ?? manifest));
+
+    /// <summary>Drops the runs that show records which the store has lost. Call it before the replay of a takeover.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: no replay can make up for them.</exception>
+    public async ValueTask DropAheadAsync(PartitionId partition)
+    {
+        if (Manifest.Heads?.Runs.FirstOrDefault(run => run.End > journal.RecoveredNext) is not { } ahead)
+            return;
+        if (!CanDrop(ahead))
+            throw new DaybookException(ErrorCode.Corrupted, $"The journal of partition {partition} ends at offset " +
+                $"{journal.RecoveredNext}, but its stream index shows later records. Restore the book from a backup.");
+        await DropAsync(ahead).ConfigureAwait(false);
+    }
+
+    private static JournalManifest? Without(JournalManifest manifest, HeadRun run) =>
+        manifest.WithOnly(manifest.Heads?.Take(manifest.Heads.Runs.Count(other => other.Last < run.First))?.Before(manifest.HeadsEnd));
+}
