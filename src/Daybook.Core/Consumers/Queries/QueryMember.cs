@@ -19,8 +19,8 @@ internal sealed class QueryMember
         for (; at is MemberExpression { Expression: { } owner } member; at = Unwrapped(owner))
             _chain.Insert(0, Serialized(member.Member, owner, json));
         if (at is UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked } cast)
-            throw Unsupported($"the cast from {cast.Operand.Type.Name} to {cast.Type.Name} can change the value. Remove it, or store the " +
-                "result in a property, and query that");
+            throw Unsupported($"'{expression}' is not a property of the document, because the cast from {cast.Operand.Type.Name} to " +
+                $"{cast.Type.Name} can change the value. Remove it, or store the result in a property, and query that");
         if (at != lambda.Parameters[0] || _chain.Count == 0)
             throw Unsupported($"'{expression}' is not a property of the document. Store the result in a property, and query that");
         if (_chain.SkipLast(1).FirstOrDefault(step => step.Property.CustomConverter is not null) is { } converted)
