@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Core.Model;
 using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Streams;
 using Daybook.Memory;
@@ -13,8 +14,9 @@ public sealed class LoadCostTests
 
     [Theory]
     [InlineData(0, 10, 200, 0)]
-    [InlineData(40, 10, 200, 7)]
-    [InlineData(40, 10, 0, 0)]
+    [InlineData(40, 10, 200, 0)] // the state is stored with its head
+    [InlineData(40, 600, 200, 7)]
+    [InlineData(40, 600, 0, 0)]
     [InlineData(0, 200_000, 200, 14)]
     [InlineData(0, 200_000, 0, 0)]
     public async Task Scattered_or_large_events_get_snapshots_early(int between, int bytes, int snapshotEvery, int snapshots)
@@ -39,7 +41,7 @@ public sealed class LoadCostTests
         Assert.Empty(await SnapshotVersionsAsync());
     }
 
-    [Theory, InlineData(40, 10), InlineData(0, 50_000)]
+    [Theory, InlineData(40, 600), InlineData(0, 50_000)]
     public async Task Costly_load_is_paid_for_once(int between, int bytes)
     {
         await WriteAsync(between, bytes, snapshotEvery: 0);
@@ -62,6 +64,7 @@ public sealed class LoadCostTests
     [Fact]
     public async Task Participant_of_transactions_gets_snapshots_by_cost_too()
     {
+        await _records.CreateAsync(BookKeys.Naming, NamingRecord.ToBytes(BookNaming.Exact, StoredLevel.Oldest)); // has no stream index
         await using (var book = await Books.OpenAsync(_ledgers, _records, o => o.Partitions = 2))
         {
             var keys = Enumerable.Range(0, 20).ToLookup(i => new PartitionMap(2).Of(new StreamId($"wallet/{i}")).Value, i => $"{i}");
