@@ -17,23 +17,18 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
         var found = new List<string>();
         await foreach (var ledger in ledgers.ListAsync(cancellationToken).ConfigureAwait(false))
         {
-            var cure = "Restore the book from a backup.";
-            await CheckAsync(ledger, () => cure, found, async () =>
-            {
-                if (await JournalCheck.HasSummariesAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false))
-                    cure = "It holds only summaries, so nothing is lost. The application replaces it after a filtered read has met it.";
-                await JournalCheck.VerifyLedgerAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false);
-            }).ConfigureAwait(false);
+            if (await DamageOfAsync(ledger, () => JournalCheck.VerifyLedgerAsync(ledgers, ledger, cancellationToken)).ConfigureAwait(false)
+                is { } damage)
+                found.Add($"{damage} {await CureOfAsync(ledger, cancellationToken).ConfigureAwait(false)}");
         }
         if (under is null)
             return found;
         var (copies, objects) = (new LedgerCopies(coordinator), new CopiedObjects(under));
         await foreach (var ledger in copies.ListAsync(CopyState.Complete, cancellationToken).ConfigureAwait(false))
         {
-            if (await copies.FindAsync(ledger, cancellationToken).ConfigureAwait(false) is { } copy)
-                await CheckAsync(ledger,
-                    () => "If the ledger is still in its original store, it is copied again before it is deleted there.", found,
-                    () => VerifyCopyAsync(ledger, copy)).ConfigureAwait(false);
+            if (await copies.FindAsync(ledger, cancellationToken).ConfigureAwait(false) is { } copy
+                && await DamageOfAsync(ledger, () => VerifyCopyAsync(ledger, copy)).ConfigureAwait(false) is { } damage)
+                found.Add($"{damage} If the ledger is still in its original store, it is copied again before it is deleted there.");
         }
         return found;
 
@@ -52,7 +47,7 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
         }
     }
 
-    private static async ValueTask CheckAsync(LedgerId ledger, Func<string> cure, List<string> found, Func<ValueTask> read)
+    private static async ValueTask<string?> DamageOfAsync(LedgerId ledger, Func<ValueTask> read)
     {
         try
         {
@@ -64,7 +59,22 @@ internal sealed class BookCheck(ILedgerStore ledgers, ICoordinator coordinator, 
         }
         catch (DaybookException e) when (e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchObject)
         {
-            found.Add($"Ledger {ledger}: {e.Message} {cure()}");
+            return $"Ledger {ledger}: {e.Message}";
         }
+        return null;
+    }
+
+    private async ValueTask<string> CureOfAsync(LedgerId ledger, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await JournalCheck.HasSummariesAsync(ledgers, ledger, cancellationToken).ConfigureAwait(false))
+                return "It holds only summaries, so nothing is lost. The application replaces it after a filtered read has met it.";
+        }
+        catch (DaybookException e) when (!e.IsTransient)
+        {
+            // The damage hides what the ledger is for.
+        }
+        return "Restore the book from a backup.";
     }
 }
