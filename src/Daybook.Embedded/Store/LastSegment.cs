@@ -55,12 +55,15 @@ internal sealed class LastSegment
         var file = files.FileSystem.Open(path, create: false);
         try
         {
-            var content = SegmentContent.Read(file);
-            var scan = new SegmentScan(content, files.IdentityOf(number));
-            if (TryReadCatalogue(ref scan, content.Span, files.IdentityOf(number)) is { } catalogue)
-                return new LastSegment(number, file, content, scan, catalogue, path);
-            if (new SegmentScan(content, files.IdentityOf(number)).IsDamaged())
-                throw StoreErrors.Damaged(path, 0, "the start of the segment was already flushed to disk but failed its integrity check");
+            if (SegmentContent.Read(file) is { Used: > 0 } content)
+            {
+                var scan = new SegmentScan(content, files.IdentityOf(number));
+                if (TryReadCatalogue(ref scan, content.Span, files.IdentityOf(number)) is { } catalogue)
+                    return new LastSegment(number, file, content, scan, catalogue, path);
+                if (new SegmentScan(content, files.IdentityOf(number)).IsDamaged())
+                    throw StoreErrors.Damaged(
+                        path, 0, "the start of the segment was already flushed to disk but failed its integrity check");
+            }
             file.Dispose();
             return null;
         }

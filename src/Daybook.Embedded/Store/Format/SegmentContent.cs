@@ -11,9 +11,10 @@ internal sealed class SegmentContent
 {
     private const int ChunkBytes = 256 * 1024;
 
-    private readonly byte[] _bytes;
+    private readonly int _fileLength;
+    private byte[]? _bytes;
 
-    private SegmentContent(byte[] bytes) => _bytes = bytes;
+    private SegmentContent(int fileLength) => _fileLength = fileLength;
 
     /// <summary>The length of the file.</summary>
     public int Length { get; private set; }
@@ -21,17 +22,20 @@ internal sealed class SegmentContent
     /// <summary>Where the last byte ends that is not zero.</summary>
     public int Used { get; private set; }
 
-    public ReadOnlyMemory<byte> Memory => _bytes.AsMemory(0, Length);
+    public ReadOnlyMemory<byte> Memory => Bytes.AsMemory(0, Length);
 
-    public ReadOnlySpan<byte> Span => _bytes.AsSpan(0, Length);
+    public ReadOnlySpan<byte> Span => Bytes.AsSpan(0, Length);
+
+    /// <summary>A blank file needs none. The array is new and large, so the system gives memory only for what is written to it.</summary>
+    private byte[] Bytes => _bytes ??= new byte[_fileLength];
 
     public static SegmentContent Read(IFile file)
     {
-        var content = new SegmentContent(new byte[file.Length]); // new and large: the system gives memory for what is written to it
+        var content = new SegmentContent(checked((int)file.Length));
         var chunk = ArrayPool<byte>.Shared.Rent(ChunkBytes);
         try
         {
-            while (file.Read(content.Length, chunk.AsSpan(0, Math.Min(ChunkBytes, content._bytes.Length - content.Length))) is var read
+            while (file.Read(content.Length, chunk.AsSpan(0, Math.Min(ChunkBytes, content._fileLength - content.Length))) is var read
                 and > 0)
                 content.Add(chunk.AsSpan(0, read));
         }
@@ -47,7 +51,7 @@ internal sealed class SegmentContent
         var used = chunk.LastIndexOfAnyExcept((byte)0) + 1;
         if (used > 0)
         {
-            chunk[..used].CopyTo(_bytes.AsSpan(Length));
+            chunk[..used].CopyTo(Bytes.AsSpan(Length));
             Used = Length + used;
         }
         Length += chunk.Length;
