@@ -44,6 +44,9 @@ internal sealed record BenchmarkArguments
     /// <summary>The heap limit of the processes of <c>payments</c>, in MiB; null for none.</summary>
     public int? HeapLimit { get; init; }
 
+    /// <summary>Whether the keys and command ids of <c>payments</c> are version 7 GUIDs instead of random ones.</summary>
+    public bool TimeOrdered { get; init; }
+
     /// <summary>How many events each account has when it is loaded after a restart; null if the option was not given.</summary>
     public int? History { get; init; }
 

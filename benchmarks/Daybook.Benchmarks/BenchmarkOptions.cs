@@ -36,6 +36,7 @@ internal sealed class BenchmarkOptions
         Description = "How many payments a book gets. Several numbers compare books of those sizes.",
         DefaultValueFactory = _ => [.. s_default.Counts] };
     private readonly Option<int> _heapLimit = Positive("--heap-limit", "The heap limit of the processes of payments, in MiB.", 0);
+    private readonly Option<bool> _timeOrdered = new("--time-ordered") { Description = "Payments have version 7 keys and ids." };
     private readonly Option<int> _history = Positive("--history", "Each account has this many events, and is loaded after a restart.", 0);
     private readonly Option<int> _partitions = Positive("--partitions", "How many partitions a book has.", s_default.Partitions);
     private readonly Option<string?> _data = new("--data") { HelpName = "DIR", Description = "Where the book is made." };
@@ -72,7 +73,7 @@ internal sealed class BenchmarkOptions
         {
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
             _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
-            _counts, _heapLimit, _history,
+            _counts, _heapLimit, _timeOrdered, _history,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
@@ -89,6 +90,7 @@ internal sealed class BenchmarkOptions
         { History: not null } and ({ Zipf: > 0 } or { Fee: true }) => "--history uses each account once: leave out --fee and --zipf.",
         { Accounts: < 2 } when arguments.Scenario == "cold-load" => "cold-load needs at least 2 --accounts.",
         { HeapLimit: not null, Scenario: not "payments" } => "--heap-limit applies only to payments.",
+        { TimeOrdered: true, Scenario: not "payments" } => "--time-ordered applies only to payments.",
         _ when arguments.Counts.Any(count => count <= 0) => "--count needs numbers greater than 0.",
         _ => null,
     };
@@ -110,6 +112,7 @@ internal sealed class BenchmarkOptions
         Events = words.GetValue(_events) is var events and > 0 ? events : null,
         Counts = words.GetRequiredValue(_counts),
         HeapLimit = words.GetValue(_heapLimit) is var limit and > 0 ? limit : null,
+        TimeOrdered = words.GetValue(_timeOrdered),
         History = words.GetValue(_history) is var history and > 0 ? history : null,
         Partitions = words.GetValue(_partitions),
         Data = words.GetValue(_data),

@@ -58,6 +58,8 @@ internal sealed class CountingFiles() : FileSystemDecorator(new Daybook.Files.Ph
         public override int Read(long offset, Span<byte> destination)
         {
             var read = base.Read(offset, destination);
+            if (!destination[..read].ContainsAnyExcept((byte)0)) // space that the store has reserved, which costs the device nothing
+                return read;
             Interlocked.Increment(ref files._reads);
             Interlocked.Add(ref files._bytesRead, read);
             return read;

@@ -7,7 +7,7 @@ using Daybook.Servers.Processes;
 namespace Daybook.Benchmarks.Scale;
 
 /// <summary>One phase of <c>payments</c> in a child process: this program, started again. It reports, and is then killed.</summary>
-internal sealed class PaymentsProgram(string folder, long count, int partitions, int clients)
+internal sealed class PaymentsProgram(string folder, long count, int partitions, int clients, bool isTimeOrdered)
 {
     public const string Verb = "payments-phase";
     public const string Write = "write";
@@ -27,6 +27,7 @@ internal sealed class PaymentsProgram(string folder, long count, int partitions,
         [
             .. limit, "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, "Daybook.Benchmarks.dll"),
             Verb, phase, folder, $"{count}", $"{arguments.Partitions}", $"{arguments.InFlight ?? 1000}",
+            arguments.TimeOrdered ? "1" : "0",
         ]);
         while (await child.NextLineAsync() is { } line)
         {
@@ -41,7 +42,7 @@ internal sealed class PaymentsProgram(string folder, long count, int partitions,
     public static async Task<int> RunAsync(string[] args)
     {
         var numbers = Array.ConvertAll(args[2..], text => long.Parse(text, CultureInfo.InvariantCulture));
-        var program = new PaymentsProgram(args[1], numbers[0], (int)numbers[1], (int)numbers[2]);
+        var program = new PaymentsProgram(args[1], numbers[0], (int)numbers[1], (int)numbers[2], numbers[3] == 1);
         try
         {
             await program.ReportAsync(args[0]);
@@ -101,21 +102,25 @@ internal sealed class PaymentsProgram(string folder, long count, int partitions,
     private Task<FileTraffic> SampleAsync(long samples, Func<long, ValueTask> operation) =>
         _files.DuringAsync(() => ClosedLoop.RepeatAsync(clients, samples, operation));
 
-    private static async ValueTask PayAsync(Book book, long number) =>
-        BenchmarkBook.Accepted(await book.SendAsync(Pay.Numbered(number), BenchmarkBook.NewId()));
+    private Pay Numbered(long number) => Pay.Numbered(number, isTimeOrdered);
 
-    private static async ValueTask ExpectStoredAsync(Book book, long number)
+    private CommandId NewId() => isTimeOrdered ? new CommandId(Ids.NextTimeOrdered()) : BenchmarkBook.NewId();
+
+    private async ValueTask PayAsync(Book book, long number) =>
+        BenchmarkBook.Accepted(await book.SendAsync(Numbered(number), NewId()));
+
+    private async ValueTask ExpectStoredAsync(Book book, long number)
     {
-        var sent = Pay.Numbered(number);
+        var sent = Numbered(number);
         var found = await book.ReadAsync<SettledPayment>(sent.Payment);
         if (found.Version.Value != 1 || found.State != new SettledPayment(sent.Cents, sent.Currency))
             throw new InvalidOperationException($"{sent} was acknowledged, but the book has {found}.");
     }
 
-    private static async ValueTask ExpectRejectedAsync(Book book, long number)
+    private async ValueTask ExpectRejectedAsync(Book book, long number)
     {
-        var outcome = await book.SendAsync(Pay.Numbered(number), BenchmarkBook.NewId());
+        var outcome = await book.SendAsync(Numbered(number), NewId());
         if (outcome is not Outcome.Rejected)
-            throw new InvalidOperationException($"{Pay.Numbered(number)} exists, but paying it again gave {outcome}.");
+            throw new InvalidOperationException($"{Numbered(number)} exists, but paying it again gave {outcome}.");
     }
 }
