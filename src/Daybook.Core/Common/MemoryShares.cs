@@ -18,8 +18,8 @@ internal sealed class MemoryShares
         var (defaults, budget) = (new DaybookOptions(), options.MemoryBudget ?? available / 5 * 3);
         CommandWindow = (int)Fit(options.CommandWindow, defaults.CommandWindow, budget / 3 / options.Partitions / BytesPerCommand, 1000);
         var rest = budget - Math.Min(budget / 2, (long)CommandWindow * options.Partitions * BytesPerCommand);
-        CommandFilterBytes = Fit(options.CommandFilterBytes, defaults.CommandFilterBytes, rest / 6, 0);
-        (HeadFilterBytes, KeyPageBytes) = (rest / 3, Math.Min(rest / 16, 256L << 20));
+        HasOwnCommandFilters = options.CommandFilterBytes != defaults.CommandFilterBytes;
+        (FilterBytes, KeyPageBytes) = (rest / 2, Math.Min(rest / 16, 256L << 20));
         var heads = rest / 16 * 7 / options.Partitions / BytesPerHead;
         CachedStates = (int)Fit(options.CachedStates, defaults.CachedStates, heads / 4 * 3, 4 * LeastHeads);
         DirtyHeads = (int)Math.Clamp(heads / 3, LeastHeads, MostDirtyHeads);
@@ -39,9 +39,11 @@ internal sealed class MemoryShares
     /// <inheritdoc cref="CommandWindow"/>
     public int DirtyHeads { get; }
 
-    public long CommandFilterBytes { get; }
+    /// <summary>For the filters of both indexes. Time-ordered ids need none, which leaves all of it to the streams.</summary>
+    public long FilterBytes { get; }
 
-    public long HeadFilterBytes { get; }
+    /// <summary>Whether the filters of command ids come on top of <see cref="FilterBytes"/>, because the user has sized them.</summary>
+    public bool HasOwnCommandFilters { get; }
 
     public long KeyPageBytes { get; }
 }

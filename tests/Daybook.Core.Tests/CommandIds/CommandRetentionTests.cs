@@ -19,7 +19,7 @@ public sealed class CommandRetentionTests : IAsyncLifetime
         Func<CommandId> newId = isTimeOrdered ? () => new(Guid.CreateVersion7(_busy.Time.GetUtcNow())) : Books.NewId;
         _busy.Options = o => o.CommandFilterBytes = filterBytes;
         await _busy.OpenAsync();
-        var rounds = isTimeOrdered ? 8 : 2; // runs of time-ordered ids are merged later
+        var rounds = isTimeOrdered ? 8 : 5; // runs of time-ordered ids are merged later
         for (var round = 0; round < rounds; round++)
         {
             await _busy.SendSamplesAsync(newId);

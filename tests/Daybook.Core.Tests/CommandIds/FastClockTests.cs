@@ -53,7 +53,7 @@ public sealed class FastClockTests : IAsyncLifetime
     [Fact]
     public async Task Runs_of_short_lived_owners_are_merged()
     {
-        for (var owner = 0; owner < 6; owner++)
+        for (var owner = 0; owner < 12; owner++)
         {
             await _busy.TrafficAsync(BusyBook.Window / 2);
             await _busy.SettleAsync();

@@ -94,7 +94,7 @@ public sealed class HeadIndexTests : IDisposable
 
         var run = new RunReader(_ledgers, new RunLayout(ledger.Id, 2, 0, 37, 1, 1, 32));
         Assert.Equal("000A77616C6C65742F616E6E01AA" + "0703626F6201BB" + "000BFF6100000000000000000602CCDD",
-            Convert.ToHexString(RunBlock.ItemsOf(await run.ReadAsync(0, default)).Span));
+            Convert.ToHexString(BlockCompression.ItemsOf(await run.ReadAsync(0, default)).Span));
         Assert.Equal("0000", Convert.ToHexString(RunBlock.BodyOf(await run.ReadAsync(2, default), RecordKind.RunKeys).Span));
         Assert.Equal(0xD32D2F6499D75791UL, HeadKeys.Hash("wallet/ann"u8, 42));
         Assert.True((await run.ReadFilterAsync(default)).MayContain(0xD32D2F6499D75791UL));

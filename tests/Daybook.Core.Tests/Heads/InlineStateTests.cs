@@ -54,7 +54,7 @@ public sealed class InlineStateTests
             await book.Send(new Register("ann", "Annabelle", "Bonn"));
             var owner = book.OwnerOf(new PartitionMap(3).Of(Shop.Ann));
             await owner.Heads.FlushAsync();
-            Assert.True(await owner.Heads.FindAsync(Shop.Ann.Value, default) is { Version: 1, State: null });
+            Assert.True(await owner.Heads.FindAsync([Shop.Ann.Value], default) is [{ Version: 1, State: null }]);
             await book.PersonalData.ForgetAsync(Shop.Ann);
         }
 

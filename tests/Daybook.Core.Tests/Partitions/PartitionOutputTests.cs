@@ -7,7 +7,10 @@ public sealed class PartitionOutputTests
 {
     /// <summary>Found by reflection, so that a new kind of output cannot be left out.</summary>
     public static TheoryData<string> Outputs => [.. typeof(PartitionOutput).GetProperties().Select(property => property.Name).Except(
-        [nameof(PartitionOutput.HasNothingDue), nameof(PartitionOutput.Messages), nameof(PartitionOutput.LargeState)])];
+    [
+        nameof(PartitionOutput.HasNothingDue), nameof(PartitionOutput.Messages), nameof(PartitionOutput.Loads),
+        nameof(PartitionOutput.LargeState),
+    ])];
 
     [Theory]
     [MemberData(nameof(Outputs))]

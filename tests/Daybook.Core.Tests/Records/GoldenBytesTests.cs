@@ -31,8 +31,8 @@ public sealed class GoldenBytesTests
             while (cursor.MoveNext())
                 found.Add(cursor.Kind);
         }
-        var ofRuns = Enum.GetValues<RecordKind>().Where(kind => kind >= RecordKind.RunItems); // other tests pin their bytes
-        Assert.Equal(Enum.GetValues<RecordKind>().Except([RecordKind.Staged, .. ofRuns]), found.Order());
+        var later = Enum.GetValues<RecordKind>().Where(kind => kind > RecordKind.RecoveryEnd); // other tests pin their bytes
+        Assert.Equal(Enum.GetValues<RecordKind>().Except([RecordKind.Staged, .. later]), found.Order());
     }
 
     [Theory]

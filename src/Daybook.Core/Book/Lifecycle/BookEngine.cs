@@ -35,7 +35,7 @@ internal sealed class BookEngine
         _atomic = new AtomicSource(options.Partitions);
         Projections = Parts.Own(
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
-        Services = NewServices();
+        Services = NewServices(new HeadMemory(Plan.Memory, Plan.Scheduler));
         Leaks = new LeakSweeper(Storage, Services);
         Router = Parts.Own(new PartitionRouter(Services, (Action<PartitionOwner>)Projections.Attach + Upgrade.Owned + Leaks.Owned));
         Projections.DeadLetters = DeadLetters = NewDeadLetters();
@@ -98,7 +98,7 @@ internal sealed class BookEngine
     public BookStart NewStart(Func<Task> checkedAsync) =>
         new(Storage, Projections.Models.Opening, Router, Network is null, Projections, _readiness, _agreement, checkedAsync);
 
-    private PartitionServices NewServices() => new()
+    private PartitionServices NewServices(HeadMemory heads) => new()
     {
         Ownership = Parts.Own(NewOwnership()),
         Readiness = _readiness,
@@ -108,8 +108,8 @@ internal sealed class BookEngine
         Map = new PartitionMap(Plan.Options.Partitions),
         Limits = Plan.Limits,
         CommandWindow = Plan.Memory.CommandWindow,
-        Filters = new FilterBudget(Plan.Memory.CommandFilterBytes),
-        HeadMemory = new HeadMemory(Plan.Memory, Plan.Scheduler),
+        Filters = new FilterBudget(Plan.Options.CommandFilterBytes, Plan.Memory.HasOwnCommandFilters ? null : heads.Filters),
+        HeadMemory = heads,
         FilterLoader = new FilterLoader(Plan.Scheduler, Plan.Time),
         Time = Plan.Time,
         Scheduler = Plan.Scheduler,

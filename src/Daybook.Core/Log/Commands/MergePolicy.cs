@@ -9,6 +9,10 @@ internal static class MergePolicy
     private const int LeastRuns = 4;
     private const int MostRuns = 16;
 
+    /// <summary>So many runs with random ids make a merge due. Each costs a probe for every command, and each merge writes all their ids.
+    /// </summary>
+    private const int UnorderedRuns = 10;
+
     /// <summary>A run expires as a whole and needs its whole filter in memory, so it spans at most this fraction of the index.</summary>
     private const int Parts = 8;
 
@@ -23,7 +27,7 @@ internal static class MergePolicy
     {
         mostIds = Math.Min(mostIds, Math.Max(Large, runs.Sum(run => run.Layout.Count) / Parts));
         // Merging runs of time-ordered ids saves no lookup, so it waits until it can take many at once.
-        var least = runs.TakeLast(MostRuns).Count(run => run.Ids.IsUnordered) > 1 ? LeastRuns : MostRuns;
+        var least = runs.TakeLast(MostRuns).Count(run => run.Ids.IsUnordered) > 1 ? UnorderedRuns : MostRuns;
         for (var first = runs.Length - least; first >= 0; first--)
         {
             if (LongestMerge(runs.AsSpan(first, Math.Min(MostRuns, runs.Length - first)), retention, mostIds) is var count and > 0)

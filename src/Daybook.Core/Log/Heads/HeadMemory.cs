@@ -8,7 +8,7 @@ namespace Daybook.Core.Log;
 /// <param name="scheduler">Runs what waits.</param>
 internal sealed class HeadMemory(MemoryShares shares, Scheduler scheduler)
 {
-    private const int LookupsAtOnce = 256;
+    private const int LookupsAtOnce = 128;
 
     private readonly Lock _lock = new();
     private readonly Queue<(KeyPage?[] Pages, int Slot, int Bytes)> _cached = [];
@@ -16,7 +16,7 @@ internal sealed class HeadMemory(MemoryShares shares, Scheduler scheduler)
 
     public Scheduler Scheduler => scheduler;
 
-    public FilterBudget Filters { get; } = new(shares.HeadFilterBytes);
+    public FilterBudget Filters { get; } = new(shares.FilterBytes);
 
     /// <summary>Bounds the entries that are being read.</summary>
     public AsyncLock Lookups { get; } = new(scheduler, LookupsAtOnce);

@@ -4,9 +4,9 @@ namespace Daybook.Core.Log;
 /// written only a few times, and the number of runs grows with the logarithm of the book's size.</summary>
 internal static class HeadMergePolicy
 {
-    private const int LeastRuns = 6;
+    private const int LeastRuns = 10;
     private const int MostRuns = 24;
-    private const int Growth = 4;
+    private const int Growth = 6;
 
     /// <summary>A merge needs the filter of its run in memory and a second copy on disk, so it takes at most this fraction of the index,
     /// or <see cref="Large"/> heads.</summary>

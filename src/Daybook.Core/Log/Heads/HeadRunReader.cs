@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
 
@@ -11,7 +10,7 @@ internal sealed class HeadRunReader(ILedgerStore ledgers, HeadRun run, HeadMemor
     private readonly KeyPage?[] _pages = new KeyPage?[run.Root - run.Layout.Entries];
     private readonly AsyncLock _loading = new(memory.Scheduler);
     private volatile KeyPage? _root;
-    private volatile Block? _last;
+    private volatile HeadBlock? _last;
     private volatile RunFilter? _filter;
 
     public HeadRun Run => run;
@@ -27,60 +26,52 @@ internal sealed class HeadRunReader(ILedgerStore ledgers, HeadRun run, HeadMemor
 
     public ValueTask<RunFilter> ReadFilterAsync(CancellationToken cancellationToken) => _ledger.ReadFilterAsync(cancellationToken);
 
-    /// <returns>The default value if the run does not have the stream.</returns>
-    public async ValueTask<StoredHead> FindAsync(byte[] name, CancellationToken cancellationToken)
+    /// <summary>Counts toward loading the filter.</summary>
+    public void CountLookups(int count)
     {
         if (_filter is null)
-            _ledger.CountLookup();
-        var entry = await EntryOfAsync(name, cancellationToken).ConfigureAwait(false);
-        if (_last is not { } block || block.Entry != entry) // new names that follow each other fall into one entry
-            _last = block = new Block(entry, RunBlock.ItemsOf(await _ledger.ReadAsync(entry, cancellationToken).ConfigureAwait(false)));
-        return Find(new KeyedBlock(block.Items), name);
+            _ledger.CountLookups(count);
     }
+
+    /// <summary>The <see cref="KeyPage"/> or <see cref="HeadBlock"/> in an entry, if it is in memory. Of the blocks only the last one
+    /// is kept, because new names that follow each other fall into the same.</summary>
+    public object? Cached(int entry) =>
+        entry >= run.Layout.Entries ? CachedPage(entry) : _last is { } last && last.Entry == entry ? last : null;
+
+    /// <summary>Reads the <see cref="KeyPage"/> or <see cref="HeadBlock"/> in an entry.</summary>
+    public async Task<object> LoadAsync(int entry, CancellationToken cancellationToken) => entry >= run.Layout.Entries
+        ? await LoadPageAsync(entry, cancellationToken).ConfigureAwait(false)
+        : _last = new HeadBlock(entry, BlockCompression.ItemsOf(await _ledger.ReadAsync(entry, cancellationToken).ConfigureAwait(false)));
 
     /// <summary>The entry that has a key, or would have it.</summary>
     public async ValueTask<int> EntryOfAsync(byte[] key, CancellationToken cancellationToken)
     {
         var entry = run.Root;
         for (var level = 0; level < run.Height; level++)
-            entry = (Cached(entry) ?? await LoadAsync(entry, cancellationToken).ConfigureAwait(false)).EntryOf(key);
+            entry = (CachedPage(entry) ?? await LoadPageAsync(entry, cancellationToken).ConfigureAwait(false)).EntryOf(key);
         return entry;
     }
 
     /// <summary>The items of some entries, both ends included.</summary>
     public async ValueTask<List<ReadOnlyMemory<byte>>> ReadAsync(int first, int last, CancellationToken cancellationToken) => first == last
-        ? [RunBlock.ItemsOf(await _ledger.ReadAsync(first, cancellationToken).ConfigureAwait(false))]
-        : await _ledger.ReadAsync(first, last, cancellationToken).Select(RunBlock.ItemsOf).ToListAsync(cancellationToken)
+        ? [BlockCompression.ItemsOf(await _ledger.ReadAsync(first, cancellationToken).ConfigureAwait(false))]
+        : await _ledger.ReadAsync(first, last, cancellationToken).Select(BlockCompression.ItemsOf).ToListAsync(cancellationToken)
             .ConfigureAwait(false);
 
-    [SkipLocalsInit]
-    private static StoredHead Find(KeyedBlock block, ReadOnlySpan<byte> name)
-    {
-        Span<byte> key = stackalloc byte[HeadKeys.MostBytes];
-        while (block.TryRead(key, out var length, out var value) && key[..length].SequenceCompareTo(name) is var order and <= 0)
-        {
-            if (order == 0)
-                return StoredHead.Read(value);
-        }
-        return default;
-    }
-
-    private KeyPage? Cached(int entry) => entry == run.Root ? _root : Volatile.Read(ref _pages[entry - run.Layout.Entries]);
+    private KeyPage? CachedPage(int entry) => entry == run.Root ? _root : Volatile.Read(ref _pages[entry - run.Layout.Entries]);
 
     /// <summary>The first commands after a takeover all need the root, which only one of them should read.</summary>
-    private async ValueTask<KeyPage> LoadAsync(int entry, CancellationToken cancellationToken)
+    private async ValueTask<KeyPage> LoadPageAsync(int entry, CancellationToken cancellationToken)
     {
         using var turn = entry == run.Root ? await _loading.EnterAsync(cancellationToken).ConfigureAwait(false) : null;
-        if (Cached(entry) is { } loaded)
+        if (CachedPage(entry) is { } loaded)
             return loaded;
         var stored = await _ledger.ReadAsync(entry, cancellationToken).ConfigureAwait(false);
         var page = new KeyPage(RunBlock.BodyOf(stored, RecordKind.RunKeys).Span);
         if (entry == run.Root)
             _root = page;
-        else if (Cached(entry) is null)
+        else if (CachedPage(entry) is null)
             memory.Cache(_pages, entry - run.Layout.Entries, page);
         return page;
     }
-
-    private sealed record Block(int Entry, ReadOnlyMemory<byte> Items);
 }

@@ -49,6 +49,7 @@ internal sealed class HeadRunWriter(RunWriter run, long seed) : IDisposable
 
     public void Dispose()
     {
+        _items.Dispose();
         _value.Dispose();
         _listKey.Dispose();
         _list.Dispose();

@@ -13,37 +13,32 @@ internal sealed class HeadRuns(HeadIndex? index, HeadRunReader[] runs)
     /// <summary>A reader of a history needs only the next stretch of it.</summary>
     private const int MostPlaces = 16 * 1024;
 
+    private const int EntriesPerLookup = 64;
+
     public static HeadRuns None { get; } = new(null, []);
 
     public HeadIndex? Index => index;
 
     public IReadOnlyList<HeadRunReader> All => runs;
 
-    /// <summary>False if a stream is certainly in no run. It reads nothing.</summary>
-    public bool MayContain(string name) => runs.Length > 0 && Next(HashOf(name), 0) < runs.Length;
+    /// <summary>How many names a lookup should take. Each needs an entry of every run without a filter.</summary>
+    public int NamesPerLookup => Math.Max(1, EntriesPerLookup / (1 + runs.Count(static run => run.Filter is null)));
 
-    /// <summary>Reads the runs that may have a stream, newest first, until its head is complete. Those without a filter are read
-    /// together, because most of them do not have it.</summary>
-    /// <returns>A complete head, with version 0 if there is no such stream.</returns>
-    public async ValueTask<StoredHead> FindAsync(string name, CancellationToken cancellationToken)
+    /// <summary>False if a stream is certainly in no run. It reads nothing.</summary>
+    public bool MayContain(string name)
     {
-        var (key, hash, head) = (Encoding.UTF8.GetBytes(name), HashOf(name), default(StoredHead));
-        for (var at = Next(hash, 0); at < runs.Length && !head.IsComplete; at = Next(hash, at + 1))
+        var hash = runs.Length == 0 ? 0 : HashOf(name);
+        foreach (var run in runs)
         {
-            if (runs[at].Filter is not null)
-            {
-                head = head.Over(await runs[at].FindAsync(key, cancellationToken).ConfigureAwait(false));
-                continue;
-            }
-            List<HeadRunReader> together = [runs[at]];
-            while (runs[at].Filter is null && Next(hash, at + 1) is var next && next < runs.Length)
-                together.Add(runs[at = next]);
-            var reading = TogetherAsync(together, run => run.FindAsync(key, cancellationToken).AsTask());
-            foreach (var found in await reading.ConfigureAwait(false))
-                head = head.Over(found);
+            if (run.Filter?.MayContain(hash) != false)
+                return true;
         }
-        return head with { IsComplete = true };
+        return false;
     }
+
+    /// <inheritdoc cref="HeadLookup.FindAsync"/>
+    public ValueTask<StoredHead[]> FindAsync(string[] names, CancellationToken cancellationToken) =>
+        new HeadLookup(runs, index?.Key ?? 0).FindAsync(names, cancellationToken);
 
     /// <summary>Some streams in the order of their names.</summary>
     /// <param name="range">Which.</param>
@@ -97,13 +92,6 @@ internal sealed class HeadRuns(HeadIndex? index, HeadRunReader[] runs)
 
     [SkipLocalsInit]
     private ulong HashOf(string name) => HeadKeys.Hash(HeadKeys.OfHead(name, stackalloc byte[HeadKeys.MostBytes]), index?.Key ?? 0);
-
-    private int Next(ulong hash, int from)
-    {
-        while (from < runs.Length && runs[from].Filter?.MayContain(hash) == false)
-            from++;
-        return from;
-    }
 }
 
 /// <summary>A stream and its head.</summary>

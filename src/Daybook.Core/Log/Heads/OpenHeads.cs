@@ -65,9 +65,13 @@ internal sealed class OpenHeads(ILedgerStore ledgers, Func<HeadIndex?> index, He
         return true;
     }
 
+    /// <returns>A complete head, with version 0 if there is no such stream.</returns>
+    public async ValueTask<StoredHead> FindAsync(string name, CancellationToken cancellationToken) =>
+        (await FindAsync([name], cancellationToken).ConfigureAwait(false))[0];
+
     /// <inheritdoc cref="HeadRuns.FindAsync"/>
-    public ValueTask<StoredHead> FindAsync(string name, CancellationToken cancellationToken) =>
-        ReadAsync(name, static (runs, name, token) => runs.FindAsync(name, token), cancellationToken);
+    public ValueTask<StoredHead[]> FindAsync(string[] names, CancellationToken cancellationToken) =>
+        ReadAsync(names, static (runs, names, token) => runs.FindAsync(names, token), cancellationToken);
 
     /// <summary>Looks up the heads of some streams that a table lacks, together. Nobody else may use the table.</summary>
     public async ValueTask ResolveAsync(StreamTable table, IEnumerable<string> names, CancellationToken cancellationToken)
@@ -77,9 +81,12 @@ internal sealed class OpenHeads(ILedgerStore ledgers, Func<HeadIndex?> index, He
         if (MayLoadFilter)
             await LoadFilterAsync(cancellationToken).ConfigureAwait(false);
         StreamHead[] heads = [.. names.Select(table.GetOrAdd).Where(head => !head.IsResolved).Distinct()];
-        await Task.WhenAll(heads.Select(async head => head.Resolve(
-            Current.MayContain(head.Name) ? await FindAsync(head.Name, cancellationToken).ConfigureAwait(false) : default)))
-            .ConfigureAwait(false);
+        await Task.WhenAll(heads.Chunk(Current.NamesPerLookup).Select(async batch =>
+        {
+            var found = await FindAsync(Array.ConvertAll(batch, head => head.Name), cancellationToken).ConfigureAwait(false);
+            for (var i = 0; i < batch.Length; i++)
+                batch[i].Resolve(found[i]);
+        })).ConfigureAwait(false);
     }
 
     /// <summary>The streams of the runs and of a table that nobody changes, in the order of their names.</summary>

@@ -46,6 +46,9 @@ internal enum RecordKind : byte
     /// <summary>In a recovery point: nothing follows; a recovery point without it is not used.</summary>
     RecoveryEnd = 20,
 
+    /// <summary>In a recovery point from level 0.3.0 on: remembered commands, oldest first, as <see cref="PackedCommands"/>.</summary>
+    RecoveryPackedCommands = 21,
+
     /// <summary>In a run: items, sorted by hash or by key.</summary>
     RunItems = 32,
 

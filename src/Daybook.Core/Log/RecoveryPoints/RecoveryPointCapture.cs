@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Daybook.Core.Common;
 using Daybook.Ledgers;
 
@@ -125,15 +126,23 @@ internal sealed class RecoveryPointCapture : IDisposable
         var before = Math.Min(_command + CommandsPerRecord, _lastCommand);
         _commands.Clear();
         _commands.AddRange(_state.Commands.InOrder(_command, before));
-        _open.Begin(RecordKind.RecoveryCommands);
+        _open.Begin(_hasHeads ? RecordKind.RecoveryCommands : RecordKind.RecoveryPackedCommands);
+        if (_hasHeads)
+            WriteUnpackedCommands();
+        else
+            PackedCommands.Write(_open.Encoder, CollectionsMarshal.AsSpan(_commands));
+        _open.Complete();
+        _command = before;
+    }
+
+    private void WriteUnpackedCommands()
+    {
         _open.Encoder.WriteVarint(_commands.Count);
         foreach (var (id, at) in _commands)
         {
             _open.Encoder.WriteGuid(id);
             _open.Encoder.WriteLocation(at);
         }
-        _open.Complete();
-        _command = before;
     }
 
     private void WriteRest(int streams)

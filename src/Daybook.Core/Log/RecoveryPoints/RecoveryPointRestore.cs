@@ -57,6 +57,9 @@ internal sealed class RecoveryPointRestore(PartitionState state)
             case RecordKind.RecoveryCommands:
                 ReadCommands(decoder);
                 break;
+            case RecordKind.RecoveryPackedCommands:
+                PackedCommands.Read(decoder, state.Commands);
+                break;
             case RecordKind.RecoveryPrepared:
                 ReadPrepared(decoder);
                 break;

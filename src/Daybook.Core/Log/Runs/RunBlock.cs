@@ -21,9 +21,6 @@ internal struct RunBlock(ReadOnlyMemory<byte> items, JournalOffset first, bool o
         return new RunBlock(body[1..], entry.Frame.First, body.Span[0] != 0);
     }
 
-    /// <inheritdoc cref="Of"/>
-    public static ReadOnlyMemory<byte> ItemsOf(JournalEntry entry) => BodyOf(entry, RecordKind.RunItems)[1..];
-
     /// <summary>The body of the only record in an entry of a run.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Corrupted"/>: it is of another kind.</exception>
     public static ReadOnlyMemory<byte> BodyOf(JournalEntry entry, RecordKind kind) =>

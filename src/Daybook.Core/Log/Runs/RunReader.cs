@@ -35,13 +35,13 @@ internal sealed class RunReader(ILedgerStore ledgers, RunLayout layout)
             : null;
     }
 
-    public void CountLookup() => Interlocked.Increment(ref _lookups);
+    public void CountLookups(int count) => Interlocked.Add(ref _lookups, count);
 
     /// <summary>The items with a hash. It usually reads one entry.</summary>
     public async ValueTask<IReadOnlyList<RunItem>> FindAsync(ulong hash, CancellationToken cancellationToken)
     {
         List<RunItem>? found = null;
-        CountLookup();
+        CountLookups(1);
         for (var entry = RunLayout.RangeOf(hash, layout.Buckets); ; entry++)
         {
             var block = RunBlock.Of(await ReadAsync(entry, cancellationToken).ConfigureAwait(false));

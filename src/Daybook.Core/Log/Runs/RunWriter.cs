@@ -46,9 +46,6 @@ internal sealed class RunWriter : IDisposable
     /// <summary>True when <see cref="DrainAsync"/> should be awaited before more is added.</summary>
     public bool IsBusy => _writing.Count >= EntriesInFlight;
 
-    /// <summary>The open entry, for a writer with its own layout of items.</summary>
-    public RecordEncoder Items => _open.Encoder;
-
     /// <summary>The number of the open entry.</summary>
     public int NextEntry => (int)_open.Entry;
 
@@ -64,7 +61,14 @@ internal sealed class RunWriter : IDisposable
         _permanent += item.IsPermanent ? 1 : 0;
     }
 
-    /// <summary>Accounts for an item that was written to <see cref="Items"/>. One without a hash adds only its bytes.</summary>
+    /// <summary>Gives the open entry all its items, for a writer with its own layout.</summary>
+    public void Fill(ReadOnlySpan<byte> items)
+    {
+        _open.Encoder.Rewind(OverflowAt);
+        BlockCompression.Write(_open.Encoder, items);
+    }
+
+    /// <summary>Accounts for an item that is passed to <see cref="Fill"/>. One without a hash adds only its bytes.</summary>
     public void Note(ulong? hash, int bytes)
     {
         _bytes += bytes;
@@ -121,7 +125,8 @@ internal sealed class RunWriter : IDisposable
     /// <summary>Ends the open entry of items, and begins the next.</summary>
     public void TurnPage(bool overflows)
     {
-        _open.Encoder.Slice(OverflowAt, 1)[0] = overflows ? (byte)1 : (byte)0;
+        if (overflows)
+            _open.Encoder.Slice(OverflowAt, 1)[0] = 1;
         Append();
         BeginItems();
     }

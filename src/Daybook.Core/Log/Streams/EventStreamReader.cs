@@ -46,8 +46,7 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
     public async ValueTask<object?> FoldAsync(
         string stream, StreamView view, AggregateModel model, long version, CancellationToken cancellationToken, FoldWatch? watch = null)
     {
-        if (view.Inline is { } inline && inline.Version <= version
-            && Read(stream, model, new(inline.Fingerprint, inline.Bytes.ToArray()), watch) is { } small)
+        if (view.Inline is { } inline && inline.Version <= version && Read(stream, model, inline, watch) is { } small)
             return inline.Version == version ? small : (await FoldFromAsync(small, inline.Version).ConfigureAwait(false)).State;
         if (model.IsOverwritten && version > 0
             && await FoldLastWriteAsync(stream, view, model, version, watch, cancellationToken).ConfigureAwait(false) is { } written)
@@ -87,6 +86,10 @@ internal sealed class EventStreamReader(PartitionId partition, JournalReader jou
             return load.State;
         }
     }
+
+    /// <summary>The state that is stored with a head; null if it cannot be read.</summary>
+    public static object? Read(string stream, AggregateModel model, in InlineState inline, FoldWatch? watch) =>
+        Read(stream, model, new StoredSnapshot(inline.Fingerprint, inline.Bytes.ToArray()), watch);
 
     /// <summary>The error of a fold if the stream has lost its first event and its snapshot cannot replace it. Folds nothing.</summary>
     public async ValueTask<DaybookException?> WhyUnreadableAsync(

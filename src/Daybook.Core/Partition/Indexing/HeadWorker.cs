@@ -52,7 +52,7 @@ internal sealed partial class HeadWorker : IDisposable
         foreach (var stream in state.Streams.IsPartial ? prepared.Append(_services.Map.OwnStreamOf(_partition)) : [])
         {
             if (state.Streams.GetOrAdd(stream.Value) is { IsResolved: false } head)
-                head.Resolve(await FindAsync(head.Name, stopping).ConfigureAwait(false));
+                head.Resolve((await FindAsync([head.Name], stopping).ConfigureAwait(false))[0]);
         }
         state.Heads = state.Streams.IsPartial ? Indexer.Open.Current : HeadRuns.None;
         return state;
@@ -75,10 +75,10 @@ internal sealed partial class HeadWorker : IDisposable
             Indexer.Open.Refresh();
     }
 
-    /// <summary>What the runs know of a stream.</summary>
+    /// <summary>What the runs know of some streams.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: they cannot be read.</exception>
-    public ValueTask<StoredHead> FindAsync(string stream, CancellationToken cancellationToken) =>
-        ReadAsync(stream, static (runs, name, token) => runs.FindAsync(name, token), cancellationToken);
+    public ValueTask<StoredHead[]> FindAsync(string[] streams, CancellationToken cancellationToken) =>
+        ReadAsync(streams, static (runs, names, token) => runs.FindAsync(names, token), cancellationToken);
 
     /// <inheritdoc cref="OpenHeads.ReadAsync"/>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: they cannot be read.</exception>

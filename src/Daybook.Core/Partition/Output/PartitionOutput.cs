@@ -39,7 +39,7 @@ internal sealed class PartitionOutput
 
     /// <summary>Whether there is nothing to carry out before the end of the turn, as after most inputs.</summary>
     public bool HasNothingDue =>
-        (Entries.Count | Replies.Count | Lookups.Count | Loads.Count | TransformLoads.Count | CommandLoads.Count) == 0
+        (Entries.Count | Replies.Count | Lookups.Count | TransformLoads.Count | CommandLoads.Count) == 0
         && Head is null && NextLedgerFrom is null;
 
     /// <summary>The largest state whose snapshot took more than half of what a record may have; null for none. To be logged.</summary>

@@ -9,10 +9,10 @@ namespace Daybook.Core.Partition;
 /// <param name="runs">Its command index.</param>
 /// <param name="heads">Its index of heads.</param>
 /// <param name="services">What the partitions share.</param>
-/// <param name="post">Gives the owner a request.</param>
+/// <param name="post">Gives the owner a request or a result.</param>
 /// <param name="ended">Cancelled with the ownership.</param>
 internal sealed class OwnerReads(
-    PartitionId partition, Journal journal, OpenRuns runs, HeadWorker heads, PartitionServices services, Action<Request> post,
+    PartitionId partition, Journal journal, OpenRuns runs, HeadWorker heads, PartitionServices services, Action<PartitionInput> post,
     CancellationToken ended)
 {
     private StateLoader? _states;
@@ -36,8 +36,8 @@ internal sealed class OwnerReads(
     public Task<object?> OpenAsync(string stream, StateForm form, object kept) =>
         WatchAsync(watch => new(EventStreamReader.Open(stream, form, kept, watch)));
 
-    /// <inheritdoc cref="StateLoader.LoadAsync(StateLoad)"/>
-    public Task<StateLoaded> LoadAsync(StateLoad load) => (_states ??= new(heads, Streams, services, ended)).LoadAsync(load);
+    /// <summary>Starts the loads of a turn, which post their results.</summary>
+    public void Load(List<StateLoad> loads) => (_states ??= new(heads, Streams, services, post, ended)).Start(loads);
 
     /// <summary>Loads what the transform is missing. Never throws.</summary>
     public async Task<TransformLoaded> LoadAsync(TransformLoad[] loads)

@@ -61,7 +61,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         });
         _recoveryPoints = new RecoveryPointWriter(journal, services.Limits, Post, warn, Stop, services.Scheduler)
         {
-            FlushHeads = heads.FlushAsync,
+            Partition = id, FlushHeads = heads.FlushAsync,
         };
         _drain = new TransactionDrain(services);
         _entries = new EntryWriter(journal, Feed, index.Appended, new AppendsInFlight(services.Time, () => Post(_settled)));
@@ -223,6 +223,9 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         _machine.EndTurn(_output);
         CarryOut();
         _sender.Send(_output.Messages);
+        if (_output.Loads.Count > 0)
+            Reads.Load(_output.Loads);
+        _output.Loads.Clear();
         if (_output.LargeState is not null)
             (_largeStates ??= new(_services)).Take(_output);
         if (_failure is not null)
@@ -238,7 +241,7 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         Summaries.EndTurn();
     }
 
-    /// <summary>Carries out all but the messages.</summary>
+    /// <summary>Carries out all but the messages and the loads of states, which go together at the end of the turn.</summary>
     private void CarryOut()
     {
         foreach (var batch in _output.Entries)
@@ -254,9 +257,6 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
             _output.Head = null;
             Feed.Advance(head);
         }
-        foreach (var load in _output.Loads)
-            _ = PostAsync(Reads.LoadAsync(load));
-        _output.Loads.Clear();
         if (_output.TransformLoads.Count > 0)
             _ = PostAsync(Reads.LoadAsync([.. _output.TransformLoads]));
         _output.TransformLoads.Clear();

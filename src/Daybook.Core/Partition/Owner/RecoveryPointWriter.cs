@@ -35,10 +35,16 @@ internal sealed class RecoveryPointWriter(
     private volatile bool _running;
     private bool _hasReplacedHeads;
 
+    public PartitionId Partition { private get; init; }
+
     /// <inheritdoc cref="HeadWorker.FlushAsync()"/>
     public required Func<ValueTask<JournalOffset>> FlushHeads { private get; init; }
 
-    private int Every => Math.Min(limits.RecoveryPointEvery, journal.Manifest.Level is null ? int.MaxValue : limits.SmallPointEvery);
+    private long Every => Math.Min(limits.RecoveryPointEvery, journal.Manifest.Level is null ? long.MaxValue : SmallEvery);
+
+    /// <summary>It differs by partition. Points that are all written at once would stall commands, and would fill segments of the
+    /// embedded store that have to be compacted soon after.</summary>
+    private long SmallEvery => limits.SmallPointEvery * (28L + Partition.Value % 8) / 32;
 
     /// <summary>Whether a book that is being closed should wait for one. One that is still being written does not count yet.</summary>
     /// <param name="head">The end of the journal.</param>

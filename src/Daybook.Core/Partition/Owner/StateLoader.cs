@@ -3,43 +3,108 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Partition;
 
-/// <summary>Loads what a request needs of a cold stream: its head from the index, and its state from there or from the journal.</summary>
+/// <summary>Loads what requests need of cold streams: their heads from the index, and their states from there or from the journal. The
+/// loads of one turn share their reads of the index. Each ends with a <see cref="StateLoaded"/>, also if it fails.</summary>
 /// <param name="heads">Has the index.</param>
 /// <param name="streams">Folds events.</param>
 /// <param name="services">What the partitions share.</param>
+/// <param name="post">Gives the owner a result.</param>
 /// <param name="ended">Cancelled with the ownership.</param>
-internal sealed class StateLoader(HeadWorker heads, EventStreamReader streams, PartitionServices services, CancellationToken ended)
+internal sealed class StateLoader(
+    HeadWorker heads, EventStreamReader streams, PartitionServices services, Action<PartitionInput> post, CancellationToken ended)
 {
-    /// <summary>Runs beside the caller. Never throws.</summary>
-    public async Task<StateLoaded> LoadAsync(StateLoad load)
+    public void Start(List<StateLoad> loads)
     {
+        var (runs, indexed) = (heads.Indexer.Open.Current, new List<StateLoad>(loads.Count));
+        foreach (var load in loads)
+        {
+            if (!load.Known.IsComplete || (MayBeInline(load) && runs.MayContain(load.Head.Name)))
+                indexed.Add(load);
+            else
+                _ = FoldAsync(load, default);
+        }
+        foreach (var batch in indexed.Chunk(runs.NamesPerLookup))
+            _ = LoadAsync(batch);
+    }
+
+    private async Task LoadAsync(StateLoad[] loads)
+    {
+        StoredHead[] found;
         try
         {
-            return (StateLoaded)(await FoldWatch.RunAsync(
-                services.Scheduler, services.Time, services.Limits.HandlerTimeout, watch => LoadAsync(load, watch)).ConfigureAwait(false))!;
+            found = await heads.FindAsync(Array.ConvertAll(loads, static load => load.Head.Name), ended).ConfigureAwait(false);
         }
         catch (Exception e)
         {
-            return new StateLoaded(load.Head, load.Model, null, e as DaybookException
-                ?? new DaybookException(ErrorCode.StoreFailed, $"The stream '{load.Head.Name}' cannot be read: {ExceptionText.Of(e)}", e));
+            if (loads is [var only])
+                Fail(only, e);
+            else // a damaged entry must fail only the streams that need it
+                Array.ForEach(loads, load => _ = LoadAsync([load]));
+            return;
+        }
+        await FinishAsync(loads, found).ConfigureAwait(false);
+    }
+
+    /// <summary>Deserializers are user code. If one does not return, its load fails and the others continue on another thread.</summary>
+    private async Task FinishAsync(StateLoad[] loads, StoredHead[] found)
+    {
+        for (var next = 0; next < loads.Length; next++)
+        {
+            try
+            {
+                await WatchAsync(watch =>
+                {
+                    for (; next < loads.Length; next++)
+                        Finish(loads[next], found[next], watch);
+                    return default;
+                }).ConfigureAwait(false);
+            }
+            catch (Exception e)
+            {
+                Fail(loads[next], e);
+            }
         }
     }
 
-    private async ValueTask<object?> LoadAsync(StateLoad load, FoldWatch watch)
+    private void Finish(in StateLoad load, in StoredHead found, FoldWatch watch)
     {
-        var (name, model) = (load.Head.Name, load.Model);
-        var mayBeInline = model is not null && InlineStates.Suit(model, services.Limits);
-        var found = load.Known.IsComplete && !(mayBeInline && heads.Indexer.Open.Current.MayContain(name)) ? default
-            : await heads.FindAsync(name, ended).ConfigureAwait(false);
-        var view = load.Known.Over(found).View;
-        if (model is null || view.Version == 0)
-            return new StateLoaded(load.Head, model, null, null) { Found = found };
-        if (mayBeInline && found.State is { } inline && model.Trusts(inline.Fingerprint) && inline.Version >= view.SnapshotVersion)
-            view = view with { Inline = inline };
-        var state = await streams.FoldAsync(name, view, model, view.Version, ended, watch).ConfigureAwait(false);
-        return new StateLoaded(load.Head, model, state, null)
-        {
-            Found = found, IsWorthStoring = mayBeInline && view.Version - (view.Inline?.Version ?? 0) > 1,
-        };
+        var (version, state) = (load.Known.Over(found).Version, default(object));
+        if (InlineOf(load, found) is { } inline && inline.Version == version)
+            state = EventStreamReader.Read(load.Head.Name, load.Model!, inline, watch);
+        if (state is not null || load.Model is null || version == 0)
+            post(new StateLoaded(load.Head, load.Model, state, null) { Found = found });
+        else
+            _ = FoldAsync(load, found);
     }
+
+    private async Task FoldAsync(StateLoad load, StoredHead found)
+    {
+        var (view, state) = (load.Known.Over(found).View with { Inline = InlineOf(load, found) }, default(object));
+        try
+        {
+            if (load.Model is { } model && view.Version > 0)
+                state = await WatchAsync(watch => streams.FoldAsync(load.Head.Name, view, model, view.Version, ended, watch))
+                    .ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            Fail(load, e);
+            return;
+        }
+        post(new StateLoaded(load.Head, load.Model, state, null)
+        {
+            Found = found, IsWorthStoring = MayBeInline(load) && view.Version - (view.Inline?.Version ?? 0) > 1,
+        });
+    }
+
+    private bool MayBeInline(in StateLoad load) => load.Model is { } model && InlineStates.Suit(model, services.Limits);
+
+    private InlineState? InlineOf(in StateLoad load, in StoredHead found) => found.State is { } inline && MayBeInline(load)
+        && load.Model!.Trusts(inline.Fingerprint) && inline.Version >= load.Known.Over(found).SnapshotVersion ? inline : null;
+
+    private Task<object?> WatchAsync(Func<FoldWatch, ValueTask<object?>> work) =>
+        FoldWatch.RunAsync(services.Scheduler, services.Time, services.Limits.HandlerTimeout, work);
+
+    private void Fail(StateLoad load, Exception e) => post(new StateLoaded(load.Head, load.Model, null, e as DaybookException
+        ?? new DaybookException(ErrorCode.StoreFailed, $"The stream '{load.Head.Name}' cannot be read: {ExceptionText.Of(e)}", e)));
 }
