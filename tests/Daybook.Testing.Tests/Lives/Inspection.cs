@@ -21,6 +21,9 @@ internal sealed class Inspection(Life life)
 
     public Situation Now => life.Now;
 
+    /// <inheritdoc cref="ExpectedBook.HasLostEvents"/>
+    public bool HasLostEvents => life.Expected.HasLostEvents;
+
     /// <summary>Waits until the book has done what the model expects.</summary>
     /// <exception cref="DifferenceException">It does not.</exception>
     public static async Task RunAsync(Life life)

@@ -55,7 +55,7 @@ internal sealed class Life
     public static int Spread(int seed) => (int)((uint)seed * 2654435761u);
 
     /// <exception cref="DifferenceException">The book differs from the model. Any other exception is a failure too.</exception>
-    public void Run(IEnumerable<Step> steps) => Deployment.Scheduler.Run(async () =>
+    public void Run(IEnumerable<Step> steps, Func<Task>? afterwards = null) => Deployment.Scheduler.Run(async () =>
     {
         var (@operator, site) = (new Operator(this), Deployment.Site);
         Log.Note($"release {Expected.Release} on {site.Partitions} partitions");
@@ -73,6 +73,7 @@ internal sealed class Life
         }
         (Current, Deployment.Outside.HasOutage) = (null, false);
         await CheckedAsync(() => Task.CompletedTask);
+        await (afterwards?.Invoke() ?? Task.CompletedTask);
     });
 
     /// <summary>Does something during a burst of work, which the clients finish afterwards.</summary>

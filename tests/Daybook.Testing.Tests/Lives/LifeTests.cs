@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
+using Daybook.Core.Partition;
 using Xunit.Abstractions;
 
 namespace Daybook.Testing.Tests.Lives;
@@ -28,6 +29,26 @@ public sealed class LifeTests(ITestOutputHelper output)
         Assert.True(campaign.Batched > 0 || s_seed is not null, "No batch has formed.");
         output.WriteLine($"{campaign.Audits} reads at one moment had the right total.");
         Assert.True(campaign.Audits > 0 || s_seed is not null, "No read at one moment was answered.");
+    }
+
+    [Fact]
+    public void Life_keeps_only_a_few_of_its_heads_in_memory()
+    {
+        var (life, heads, streams) = (new Life(seed: 2, new Application(), trace: null), 0, 0);
+
+        life.Run(Step.OfScript(seed: 2, [.. Enumerable.Repeat(Operation.Work, 12)]), afterwards: async () =>
+        {
+            foreach (var owner in life.Deployment.Book.Partitions.Select(status => life.Deployment.Book.OwnerOf(status.Partition)))
+            {
+                var request = new InspectRequest<int>(partition => partition.State.Streams.Count);
+                owner.Post(request);
+                heads += await request.Task;
+                streams += (await life.Deployment.Book.Client.Partitions.ListStreamsAsync(owner.Id, "", default, default)).Streams.Count;
+            }
+        });
+
+        output.WriteLine($"{heads} heads of {streams} streams are in memory.");
+        Assert.InRange(heads, 1, streams / 2);
     }
 
     [Fact, Soak]

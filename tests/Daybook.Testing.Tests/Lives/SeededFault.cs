@@ -39,12 +39,17 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
         {
             Script = [Operation.Work, Operation.Work, Operation.Restart],
         },
+        ["an inline state is used after erasure"] = Inlining(Operation.Forget, "customer", aggregate => aggregate.Dependency = null),
+        ["an inline state is used after a changed fold"] = Inlining(Operation.Deploy, "score", aggregate => aggregate.Fold = new(1)),
         ["a tenant's alarms are set for another"] = new(Operation.Wait, "alarm", MisdirectAlarms),
         ["the ids of a tenant's orders are not scoped"] = new(Operation.Work, nameof(DaybookException), ShareIdsOfOrders),
     };
 
     /// <summary>The operations of its lives, for a fault that random lives meet too rarely. Seeds still decide all details.</summary>
     public Operation[]? Script { get; init; }
+
+    /// <summary>The same fault without the mechanism that it is about. The life that finds the fault must pass with this one.</summary>
+    public SeededFault? Control { get; init; }
 
     /// <summary>The lives in which to look for it.</summary>
     public IEnumerable<(int Seed, Step[] Steps)> Lives => Script is { } script
@@ -63,6 +68,26 @@ internal sealed record SeededFault(Operation Operation, string Subject, Action<L
 
     private static SeededFault Hiding(string projection, string subject) =>
         new(Operation.RollBackSink, subject, life => life.Deployment.Sink.HidesLossOf = projection);
+
+    /// <summary>Misleads the book about an aggregate. Streams are too short for snapshots and the cache is tiny, so a stale state can only
+    /// come from the index. The control stores no states there.</summary>
+    private static SeededFault Inlining(Operation operation, string category, Action<AggregateModel> mislead)
+    {
+        return With(snapshotEvery: 1_000_000) with
+        {
+            Script = [Operation.Work, Operation.Work, Operation.Work, operation], Control = With(snapshotEvery: 0),
+        };
+
+        SeededFault With(int snapshotEvery) => new(operation, category, life =>
+        {
+            life.Deployment.Limits = limits => limits with { SnapshotEvery = snapshotEvery, CachedStates = 2 };
+            life.Application.Mislead = aggregate =>
+            {
+                if (aggregate.Category == category)
+                    mislead(aggregate);
+            };
+        });
+    }
 
     /// <summary>An id that the book has forgotten after 20 commands works like a new one.</summary>
     private static void RenameReactionCommands(Life life) =>

@@ -12,7 +12,7 @@ public sealed class SeededFaultTests(ITestOutputHelper output)
     public void Seeded_fault_is_found(string name)
     {
         var fault = SeededFault.All[name];
-        var (faulty, sound) = (new Campaign(fault), new Campaign());
+        var (faulty, sound) = (new Campaign(fault), new Campaign(fault.Control));
         var seen = new List<string>();
 
         var found = fault.Lives.Select(life => faulty.Run(life.Seed, life.Steps)).FirstOrDefault(failure =>

@@ -13,7 +13,7 @@ internal abstract class Feature
     public static Feature[] All() =>
     [
         new Accounts(), new Tenants(_ => new Shelves()), new Tenants(scope => new Customers(scope)), new Tenants(_ => new Alarms()),
-        new Sensors(), new Tenants(scope => new Orders(scope)),
+        new Sensors(), new Tenants(scope => new Orders(scope)), new Scores(),
     ];
 
     public abstract void AddHandlers(DaybookBuilder book, int release);

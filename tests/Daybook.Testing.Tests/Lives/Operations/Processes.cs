@@ -39,7 +39,7 @@ internal sealed class Processes(Life life)
         if (random.Next(2) == 0)
             life.ReplaceSink();
         var (owner, standby) = (Deployment.Server!, Deployment.Launch(Release));
-        await Deployment.PauseAsync(TimeSpan.FromMilliseconds(50));
+        await Deployment.PauseAsync(TimeSpan.FromMilliseconds(500)); // it begins to follow the journals
         await life.DuringWorkAsync(random, async () =>
         {
             if (random.Next(2) == 0)

@@ -11,7 +11,7 @@ internal sealed class Application
 
     public const int LastRelease = 3;
 
-    private readonly Dictionary<(int Release, int Machine), BookModel> _models = [];
+    private readonly Dictionary<(int Release, int Machine), (BookModel Model, FoldIdentity[] Folds)> _models = [];
 
     public KeyStore Keys { get; } = new();
 
@@ -20,6 +20,9 @@ internal sealed class Application
 
     /// <summary>Carries out the steps that have an incident; null if the stores are in memory.</summary>
     public Func<Life, Incident, Random, Task>? Incidents { get; init; }
+
+    /// <summary>Changes each aggregate before a process starts. Only a seeded fault does.</summary>
+    public Action<AggregateModel>? Mislead { get; set; }
 
     /// <summary>Registers a release for one process.</summary>
     /// <param name="release">The release.</param>
@@ -30,13 +33,29 @@ internal sealed class Application
         var book = new DaybookBuilder();
         if (release == NoRelease)
             return book;
-        if (!_models.TryGetValue((release, machine), out var model))
-            _models[(release, machine)] = model = Compile(release);
+        var model = ModelOf(release, machine);
         book.AddTimers().Setup.Adjust(seams => seams with { Model = model });
         foreach (var feature in Feature.All())
             feature.AddConsumers(book, release, outside);
         book.Retention!.Every = Server.Never;
         return book;
+    }
+
+    /// <summary>A book adapts the folds of its model to its level and history. The next book must not inherit that: after one at level
+    /// 0.2.0, it would store no states with its heads.</summary>
+    private BookModel ModelOf(int release, int machine)
+    {
+        if (!_models.TryGetValue((release, machine), out var known))
+        {
+            var model = Compile(release);
+            _models[(release, machine)] = known = (model, [.. model.Aggregates.Select(aggregate => aggregate.Fold)]);
+        }
+        foreach (var (aggregate, fold) in known.Model.Aggregates.Zip(known.Folds))
+        {
+            aggregate.Fold = fold;
+            Mislead?.Invoke(aggregate);
+        }
+        return known.Model;
     }
 
     private BookModel Compile(int release)

@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Daybook.Testing.Tests.Lives;
 
-/// <summary>Where the application runs: its stores and its process. Small limits make snapshots and new ledgers frequent.</summary>
+/// <summary>Where the application runs: its stores and its process. Small limits make snapshots and new ledgers frequent, and
+/// most lives cache only a few heads.</summary>
 internal sealed class Deployment
 {
     private static readonly TimeSpan s_sessionExpiry = TimeSpan.FromSeconds(4.1);
@@ -23,7 +24,8 @@ internal sealed class Deployment
         var (snapshots, points, ledger, cached) = (random.Next(2, 12), random.Next(8, 30), random.Next(1_000, 6_000), random.Next(3, 100));
         _limits = limits => limits with
         {
-            SnapshotEvery = snapshots, RecoveryPointEvery = points, LedgerBytes = ledger, CachedStates = cached,
+            SnapshotEvery = snapshots, RecoveryPointEvery = points, LedgerBytes = ledger,
+            CachedStates = cached % 5 == 0 ? cached : 3 + cached % 5,
             BusyRate = cached % 2 == 0 ? 0 : limits.BusyRate, DirtyHeads = 2 + cached % 7,
             Summaries = new()
             {
@@ -59,6 +61,9 @@ internal sealed class Deployment
     /// does.</summary>
     public bool ImportsByClock { get; set; }
 
+    /// <summary>Changes the limits of the next process. Only a seeded fault does.</summary>
+    public Func<PartitionLimits, PartitionLimits> Limits { get; set; } = limits => limits;
+
     /// <summary>Runs just before a process starts.</summary>
     public Action? Launching { get; set; }
 
@@ -82,7 +87,7 @@ internal sealed class Deployment
         book.Setup.Adjust(seams =>
         {
             Memory(book.Options); // after the options were validated, which would reject a small window
-            return seams with { Limits = _limits, ObservedAs = null };
+            return seams with { Limits = limits => Limits(_limits(limits)), ObservedAs = null };
         });
         return new Server(Scheduler, Calendar, Site, book, Outside, _log);
     }
