@@ -36,6 +36,9 @@ internal sealed class WatchedBook : ILedgerStore
     /// <summary>The entries that they have returned.</summary>
     public int Entries { get; private set; }
 
+    /// <summary>Whether indexes and recovery points count too.</summary>
+    public bool CountsSideLedgers { get; set; }
+
     /// <summary>Is awaited before each entry of a journal is returned.</summary>
     public Func<CancellationToken, Task> Reading { get; set; } = _ => Task.CompletedTask;
 
@@ -119,7 +122,7 @@ internal sealed class WatchedBook : ILedgerStore
     public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken) => _ledgers.ListAsync(cancellationToken);
 
     private ILedgerReader Watch(ILedgerReader reader) =>
-        JournalCheck.IsLink(reader.Metadata.Span) && reader.Id.Value <= _lastCounted ? new Reader(reader, this) : reader;
+        (CountsSideLedgers || JournalCheck.IsLink(reader.Metadata.Span)) && reader.Id.Value <= _lastCounted ? new Reader(reader, this) : reader;
 
     private sealed class Reader(ILedgerReader inner, WatchedBook book) : ILedgerReader
     {

@@ -68,6 +68,32 @@ public sealed class UniqueBackfillTests
         Assert.Contains($"Information: Unique values were checked: {rest} newly protected, 0 conflicts", watched.Log.Lines);
     });
 
+    [Fact]
+    public void Listing_by_name_reads_the_index_once_and_skips_what_is_done() => WatchedBook.Run(async watched =>
+    {
+        watched.CountsSideLedgers = true;
+        await NameAsync<Plain>(watched, 8000, i => $"name{i}");
+        await watched.Book.OwnerOf(default).Heads.FlushAsync();
+        await watched.PassAsync(60); // the merges end
+        var partitions = watched.Book.Checked.Partitions;
+
+        var (all, whole) = await ListAsync(BackfillPlace.Start, mostSorted: 8000);
+        var (sliced, once) = await ListAsync(BackfillPlace.Start, mostSorted: 16);
+        var (rest, resumed) = await ListAsync(all[^11].Reached, mostSorted: 16);
+
+        Assert.Equal(all, sliced);
+        Assert.Equal(all[^10..], rest);
+        Assert.InRange(once, 1, whole);
+        Assert.InRange(resumed, 1, whole / 2);
+
+        async Task<(List<ListedStream> Streams, long Entries)> ListAsync(BackfillPlace start, int mostSorted)
+        {
+            var before = watched.Entries;
+            return (await new BackfillListing(partitions, "user", start).ReadAsync(mostSorted, default).ToListAsync(),
+                watched.Entries - before);
+        }
+    });
+
     [Theory]
     [InlineData(1000, true)]
     [InlineData(16, true)]

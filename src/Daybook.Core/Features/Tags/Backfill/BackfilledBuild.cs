@@ -35,7 +35,7 @@ internal sealed record BackfillPlace(int Partition, string After)
     public static BackfillPlace Start { get; } = new(0, "");
 
     public bool IsAfter(BackfillPlace other) =>
-        Partition != other.Partition ? Partition > other.Partition : string.CompareOrdinal(After, other.After) > 0;
+        Partition != other.Partition ? Partition > other.Partition : HeadKeys.Compare(After, other.After) > 0;
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
