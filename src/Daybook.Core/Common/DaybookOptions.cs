@@ -91,6 +91,13 @@ public sealed partial class DaybookOptions
     public bool StandBy { get; set; } = true;
 
     /// <summary>
+    /// Whether a standby or replica follows the journals while another process owns the book, so that it has little to read when it takes
+    /// over. Default true. Each such process then reads all that the owner writes, and keeps the command windows and recent heads in
+    /// memory.
+    /// </summary>
+    public bool WarmStandby { get; set; } = true;
+
+    /// <summary>
     /// With how many free bytes the disk of the ledgers counts as almost full: the health checks tagged <c>progress</c> are red then; 0 for
     /// never. Default 1 GiB. Only the disk of this machine is looked at, not those of bookies.
     /// </summary>

@@ -3,6 +3,7 @@ using Daybook.Core.Partition;
 using Daybook.Core.Tests.Engine;
 using Daybook.Memory;
 using Daybook.Scheduling;
+using Daybook.Servers;
 using Daybook.Testing.Faults;
 
 namespace Daybook.Core.Tests.Partitions;
@@ -32,8 +33,8 @@ public sealed class PartitionStandbyTests
         await ExpectWholeAsync(standby, 400);
     }
 
-    [Fact]
-    public async Task Standby_that_cannot_read_leaves_everything_to_the_takeover()
+    [Theory, InlineData(ErrorCode.Unavailable), InlineData(ErrorCode.Corrupted)]
+    public async Task Standby_that_cannot_read_tries_again(ErrorCode failure)
     {
         var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using (var book = await OpenAsync())
@@ -41,14 +42,15 @@ public sealed class PartitionStandbyTests
         _ledgers.ThrowFromReads = _ =>
         {
             failed.TrySetResult();
-            return new DaybookException(ErrorCode.Unavailable, "The bookies are away.");
+            return new DaybookException(failure, "The store cannot be read.");
         };
         var (standby, following, lease) = await FollowAsync();
         await failed.Task;
+        Assert.False(_caughtUp.Task.IsCompleted);
+        _ledgers.ThrowFromReads = null;
+        await _caughtUp.Task.WaitAsync(Wait.Limit);
         await lease.DisposeAsync();
         await following;
-        _ledgers.ThrowFromReads = null;
-        Assert.False(_caughtUp.Task.IsCompleted);
         await ExpectWholeAsync(standby, 200);
     }
 
@@ -70,15 +72,14 @@ public sealed class PartitionStandbyTests
     private async Task<(PartitionStandby Standby, Task Following, IAsyncDisposable Lease)> FollowAsync()
     {
         var held = await _records.AcquireAsync("partition");
-        var standby = new PartitionStandby(new StoredBook(_ledgers, _records), s_journal, NewRecovery,
-            () => _caughtUp.TrySetResult());
-        return (standby, standby.AwaitAsync(_records.AcquireAsync("partition").AsTask(), Scheduler.ThreadPool, TimeProvider.System)
-            .AsTask(), held);
+        var follower = new JournalFollower(new StoredBook(_ledgers, _records), s_journal, NewRecovery);
+        var standby = new PartitionStandby(follower, Scheduler.ThreadPool, TimeProvider.System) { CaughtUp = () => _caughtUp.TrySetResult() };
+        return (standby, standby.AwaitAsync(_records.AcquireAsync("partition").AsTask()).AsTask(), held);
     }
 
     private async Task ExpectWholeAsync(PartitionStandby standby, int commands)
     {
-        var takeover = new JournalTakeover(_ledgers, _records, s_journal, Scheduler.ThreadPool, standby.Reader);
+        var takeover = new JournalTakeover(_ledgers, _records, s_journal, Scheduler.ThreadPool, standby.Follower.Reader);
         await using var journal = await takeover.RunAsync(new Epoch(100), default);
         using var heads = new HeadIndexer(new JournalHeads(journal), HeadMemory.Default(Scheduler.ThreadPool));
         var state = await standby.CompleteAsync(journal, heads, default);

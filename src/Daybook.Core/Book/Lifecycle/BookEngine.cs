@@ -115,6 +115,7 @@ internal sealed class BookEngine
         Scheduler = Plan.Scheduler,
         Transport = Plan.Seams.Transport(new NetworkTransport(_codec, Send, Plan.Seams.Carry)),
         Logging = Plan.Logging,
+        Pace = Plan.Options.WarmStandby ? new StandbyPace(Plan.Scheduler, Plan.Time) : null,
         Consumers = Plan.ReadModels.Names,
         Arriving = (partition, epoch, end, token) => Progress.ArriveAsync(Plan.ReadModels.Reactions, partition, epoch, end, token),
         Replayed = Upgrade.ReplayedAsync,

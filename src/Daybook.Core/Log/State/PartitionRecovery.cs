@@ -9,6 +9,9 @@ namespace Daybook.Core.Log;
 /// <param name="dirtyHeads">The <see cref="HeadChanges.Limit"/>; 0 for a reader that will not write the journal.</param>
 internal sealed class PartitionRecovery(int commandWindow, Action<DaybookException> warn, int dirtyHeads = 0)
 {
+    /// <summary>A follower holds this multiple of the limit of dirty heads, as an owner does while its flush lags.</summary>
+    private const int FollowerHeads = 2;
+
     /// <summary>The end of each replayed entry that has changed heads, with the number of its last change.</summary>
     private readonly Queue<(JournalOffset End, long Change)> _marks = [];
 
@@ -16,6 +19,7 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
     private Replay? _replay;
     private JournalCursor? _cursor;
     private JournalOffset _from;
+    private JournalOffset _start;
     private long _marked;
     private bool _hasLaterHeads;
 
@@ -28,15 +32,35 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
     /// <summary>Takes the heads when there are too many. Only the owner of the journal has one.</summary>
     public HeadIndexer? Spill { get; set; }
 
-    /// <summary>Without <see cref="Spill"/>, it is awaited instead. It may give the reader a manifest with more runs.</summary>
-    public Func<CancellationToken, ValueTask>? Refresh { get; set; }
+    /// <summary>Identify what was replayed. Only a follower of another process's journal has them.</summary>
+    public ReplayMarks? Marks { get; set; }
+
+    /// <summary>Whether it has so many heads that the owner has probably flushed some.</summary>
+    public bool IsFlushDue => _state.Streams.Changes.IsDue;
+
+    /// <summary>Whether a follower replays no more until its reader has a manifest with more runs.</summary>
+    public bool IsFull => Marks is not null && _state.Streams.Changes.Exceeds(FollowerHeads);
 
     /// <summary>Reports a recovery point that failed.</summary>
     public void Warn(DaybookException failure) => warn(failure);
 
-    /// <summary>Whether what it has replayed fits the runs of a later manifest.</summary>
-    public bool CanContinueWith(JournalManifest manifest) =>
-        _replay is null || (_state.Streams.IsTracked ? manifest.HeadsEnd >= _replay.HeadsFrom : manifest.Heads is null);
+    /// <summary>Whether what it has replayed fits a later manifest. After a truncation its commands may be in deleted ledgers, and far
+    /// behind the recovery point it is cheaper to start there.</summary>
+    public bool CanContinueWith(JournalManifest manifest) => _replay is null
+        || (manifest.Start == _start && manifest.ReplayStart.Value - Next.Value <= commandWindow
+            && (_state.Streams.IsTracked ? manifest.HeadsEnd >= _replay.HeadsFrom : manifest.Heads is null));
+
+    /// <summary>Continues with a new reader, if its journal has all that was replayed.</summary>
+    public async ValueTask<bool> TryResumeAsync(JournalReader journal, CancellationToken cancellationToken)
+    {
+        if (_cursor is null)
+            return true;
+        if (Marks is null || !await Marks.AreInAsync(journal, cancellationToken).ConfigureAwait(false))
+            return false;
+        await _cursor.DisposeAsync().ConfigureAwait(false);
+        _cursor = new JournalCursor(journal, Next);
+        return true;
+    }
 
     /// <summary>Replays the rest.</summary>
     /// <param name="journal">The records.</param>
@@ -53,20 +77,23 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
     }
 
     /// <summary>Replays what has come since the last time. The parameters are those of <see cref="RunAsync"/>;
-    /// the reader must be the same each time.</summary>
+    /// only <see cref="TryResumeAsync"/> changes the reader.</summary>
     public async ValueTask ContinueAsync(JournalReader journal, JournalOffset end, CancellationToken cancellationToken)
     {
         if (_cursor is null)
         {
-            _from = await RestoreAsync(journal, cancellationToken).ConfigureAwait(false);
+            if (Marks is not null)
+                await Marks.BeginAsync(journal, cancellationToken).ConfigureAwait(false);
+            (_start, _from) = (journal.Manifest.Start, await RestoreAsync(journal, cancellationToken).ConfigureAwait(false));
             (_replay, _cursor) = (new Replay(_state), new JournalCursor(journal, _from));
             Mark();
         }
         Follow(journal.Manifest);
-        while (await _cursor.ReadAsync(end, cancellationToken).ConfigureAwait(false) is { } entry)
+        while (!IsFull && await _cursor.ReadAsync(end, cancellationToken).ConfigureAwait(false) is { } entry)
         {
             _replay!.Apply(entry, _from);
             journal.Replayed.Add(entry);
+            Marks?.Add(entry);
             if (Mark() && _state.Streams.Changes.IsDue)
             {
                 await RelieveAsync(cancellationToken).ConfigureAwait(false);
@@ -105,14 +132,14 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
             await Spill.SpillAsync(_state.Streams, _hasLaterHeads ? default : Next, cancellationToken).ConfigureAwait(false);
             _marks.Clear();
         }
-        else if (Refresh is not null && _cursor is not null)
+        else if (_cursor is null && IsFull)
         {
-            await Refresh(cancellationToken).ConfigureAwait(false);
+            throw new DaybookException(ErrorCode.Unavailable, "The owner has not moved the streams of the recovery point into runs yet.");
         }
     }
 
     /// <summary>A recovery point that cannot be read is passed over while the records are all there;
-    /// it never decides what is true.</summary>
+    /// it never decides what is true. A follower fails instead, because the owner may just have replaced it.</summary>
     /// <returns>Where the replay begins.</returns>
     private async ValueTask<JournalOffset> RestoreAsync(JournalReader journal, CancellationToken cancellationToken)
     {
@@ -130,7 +157,8 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
                 await restore.ReadAsync(journal, point.Ledger, cancellationToken).ConfigureAwait(false);
                 return restore.Heads > manifest.HeadsEnd ? throw LacksRuns(point, restore.Heads.Value) : point.Offset;
             }
-            catch (DaybookException e) when (manifest.Start == default && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
+            catch (DaybookException e) when (Marks is null && manifest.Start == default
+                && e.Code is ErrorCode.Corrupted or ErrorCode.NoSuchLedger)
             {
                 warn(e);
             }

@@ -22,6 +22,9 @@ internal interface IBookOwnership : IAsyncDisposable
     /// <summary>Whether another process owns the book and takes the requests of this one.</summary>
     bool IsForwarded => false;
 
+    /// <summary>Completes once the present wait for the whole book has lasted a while; null if there is no such wait.</summary>
+    Task<StoredBook>? StandingBy => null;
+
     /// <summary>Waits until partitions may be owned here.</summary>
     ValueTask<OwnedBook> AcquireAsync(CancellationToken cancellationToken);
 
@@ -75,6 +78,7 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
     private static readonly TimeSpan s_askAgainAfter = TimeSpan.FromSeconds(5);
 
     private readonly AsyncLock _acquiring = new(scheduler);
+    private volatile Promise<StoredBook> _standingBy = new(scheduler);
     private volatile ILease? _lease;
     private volatile DaybookException? _elsewhere;
 
@@ -89,6 +93,8 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
 
     public bool IsHeld => _lease is { Lost.IsCancellationRequested: false };
 
+    public Task<StoredBook>? StandingBy => IsHeld ? null : _standingBy.Task;
+
     /// <summary>False also while the lease is suspended, when another process may have taken it.</summary>
     public bool IsValid => _lease is { IsValid: true };
 
@@ -102,6 +108,8 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
         _lease ??= await AdmitAsync(await WaitAsync(opened, cancellationToken).ConfigureAwait(false), cancellationToken)
             .ConfigureAwait(false);
         (_elsewhere, Owner) = (null, null);
+        if (_standingBy.IsSettled)
+            _standingBy = new(scheduler);
         return new OwnedBook(opened, _lease);
     }
 
@@ -144,6 +152,7 @@ internal sealed class BookOwnership(Opening<StoredBook> storage, BookReadiness r
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (acquiring.IsCompleted) // perhaps only after the time was up
                 return await acquiring.ConfigureAwait(false);
+            _standingBy.TrySetResult(book);
             var asking = HolderAsync(book, cancellationToken);
             if (await Task.WhenAny(acquiring, asking).ConfigureAwait(false) != asking)
                 continue;

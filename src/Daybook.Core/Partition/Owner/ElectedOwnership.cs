@@ -1,3 +1,5 @@
+using Daybook.Core.Log;
+
 namespace Daybook.Core.Partition;
 
 /// <summary>Lets one process of a cluster own all partitions: the one that gets the book's lease. The others forward to it.</summary>
@@ -16,6 +18,8 @@ internal sealed class ElectedOwnership(BookOwnership whole, SpreadOwnership memb
 
     /// <inheritdoc cref="BookOwnership.IsValid"/>
     public bool IsValid => whole.IsValid;
+
+    public Task<StoredBook>? StandingBy => whole.StandingBy;
 
     public bool IsForwarded => !IsHeld && reachesOwner();
 

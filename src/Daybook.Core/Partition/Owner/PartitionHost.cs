@@ -33,9 +33,11 @@ internal sealed partial class PartitionHost(
     private readonly ReplayProgress _replay = new(id, services);
     private readonly ConditionLog _takeoverFails = new(services.Time);
     private readonly ConditionLog _recoveryPointFails = new(services.Time);
+    private readonly ConditionLog _followingFails = new(services.Time);
     private volatile RecoveryPoint? _pointAtFailure;
     private volatile PartitionOwner? _owner;
     private volatile DaybookException? _permanentFailure;
+    private PartitionStandby? _standby;
     private Task _running = Task.CompletedTask;
     private int _started;
 
@@ -134,19 +136,20 @@ internal sealed partial class PartitionHost(
             try
             {
                 ThrowIfRefused();
-                var acquiring = services.Ownership.AcquireAsync(stopping);
+                var acquiring = services.Ownership.AcquireAsync(stopping).AsTask();
                 if (!acquiring.IsCompleted)
+                {
                     // the process that has the book now may wait for this partition
                     lease = await ReleaseAsync(lease).ConfigureAwait(false);
+                    await StandByAsync(acquiring).ConfigureAwait(false);
+                }
                 var book = await acquiring.ConfigureAwait(false);
                 // A lease that is lost is of no more use, and its epoch of none; nor is one of the time before the book was lost.
                 if (lease is { Lost.IsCancellationRequested: true } || book.Lost.IsCancellationRequested)
                     lease = await ReleaseAsync(lease).ConfigureAwait(false);
                 using var taking = BookTelemetry.TakeOver(id);
-                var standby = new PartitionStandby(
-                    book.Storage, IdentityIn(book), () => NewRecovery(book), () => _caughtUp.TrySetResult(true));
-                lease ??= await standby.AwaitAsync(book.AcquireLeaseAsync(id, stopping), services.Scheduler, services.Time)
-                    .ConfigureAwait(false);
+                var standby = Interlocked.Exchange(ref _standby, null) ?? NewStandby(book.Storage);
+                lease ??= await standby.AwaitAsync(book.AcquireLeaseAsync(id, stopping)).ConfigureAwait(false);
                 taking?.AddEvent(new("leased"));
                 ThrowIfRefused();
                 _former.Leased(lease);
@@ -173,6 +176,35 @@ internal sealed partial class PartitionHost(
         }
         _firstOwner.TrySetException(new OperationCanceledException());
         await ReleaseAsync(lease).ConfigureAwait(false);
+    }
+
+    /// <summary>Follows the journal while another process owns the book. The replay outlasts a wait that fails.</summary>
+    private async ValueTask StandByAsync(Task acquiring)
+    {
+        if (services is not { Pace: { } pace, Ownership.StandingBy: { } standingBy }
+            || await Task.WhenAny(acquiring, standingBy).ConfigureAwait(false) == acquiring)
+            return;
+        _standby ??= NewStandby(await standingBy.ConfigureAwait(false));
+        await _standby.AwaitBookAsync(acquiring, pace).ConfigureAwait(false);
+    }
+
+    private PartitionStandby NewStandby(StoredBook book) =>
+        new(new JournalFollower(book, IdentityIn(book), () => NewRecovery(book)), services.Scheduler, services.Time)
+        {
+            CaughtUp = CaughtUp, Failed = FollowingFailed,
+        };
+
+    private void CaughtUp()
+    {
+        _caughtUp.TrySetResult(true);
+        if (services.Ownership.Owner is not null)
+            _former.Keep(null); // they are outdated, and two windows would exceed the memory budget
+    }
+
+    private void FollowingFailed(Exception why)
+    {
+        if (_followingFails.Observe(out _))
+            LogNotFollowed(id, why.Message);
     }
 
     /// <summary>A host that learns late that its consumers cannot run stays up, so it must leave the book to the others.</summary>
@@ -214,7 +246,8 @@ internal sealed partial class PartitionHost(
     {
         var began = services.Time.GetTimestamp();
         var takeover = new JournalTakeover(
-            book.Storage.Ledgers, book.Storage.Coordinator, IdentityIn(book), services.Scheduler, standby.Reader, standby.Manifest)
+            book.Storage.Ledgers, book.Storage.Coordinator, IdentityIn(book.Storage), services.Scheduler, standby.Follower.Reader,
+            standby.Follower.Manifest)
         {
             Swept = book.Storage.Ledgers.ListsLocally ? null : services.Time.GetUtcNow().ToUnixTimeSeconds(),
         };
@@ -313,14 +346,14 @@ internal sealed partial class PartitionHost(
             LogRecoveryPointFailed(id, why);
     }
 
-    private JournalIdentity IdentityIn(OwnedBook book) =>
-        new(book.Storage.Id, services.Map.Count, id)
+    private JournalIdentity IdentityIn(StoredBook book) =>
+        new(book.Id, services.Map.Count, id)
         {
-            PreviewNames = book.Storage.Naming.HasPreviewNames, Level = book.Storage.Level > BookLevels.V02 ? book.Storage.Level : null,
+            PreviewNames = book.Naming.HasPreviewNames, Level = book.Level > BookLevels.V02 ? book.Level : null,
         };
 
-    private PartitionRecovery NewRecovery(OwnedBook book) =>
-        new(services.CommandWindow, e => LogRecoveryPointFailed(id, e), services.Limits.DirtyHeads) { Level = book.Storage.Level };
+    private PartitionRecovery NewRecovery(StoredBook book) =>
+        new(services.CommandWindow, e => LogRecoveryPointFailed(id, e), services.Limits.DirtyHeads) { Level = book.Level };
 
     /// <summary>A ledger that cannot be closed soon is left to the next owner, which recovers it.</summary>
     private async ValueTask CloseAsync(Journal journal)
@@ -355,4 +388,7 @@ internal sealed partial class PartitionHost(
 
     [LoggerMessage(1363, LogLevel.Warning, "Partition {Partition} stops with unfinished transactions, which its next owner completes")]
     private partial void LogUnsettled(PartitionId partition);
+
+    [LoggerMessage(1369, LogLevel.Information, "The journal of partition {Partition} could not be followed, and is tried again: {Reason}")]
+    private partial void LogNotFollowed(PartitionId partition, string reason);
 }

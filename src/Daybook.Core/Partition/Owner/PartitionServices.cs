@@ -41,6 +41,9 @@ internal sealed record PartitionServices
 
     public required ILoggerFactory Logging { get; init; }
 
+    /// <summary>Paces the partitions while another process owns the book; null if they do not follow its journals.</summary>
+    public StandbyPace? Pace { get; init; }
+
     /// <summary>Lets one partition at a time read its journal for missing summaries.</summary>
     public AsyncLock Backfilling => LazyInitializer.EnsureInitialized(ref _backfilling, () => new(Scheduler));
 

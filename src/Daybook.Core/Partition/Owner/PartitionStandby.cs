@@ -5,118 +5,123 @@ using Daybook.Scheduling;
 namespace Daybook.Core.Partition;
 
 /// <summary>
-/// Follows the journal of a partition while another process has its lease, so that little is left to replay when the lease comes. It only
-/// reads, and only what is confirmed: that is a beginning of what the takeover finds (invariants J1, J6). When it fails,
-/// the takeover replays everything.
+/// Follows the journal of a partition while another process has its lease or the whole book, so that little is left to replay when the
+/// lease comes. It retries after a failure.
 /// </summary>
-/// <param name="storage">The store of the book.</param>
-/// <param name="journal">Which journal.</param>
-/// <param name="newRecovery">Makes an empty recovery.</param>
-/// <param name="caughtUp">Called when it has reached the end for the first time.</param>
-internal sealed class PartitionStandby(StoredBook storage, JournalIdentity journal, Func<PartitionRecovery> newRecovery, Action caughtUp)
+/// <param name="follower">Replays the journal.</param>
+/// <param name="scheduler">Runs what waits.</param>
+/// <param name="time">The clock.</param>
+internal sealed class PartitionStandby(JournalFollower follower, Scheduler scheduler, TimeProvider time)
 {
-    private const int EntriesPerRefresh = 16;
+    private const int WaitsPerManifest = 16;
 
     private static readonly TimeSpan s_freeLease = TimeSpan.FromMilliseconds(20);
+    private static readonly Backoff s_backoff = new(TimeSpan.FromMilliseconds(20), TimeSpan.FromSeconds(30));
 
-    private PartitionRecovery _recovery = newRecovery();
-    private long _refreshes;
+    private int _setbacks;
 
-    /// <summary>What has read the journal; the takeover goes on with it.</summary>
-    public JournalReader Reader { get; private set; } = storage.NewReader(journal.Partition);
+    public JournalFollower Follower => follower;
 
-    /// <summary>The manifest as it was read last; null when it was not.</summary>
-    public CoordinationRecord? Manifest { get; private set; }
+    /// <summary>Called whenever it has replayed all that it can.</summary>
+    public Action? CaughtUp { get; init; }
+
+    /// <summary>Receives each failure.</summary>
+    public Action<Exception>? Failed { get; init; }
 
     /// <summary>Follows the journal until the lease has come. One that nobody holds comes before this begins.</summary>
-    public async ValueTask<ILease> AwaitAsync(Task<ILease> lease, Scheduler scheduler, TimeProvider time)
+    public async ValueTask<ILease> AwaitAsync(Task<ILease> lease)
     {
         using var leased = new CancellationTokenSource();
         await Task.WhenAny(lease, scheduler.DelayAsync(s_freeLease, time, leased.Token)).ConfigureAwait(false);
-        var following = lease.IsCompleted ? Task.CompletedTask : FollowAsync(leased.Token);
-        await Task.WhenAny(lease).ConfigureAwait(false);
-        await scheduler.CancelAsync(leased).ConfigureAwait(false);
-        await following.ConfigureAwait(false);
+        await FollowUntilAsync(lease, pace: null, leased).ConfigureAwait(false);
         return await lease.ConfigureAwait(false);
     }
 
-    /// <summary>Replays what is left. When ledgers that were to come next have been deleted meanwhile, everything is replayed.</summary>
+    /// <summary>Follows the journal until the wait for the book has ended. That may take months and end with a failover, so the takeover
+    /// trusts nothing of it unchecked. Never throws.</summary>
+    public async ValueTask AwaitBookAsync(Task acquiring, StandbyPace pace)
+    {
+        using var acquired = new CancellationTokenSource();
+        await FollowUntilAsync(acquiring, pace, acquired).ConfigureAwait(false);
+        follower.Doubt();
+    }
+
+    /// <summary>Replays what is left.</summary>
     /// <exception cref="DaybookException">The journal cannot be read to its end.</exception>
     public async ValueTask<PartitionState> CompleteAsync(Journal taken, HeadIndexer heads, CancellationToken cancellationToken)
     {
-        var state = await RunAsync(taken, heads, cancellationToken).ConfigureAwait(false);
-        if (_recovery.Next < taken.RecoveredNext)
+        var state = await follower.FinishAsync(taken, heads, cancellationToken).ConfigureAwait(false);
+        if (follower.Recovery.Next is var next && next < taken.RecoveredNext)
             throw new DaybookException(ErrorCode.StoreFailed,
-                $"The journal '{journal.Key}' could be read up to offset {_recovery.Next} only; it ends at {taken.RecoveredNext}.");
+                $"The journal '{follower.Key}' could be read up to offset {next} only; it ends at {taken.RecoveredNext}.");
         try
         {
             await TakeoverPoint.TakeIfDueAsync(taken, state, heads, cancellationToken).ConfigureAwait(false);
         }
         catch (DaybookException e) when (e.Code != ErrorCode.VersionMismatch)
         {
-            _recovery.Warn(e);
+            follower.Recovery.Warn(e);
         }
         return state;
     }
 
-    private async ValueTask<PartitionState> RunAsync(Journal taken, HeadIndexer heads, CancellationToken cancellationToken)
+    private async ValueTask FollowUntilAsync(Task end, StandbyPace? pace, CancellationTokenSource ended)
     {
-        if (!_recovery.CanContinueWith(taken.Manifest))
-            _recovery = newRecovery();
-        _recovery.Spill = heads;
-        try
-        {
-            return await _recovery.RunAsync(taken.Reader, taken.RecoveredNext, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DaybookException e) when (e.Code is ErrorCode.NoSuchLedger or ErrorCode.Truncated)
-        {
-            _recovery = newRecovery();
-            _recovery.Spill = heads;
-            return await _recovery.RunAsync(taken.Reader, taken.RecoveredNext, cancellationToken).ConfigureAwait(false);
-        }
+        var following = end.IsCompleted ? Task.CompletedTask : FollowAsync(pace, ended.Token);
+        await Task.WhenAny(end).ConfigureAwait(false);
+        await scheduler.CancelAsync(ended).ConfigureAwait(false);
+        await following.ConfigureAwait(false);
     }
 
-    /// <summary>Follows the journal until it is cancelled or fails, or the owner has closed the last ledger. Never throws.</summary>
-    private async Task FollowAsync(CancellationToken leased)
+    /// <summary>Never throws. What was replayed stays whole, because only the reading of an entry is cancelled.</summary>
+    private async Task FollowAsync(StandbyPace? pace, CancellationToken ended)
     {
-        try
+        while (!ended.IsCancellationRequested)
         {
-            while (await ReadManifestAsync(leased).ConfigureAwait(false))
+            try
             {
-                if (!_recovery.CanContinueWith(Reader.Manifest))
-                    _recovery = newRecovery();
-                _recovery.Refresh = RefreshAsync;
-                do
-                {
-                    await _recovery.ContinueAsync(Reader, new JournalOffset(long.MaxValue), leased).ConfigureAwait(false);
-                    caughtUp();
-                }
-                while (await _recovery.WaitAsync(leased).ConfigureAwait(false));
+                var advances = await follower.ReadManifestAsync(ended).ConfigureAwait(false)
+                    && await FollowManifestAsync(pace, ended).ConfigureAwait(false);
+                _setbacks = advances ? 0 : _setbacks + 1;
             }
-        }
-        catch (OperationCanceledException) when (leased.IsCancellationRequested)
-        {
-            // What was replayed is whole: only the reading of an entry is cancelled.
-        }
-        catch (Exception)
-        {
-            (Reader, _recovery) = (storage.NewReader(journal.Partition), newRecovery());
+            catch (OperationCanceledException) when (ended.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception e)
+            {
+                Fail(e);
+            }
+            if (_setbacks > 0)
+                await scheduler.DelayAsync(s_backoff.After(_setbacks), time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    /// <summary>Looks for the run that lets the replay drop its heads. The owner writes it a little later, so it does not look at every
-    /// entry.</summary>
-    private async ValueTask RefreshAsync(CancellationToken cancellationToken)
+    /// <summary>Follows the journal until its manifest should be read again.</summary>
+    /// <returns>False if it got nowhere: the ledger has ended, or the owner must flush its heads first.</returns>
+    private async ValueTask<bool> FollowManifestAsync(StandbyPace? pace, CancellationToken ended)
     {
-        if (++_refreshes % EntriesPerRefresh == 0)
-            await ReadManifestAsync(cancellationToken).ConfigureAwait(false);
+        var (recovery, before, waits) = (follower.Recovery, follower.Recovery.Next, 0);
+        do
+        {
+            using (pace is null ? null : await pace.EnterAsync(ended).ConfigureAwait(false))
+                await follower.CatchUpAsync(ended).ConfigureAwait(false);
+            CaughtUp?.Invoke();
+            if (recovery.IsFull || !await (pace?.WaitAsync(recovery, ended) ?? recovery.WaitAsync(ended)).ConfigureAwait(false))
+                return recovery.Next > before;
+            _setbacks = 0;
+        }
+        while (++waits < WaitsPerManifest && !recovery.IsFlushDue);
+        return true;
     }
 
-    /// <summary>Reads how the chain goes on.</summary>
-    /// <returns>False when it does not, or there is no journal yet.</returns>
-    private async ValueTask<bool> ReadManifestAsync(CancellationToken cancellationToken)
+    /// <summary>A ledger is missing when it was replaced, or was empty at another process's takeover. That spoils no replay.</summary>
+    private void Fail(Exception failure)
     {
-        Manifest = await storage.Coordinator.ReadAsync(journal.Key, cancellationToken).ConfigureAwait(false);
-        return Manifest is { } record && Reader.Follow(record.Value.Span);
+        _setbacks++;
+        follower.Doubt();
+        if (failure is not DaybookException error || !(error.IsTransient || error.Code == ErrorCode.NoSuchLedger))
+            follower.Discard();
+        Failed?.Invoke(failure);
     }
 }
