@@ -122,7 +122,9 @@ internal sealed class WatchedBook : ILedgerStore
     public IAsyncEnumerable<LedgerId> ListAsync(CancellationToken cancellationToken) => _ledgers.ListAsync(cancellationToken);
 
     private ILedgerReader Watch(ILedgerReader reader) =>
-        (CountsSideLedgers || JournalCheck.IsLink(reader.Metadata.Span)) && reader.Id.Value <= _lastCounted ? new Reader(reader, this) : reader;
+        (CountsSideLedgers || JournalCheck.IsLink(reader.Metadata.Span)) && reader.Id.Value <= _lastCounted
+            ? new Reader(reader, this)
+            : reader;
 
     private sealed class Reader(ILedgerReader inner, WatchedBook book) : ILedgerReader
     {

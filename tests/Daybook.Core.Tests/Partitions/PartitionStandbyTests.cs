@@ -73,7 +73,10 @@ public sealed class PartitionStandbyTests
     {
         var held = await _records.AcquireAsync("partition");
         var follower = new JournalFollower(new StoredBook(_ledgers, _records), s_journal, NewRecovery);
-        var standby = new PartitionStandby(follower, Scheduler.ThreadPool, TimeProvider.System) { CaughtUp = () => _caughtUp.TrySetResult() };
+        var standby = new PartitionStandby(follower, Scheduler.ThreadPool, TimeProvider.System)
+        {
+            CaughtUp = () => _caughtUp.TrySetResult(),
+        };
         return (standby, standby.AwaitAsync(_records.AcquireAsync("partition").AsTask()).AsTask(), held);
     }
 
