@@ -10,24 +10,24 @@ internal sealed class CommandOrder
 {
     private readonly ExportFile _file;
     private readonly ExportedCommands _commands;
-    private readonly Dictionary<int, Queue<int>> _partitions;
+    private readonly Dictionary<int, int?> _heads;
     private readonly BitArray _isPlaced;
-    private readonly List<int> _order = [];
+    private readonly TemporaryList<int> _order;
 
-    private CommandOrder(ExportFile file, ExportedCommands commands)
+    private CommandOrder(ExportFile file, ExportedCommands commands, TemporaryList<int> order)
     {
-        (_file, _commands, _isPlaced) = (file, commands, new BitArray(commands.Count));
-        _partitions = Enumerable.Range(0, commands.Count).GroupBy(part => commands[part].Partition)
-            .ToDictionary(parts => parts.Key, parts => new Queue<int>(parts));
+        (_file, _commands, _order, _isPlaced) = (file, commands, order, new BitArray(commands.Count));
+        _heads = commands.FirstParts.ToDictionary(part => commands[part].Partition, part => (int?)part);
     }
 
-    /// <returns>One part of each command.</returns>
+    /// <summary>Adds one part of each command to a list.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: two transactions each follow the other.</exception>
-    public static List<int> Of(ExportFile file, ExportedCommands commands) => new CommandOrder(file, commands).Sort();
+    public static void Sort(ExportFile file, ExportedCommands commands, TemporaryList<int> order) =>
+        new CommandOrder(file, commands, order).Sort();
 
-    private List<int> Sort()
+    private void Sort()
     {
-        var earliest = new PriorityQueue<int, long>(_partitions.Values.Select(parts => (parts.Peek(), _commands[parts.Peek()].Ticks)));
+        var earliest = new PriorityQueue<int, long>(_commands.FirstParts.Select(part => (part, _commands[part].Ticks)));
         while (earliest.TryDequeue(out var part, out _))
         {
             while (!_isPlaced[part])
@@ -35,16 +35,14 @@ internal sealed class CommandOrder
             if (HeadOf(_commands[part].Partition) is { } next)
                 earliest.Enqueue(next, _commands[next].Ticks);
         }
-        return _order;
     }
 
     /// <summary>The first part of a partition that has no place yet.</summary>
     private int? HeadOf(int partition)
     {
-        var parts = _partitions[partition];
-        while (parts.Count > 0 && _isPlaced[parts.Peek()])
-            parts.Dequeue();
-        return parts.Count > 0 ? parts.Peek() : null;
+        while (_heads[partition] is { } part && _isPlaced[part])
+            _heads[partition] = _commands[part].NextInPartition;
+        return _heads[partition];
     }
 
     /// <summary>Follows the partitions' orders back to a command that is first in all its partitions. In a circle, the oldest goes first.
@@ -109,6 +107,6 @@ internal sealed class CommandOrder
             throw _file.ErrorAt(_commands[command].Lines.Number,
                 "The versions put this transaction both before and after another one. Export the book again.");
         foreach (var part in _commands.PartsWith(command).ToList())
-            _commands[part].Next = part;
+            _commands[part] = _commands[part] with { Next = part };
     }
 }

@@ -1,10 +1,11 @@
 using Daybook.Core.Log;
+using Daybook.Diagnostics;
 using Daybook.Memory;
 
 namespace Daybook.Cli.Importing;
 
 /// <summary>What an <see cref="ExportFile"/> holds. Reading it checks the whole file, before anything is written.</summary>
-internal sealed class ExportContents
+internal sealed class ExportContents : IDisposable
 {
     private const string OwnStreamPrefix = "daybook.timers/";
     private const string TimerSet = "daybook.command-scheduled.v1";
@@ -13,43 +14,46 @@ internal sealed class ExportContents
     private readonly ExportFile _file;
     private readonly ExportedTags _tags;
     private readonly ExportedCommands _commands;
-    private readonly Dictionary<StreamId, (long Version, int Part)> _streams = [];
+    private readonly TemporaryMap<StreamEnd> _streams = new();
     private readonly List<(long Number, StreamId Stream, PartitionId Partition)> _ownStreams = [];
     private readonly Dictionary<PartitionId, long> _firstTimers = [];
     private readonly HashSet<PartitionId> _withTimerEnds = [];
-    private List<int> _order = [];
+    private readonly TemporaryList<int> _order = new();
     private int _usedPartitions;
     private int? _statedPartitions;
 
-    private ExportContents(ExportFile file) => (_file, _tags, _commands) = (file, new ExportedTags(file), new ExportedCommands(file));
+    public ExportContents(ExportFile file) => (_file, _tags, _commands) = (file, new ExportedTags(file), new ExportedCommands(file));
 
     public long Events { get; private set; }
 
-    public int Streams { get; private set; }
+    public long Streams { get; private set; }
 
     /// <summary>The coordination records of the exported book, with their line. Files that were joined have several sets.</summary>
     public List<(long Number, IReadOnlyDictionary<string, byte[]> Records)> Records { get; } = [];
 
     /// <summary>The lines of each command, in the order in which to import them.</summary>
     public IEnumerable<LineRange[]> Commands =>
-        _order.Select(command => _commands.PartsWith(command).Order().Select(part => _commands[part].Lines).ToArray());
+        _order.Range(0, _order.Count).Select(first => _commands.PartsWith(first).Order().Select(part => _commands[part].Lines).ToArray());
 
     /// <summary>The partition count of the exported book. A file of 0.2.0 does not state it: a book with timers has events in every
     /// partition, but in others the last ones may be empty.</summary>
     public int Partitions => _statedPartitions
         ?? (_withTimerEnds.Count > 0 ? _usedPartitions : Math.Max(_usedPartitions, new DaybookOptions().Partitions));
 
-    /// <param name="file">The file.</param>
+    /// <summary>Reads the file. Call it once, before anything else.</summary>
     /// <param name="allowsPartial">Whether a part of a transaction may become a whole one.</param>
+    /// <param name="meter">Counts the events.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException">A line cannot be imported.</exception>
-    public static async Task<ExportContents> ReadAsync(ExportFile file, bool allowsPartial, CancellationToken cancellationToken)
+    public async Task<ExportContents> ReadAsync(bool allowsPartial, ProgressMeter meter, CancellationToken cancellationToken)
     {
-        var contents = new ExportContents(file);
-        foreach (var line in file.Read(null, cancellationToken))
-            contents.Add(line);
-        contents.Complete(allowsPartial);
-        foreach (var (number, records) in contents.Records)
+        foreach (var line in _file.Read(null, cancellationToken))
+        {
+            Add(line);
+            meter.Add();
+        }
+        Complete(allowsPartial);
+        foreach (var (number, records) in Records)
         {
             try
             {
@@ -57,10 +61,10 @@ internal sealed class ExportContents
             }
             catch (DaybookException e)
             {
-                throw file.ErrorAt(number, $"\"bookRecords\" cannot be read, so export the book again: {e.Message}", e.Code, e);
+                throw _file.ErrorAt(number, $"\"bookRecords\" cannot be read, so export the book again: {e.Message}", e.Code, e);
             }
         }
-        return contents;
+        return this;
     }
 
     /// <summary>Checks that each partition's own stream stays with the aggregates whose timers it ends.</summary>
@@ -74,10 +78,18 @@ internal sealed class ExportContents
                 $"{partitions} partitions. Import into a new book with the original count as --partitions.");
     }
 
+    public void Dispose()
+    {
+        _tags.Dispose();
+        _commands.Dispose();
+        _streams.Dispose();
+        _order.Dispose();
+    }
+
     private void Add(ExportLine line)
     {
         var (e, partition) = (line.Event, line.Event.Position.Partition);
-        var last = _streams.GetValueOrDefault(e.Stream);
+        var last = _streams[e.Stream.Value] ?? default;
         var expected = last.Version + 1;
         _tags.Add(line);
         if (e.Version.Value != expected)
@@ -85,10 +97,11 @@ internal sealed class ExportContents
                 e.Version.Value < expected ? "Remove the repeated lines."
                 : "Export without filters, and with --copies if the book uses tags or unique values. If it has truncated or expired " +
                     "events, use 'daybook backup' and 'restore'."));
-        _streams[e.Stream] = (expected, _commands.Add(line, expected == 1 ? null : last.Part));
+        _streams[e.Stream.Value] = new StreamEnd(expected, _commands.Add(line, expected == 1 ? null : last.Part));
         _usedPartitions = Math.Max(_usedPartitions, partition.Value + 1);
         _statedPartitions ??= line.Json.BookPartitions;
         Events++;
+        Streams += expected == 1 ? 1 : 0;
         if (line.Json.BookRecords is { } records)
             Records.Add((line.Number, records));
         if (expected == 1 && e.Stream.Value.StartsWith(OwnStreamPrefix, StringComparison.Ordinal))
@@ -110,9 +123,11 @@ internal sealed class ExportContents
                     "application on it once with this release.");
         }
         _commands.Complete(allowsPartial);
-        Streams = _streams.Count;
-        _streams.Clear();
-        _streams.TrimExcess();
-        _order = CommandOrder.Of(_file, _commands);
+        _tags.Dispose();
+        _streams.Dispose();
+        CommandOrder.Sort(_file, _commands, _order);
     }
+
+    /// <summary>The last version of a stream so far, and the part that has it.</summary>
+    private readonly record struct StreamEnd(long Version, int Part);
 }

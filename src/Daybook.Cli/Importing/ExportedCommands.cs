@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using System.Globalization;
 
 namespace Daybook.Cli.Importing;
 
@@ -9,13 +9,17 @@ namespace Daybook.Cli.Importing;
 /// <param name="Next">The command's next part. That of its last part is its first.</param>
 /// <param name="FirstPredecessor">Where its entries in the list of predecessors begin.</param>
 /// <param name="IsGuessed">Whether the lines do not name their transaction.</param>
-internal record struct CommandPart(LineRange Lines, int Partition, long Ticks, int Next, int FirstPredecessor, bool IsGuessed);
+internal readonly record struct CommandPart(LineRange Lines, int Partition, long Ticks, int Next, int FirstPredecessor, bool IsGuessed)
+{
+    /// <summary>The next part of the same partition; null for the last.</summary>
+    public int? NextInPartition { get; init; }
+}
 
 /// <summary>
 /// Finds the lines of each command, which an export lists partition by partition. It keeps their places in the file, not their events.
 /// Lines of 0.2.0 do not name their transaction, so those with the same command id and metadata are taken for one.
 /// </summary>
-internal sealed class ExportedCommands(ExportFile file)
+internal sealed class ExportedCommands(ExportFile file) : IDisposable
 {
     /// <summary>All events of a command are in memory together.</summary>
     private const int MaxCommandBytes = 48 << 20;
@@ -25,18 +29,26 @@ internal sealed class ExportedCommands(ExportFile file)
     /// <summary>Before 0.2.0, each partition recorded its part of a transaction with the time of its own clock.</summary>
     private const long MaxSkewTicks = TimeSpan.TicksPerMinute;
 
-    private readonly List<CommandPart> _parts = [];
-    private readonly List<int> _predecessors = [];
-    private readonly Dictionary<(CommandId Id, string? Transaction, int Metadata), OpenCommand> _open = [];
+    private readonly TemporaryList<CommandPart> _parts = new();
+    private readonly TemporaryList<int> _predecessors = new();
+    private readonly TemporaryMap<OpenCommand> _open = new();
+    private readonly Dictionary<int, (int First, int Last)> _partitions = [];
     private long _firstLacking;
 
     public int Count => _parts.Count;
 
-    public ref CommandPart this[int part] => ref CollectionsMarshal.AsSpan(_parts)[part];
+    /// <summary>The first part of each partition.</summary>
+    public IEnumerable<int> FirstParts => _partitions.Values.Select(parts => parts.First);
+
+    public CommandPart this[int part]
+    {
+        get => _parts[part];
+        set => _parts[part] = value;
+    }
 
     /// <summary>The parts that have the previous events of a part's streams.</summary>
-    public ReadOnlySpan<int> PredecessorsOf(int part) => CollectionsMarshal.AsSpan(_predecessors)[
-        this[part].FirstPredecessor..(part + 1 < Count ? this[part + 1].FirstPredecessor : _predecessors.Count)];
+    public IEnumerable<int> PredecessorsOf(int part) =>
+        _predecessors.Range(this[part].FirstPredecessor, part + 1 < Count ? this[part + 1].FirstPredecessor : _predecessors.Count);
 
     /// <summary>All parts of the command that a part belongs to.</summary>
     public IEnumerable<int> PartsWith(int part)
@@ -52,10 +64,13 @@ internal sealed class ExportedCommands(ExportFile file)
     public int Add(ExportLine line, int? predecessor)
     {
         var (e, json) = (line.Event, line.Json);
-        var key = (e.Metadata.CommandId, json.Transaction, HashOf(e.Metadata));
-        var isContinued = _open.TryGetValue(key, out var command) && (json.Transaction is not null || MayContinue(command.Last, e));
-        if (isContinued && command.Last == Count - 1 && this[command.Last].Partition == json.Partition)
-            this[command.Last].Lines = this[command.Last].Lines with { End = line.Range.End };
+        var key = string.Create(CultureInfo.InvariantCulture,
+            $"{e.Metadata.CommandId} {HashOf(e.Metadata)}{(json.Transaction is null ? "" : " ")}{json.Transaction}");
+        var open = _open[key];
+        var command = open ?? default;
+        var isContinued = open is not null && (json.Transaction is not null || MayContinue(command.Last, e));
+        if (isContinued && command.Last == Count - 1 && this[command.Last] is var last && last.Partition == json.Partition)
+            this[command.Last] = last with { Lines = last.Lines with { End = line.Range.End } };
         else
             command = isContinued ? command with { Last = AddPart(line, command.Last) } : new OpenCommand(AddPart(line, null), 0, 0);
         if (predecessor is { } earlier && earlier != command.Last)
@@ -64,10 +79,10 @@ internal sealed class ExportedCommands(ExportFile file)
         if (command.Bytes > MaxCommandBytes)
             throw file.ErrorAt(line.Number, $"Command {e.Metadata.CommandId} has more than {MaxCommandBytes >> 20} MiB of events. If " +
                 "these are separate commands, give each its own \"commandId\".", ErrorCode.TooLarge);
-        if (json.Transaction is not null && command.Lines >= json.TransactionEvents)
-            _open.Remove(key);
-        else
+        if (json.Transaction is null || command.Lines < json.TransactionEvents)
             _open[key] = command;
+        else if (open is not null)
+            _open[key] = null;
         _firstLacking = _firstLacking == 0 && json.LacksEvents ? line.Number : _firstLacking;
         return command.Last;
     }
@@ -78,15 +93,21 @@ internal sealed class ExportedCommands(ExportFile file)
     public void Complete(bool allowsPartial)
     {
         const string Remedy = "Readers would take the rest for a whole transaction. To accept that, add --allow-partial.";
-        var first = _open.Where(each => each.Key.Transaction is not null).Min(each => (int?)this[each.Value.Last].Next);
+        var first = _open.InOrder().Select(each => this[each.Value.Last]).Where(last => !last.IsGuessed).Min(last => (int?)last.Next);
         if (first is { } part && !allowsPartial)
             throw file.ErrorAt(this[part].Lines.Number, "The file lacks other events of this command, or they have other metadata. " +
                 $"Export the whole book without filters, while the application is stopped. {Remedy}");
         if (_firstLacking > 0 && !allowsPartial)
             throw file.ErrorAt(_firstLacking, "Other events of this command may have expired or been truncated. " +
                 $"Use 'daybook backup' and 'restore'. {Remedy}");
-        _open.Clear();
-        _open.TrimExcess();
+        _open.Dispose();
+    }
+
+    public void Dispose()
+    {
+        _open.Dispose();
+        _parts.Dispose();
+        _predecessors.Dispose();
     }
 
     private static int HashOf(EventMetadata metadata) => (metadata.Headers ?? Enumerable.Empty<KeyValuePair<string, string>>()).Aggregate(
@@ -101,7 +122,12 @@ internal sealed class ExportedCommands(ExportFile file)
         var (part, json) = (Count, line.Json);
         var next = after is { } last ? this[last].Next : part;
         _parts.Add(new CommandPart(line.Range, json.Partition, json.Time.UtcTicks, next, _predecessors.Count, json.Transaction is null));
-        this[after ?? part].Next = part;
+        this[after ?? part] = this[after ?? part] with { Next = part };
+        if (_partitions.TryGetValue(json.Partition, out var parts))
+            this[parts.Last] = this[parts.Last] with { NextInPartition = part };
+        else
+            parts.First = part;
+        _partitions[json.Partition] = (parts.First, part);
         return part;
     }
 

@@ -1,10 +1,10 @@
 namespace Daybook.Cli.Importing;
 
 /// <summary>Checks that an export has each tagged event in all its streams. Only the lines of the copies have their versions.</summary>
-internal sealed class ExportedTags(ExportFile file)
+internal sealed class ExportedTags(ExportFile file) : IDisposable
 {
     /// <summary>For a type and its tags: the line from which they are unbalanced, and the lines that each tag has had since.</summary>
-    private readonly Dictionary<string, (long Number, string[] Tags, long[] Lines)> _unbalanced = [];
+    private readonly TemporaryMap<Seen> _unbalanced = new();
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: its tags are invalid.</exception>
     public void Add(ExportLine line)
@@ -20,20 +20,21 @@ internal sealed class ExportedTags(ExportFile file)
         if (e.Type is "daybook.value-taken.v1" or "daybook.value-freed.v1")
             return; // a claim names the value's owner, but is not in that stream
         var key = string.Join('\n', tags.Prepend(e.Type));
-        if (!_unbalanced.TryGetValue(key, out var seen))
-            _unbalanced[key] = seen = (line.Number, tags, new long[tags.Length]);
+        var seen = _unbalanced[key] ?? new Seen(line.Number, tags, new long[tags.Length]);
         var count = ++seen.Lines[index];
-        if (seen.Lines.All(lines => lines == count))
-            _unbalanced.Remove(key);
+        _unbalanced[key] = seen.Lines.All(lines => lines == count) ? null : seen;
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a stream lacks an event with its tag.</exception>
     public void CheckComplete()
     {
-        if (_unbalanced.Count == 0)
+        if (_unbalanced.InOrder().Select(each => (Seen?)each.Value).MinBy(each => each!.Value.Number) is not var (number, tags, lines))
             return;
-        var (number, tags, lines) = _unbalanced.Values.MinBy(each => each.Number);
         throw file.ErrorAt(number, $"Events with these tags are missing from stream '{tags[Array.IndexOf(lines, lines.Min())]}'. " +
             "Export with --copies and without filters.");
     }
+
+    public void Dispose() => _unbalanced.Dispose();
+
+    private readonly record struct Seen(long Number, string[] Tags, long[] Lines);
 }

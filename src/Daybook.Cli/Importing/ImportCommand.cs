@@ -57,8 +57,9 @@ internal static class ImportCommand
                 return await WriteMapAsync(store, file, output).ConfigureAwait(false);
             var map = await ImportMap.ReadAsync(file).ConfigureAwait(false);
             await map.CheckAsync(store).ConfigureAwait(false);
-            var streams = await CopyAsync(store, map, to, words).ConfigureAwait(false);
-            return await CompareAsync(streams, to, output).ConfigureAwait(false);
+            using var streams = new TemporaryMap<CopiedStream>();
+            await CopyAsync(store, map, to, streams, words).ConfigureAwait(false);
+            return await CompareAsync(streams, to, words).ConfigureAwait(false);
         }
         catch (Exception error) when (error is NpgsqlException or ArgumentException or FormatException)
         {
@@ -78,44 +79,52 @@ internal static class ImportCommand
         return Found;
     }
 
-    private static async Task<IReadOnlyDictionary<string, CopiedStream>> CopyAsync(MartenStore store, ImportMap map, BookTarget to,
-        ParseResult words)
+    private static async Task CopyAsync(
+        MartenStore store, ImportMap map, BookTarget to, TemporaryMap<CopiedStream> streams, ParseResult words)
     {
         var output = words.InvocationConfiguration.Output;
         await using var book = await TargetBook.OpenAsync(to.Address, to.Partitions).ConfigureAwait(false);
+        using var there = new TemporaryMap<StreamTally>();
+        await CountAsync(book, there, words).ConfigureAwait(false);
         var total = ProgressBar.IsShown(words) ? await store.CountAsync().ConfigureAwait(false) : 0; // the import needs the connection
         var (import, copied) = await ProgressBar.RunAsync(words, "events", () => Task.FromResult(total), async meter =>
         {
-            var running = new MartenImport(store, map, book, meter, ProgressBar.IsShown(words) ? TextWriter.Null : output);
-            return (running, await running.RunAsync().ConfigureAwait(false));
+            var running = new MartenImport(store, map, book, streams, meter, ProgressBar.IsShown(words) ? TextWriter.Null : output);
+            return (running, await running.RunAsync(there).ConfigureAwait(false));
         }).ConfigureAwait(false);
-        var (events, archived) = (import.Streams.Values.Sum(s => s.Tally.Events), await store.ArchivedAsync().ConfigureAwait(false));
+        var archived = await store.ArchivedAsync().ConfigureAwait(false);
         await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
-            $"Marten has {events:N0} events in {import.Streams.Count:N0} streams, of which {archived:N0} are archived. {copied:N0} " +
+            $"Marten has {import.Events:N0} events in {import.Streams:N0} streams, of which {archived:N0} are archived. {copied:N0} " +
             $"events were copied; the book had the others."))
             .ConfigureAwait(false);
-        return import.Streams;
     }
 
     /// <summary>Opens the book again, so that what is compared comes from its journals.</summary>
-    private static async Task<int> CompareAsync(IReadOnlyDictionary<string, CopiedStream> streams, BookTarget to, TextWriter output)
+    private static async Task<int> CompareAsync(TemporaryMap<CopiedStream> streams, BookTarget to, ParseResult words)
     {
         await using var book = await TargetBook.OpenAsync(to.Address, to.Partitions).ConfigureAwait(false);
-        var there = await StreamTally.OfAsync(book).ConfigureAwait(false);
-        var lines = streams.OrderBy(s => s.Key, StringComparer.Ordinal)
-            .Select(s => (s.Key, Marten: s.Value.Tally, Book: there.GetValueOrDefault(s.Key))).ToList();
+        using var there = new TemporaryMap<StreamTally>();
+        await CountAsync(book, there, words).ConfigureAwait(false);
+        var lines = streams.InOrder().Select(s => (s.Key, Marten: s.Value.Tally, Book: there[s.Key] ?? default));
         if (to.Report is { } report)
             await File.WriteAllLinesAsync(report, lines.Select(l => Line(l.Key, l.Marten, l.Book)).Prepend(Headline)).ConfigureAwait(false);
-        var different = lines.FindAll(l => l.Marten != l.Book);
-        foreach (var (stream, marten, copy) in different.Take(MostDifferences))
-            await LineWriter.KeepingLayout(output).WriteLineAsync($"differs: {Line(stream, marten, copy)}").ConfigureAwait(false);
-        await output.WriteLineAsync(different.Count == 0
+        var (output, all, different) = (words.InvocationConfiguration.Output, 0L, 0L);
+        foreach (var (stream, marten, copy) in lines)
+        {
+            all++;
+            if (marten != copy && different++ < MostDifferences)
+                await LineWriter.KeepingLayout(output).WriteLineAsync($"differs: {Line(stream, marten, copy)}").ConfigureAwait(false);
+        }
+        await output.WriteLineAsync(different == 0
             ? string.Create(CultureInfo.InvariantCulture,
-                $"All {lines.Count:N0} streams have the same events on both sides, by count and checksum.")
-            : string.Create(CultureInfo.InvariantCulture, $"{different.Count:N0} of {lines.Count:N0} streams differ."))
+                $"All {all:N0} streams have the same events on both sides, by count and checksum.")
+            : string.Create(CultureInfo.InvariantCulture, $"{different:N0} of {all:N0} streams differ."))
             .ConfigureAwait(false);
-        return different.Count == 0 ? Equal : Found;
+        return different == 0 ? Equal : Found;
     }
+
+    private static Task<long> CountAsync(TargetBook book, TemporaryMap<StreamTally> tallies, ParseResult words) => ProgressLines.RunAsync(
+        words.InvocationConfiguration.Error, "events of the book", count: null, meter => StreamTally.CountAsync(book, tallies, meter));
 
     private static string Line(string stream, StreamTally marten, StreamTally book) =>
         string.Create(CultureInfo.InvariantCulture,

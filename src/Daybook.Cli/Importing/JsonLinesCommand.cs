@@ -39,7 +39,9 @@ internal static class JsonLinesCommand
         {
             var address = cluster.Find(words, words.GetRequiredValue(to));
             using var file = new ExportFile(LineFile.Open(words.GetRequiredValue(from)));
-            var contents = await ExportContents.ReadAsync(file, words.GetValue(partial), token).ConfigureAwait(false);
+            using var contents = new ExportContents(file);
+            await ProgressLines.RunAsync(words.InvocationConfiguration.Error, "events checked", count: null,
+                meter => contents.ReadAsync(words.GetValue(partial), meter, token)).ConfigureAwait(false);
             await RunAsync(file, contents, address, words.GetValue(partitions) ?? contents.Partitions, words, token).ConfigureAwait(false);
         });
         return command;
@@ -55,9 +57,12 @@ internal static class JsonLinesCommand
         builder.Setup.Options.Validate();
         contents.CheckPartitions(partitions);
         await using var book = await builder.Setup.OpenForImportAsync(cancellationToken).ConfigureAwait(false);
+        using var import = new JsonLinesImport(file, contents, book, partitions);
+        if (existing is not null)
+            await ProgressLines.RunAsync(console.Error, "events compared", count: null,
+                meter => import.CompareAsync(meter, cancellationToken)).ConfigureAwait(false);
         var (appended, hasMixedShapes) = await ProgressBar.RunAsync(words, "events", () => Task.FromResult(contents.Events),
-            meter => new JsonLinesImport(file, contents, book, partitions).RunAsync(isNew: existing is null, meter, cancellationToken))
-            .ConfigureAwait(false);
+            meter => import.RunAsync(meter, cancellationToken)).ConfigureAwait(false);
         if (hasMixedShapes || (appended > 0 && contents.Records.Count == 0))
             await console.Error.WriteLineAsync(hasMixedShapes ? MixedShapes : NoShapes).ConfigureAwait(false);
         await console.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,

@@ -10,8 +10,9 @@ namespace Daybook.Cli.Importing;
 /// <param name="contents">What it holds.</param>
 /// <param name="book">The book, opened for an import.</param>
 /// <param name="partitions">The number of its partitions.</param>
-internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, StoredBook book, int partitions)
+internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, StoredBook book, int partitions) : IDisposable
 {
+    private readonly TemporaryMap<PresentStream> _present = new();
     private long _appended;
 
     /// <summary>The line of the command that is being appended; 0 at other times.</summary>
@@ -19,13 +20,12 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
 
     /// <returns>How many events were appended, and whether the file's shapes were added after different ones of the book.</returns>
     /// <exception cref="DaybookException">The book has other events in a stream, or does not accept a command.</exception>
-    public async Task<(long Appended, bool HasMixedShapes)> RunAsync(bool isNew, ProgressMeter meter, CancellationToken cancellationToken)
+    public async Task<(long Appended, bool HasMixedShapes)> RunAsync(ProgressMeter meter, CancellationToken cancellationToken)
     {
-        var present = isNew ? [] : await CompareAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             var hasMixedShapes = await book.ImportAsync(
-                contents.Records.Select(each => each.Records), Missing(present, meter, cancellationToken), cancellationToken)
+                contents.Records.Select(each => each.Records), Missing(meter, cancellationToken), cancellationToken)
                 .ConfigureAwait(false);
             return (_appended, hasMixedShapes);
         }
@@ -36,41 +36,49 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
         }
     }
 
+    /// <summary>Checks that what the book has of each stream is the start of that stream in the file. Call it first, unless the book is
+    /// new.</summary>
+    /// <returns>How many events the book has.</returns>
+    public async Task<long> CompareAsync(ProgressMeter meter, CancellationToken cancellationToken)
+    {
+        var events = await CountBookAsync(meter, cancellationToken).ConfigureAwait(false);
+        foreach (var (range, e, _) in events == 0 ? [] : file.Read(null, cancellationToken))
+        {
+            meter.Add();
+            if (_present[e.Stream.Value] is { } found && e.Version.Value <= found.InBook.Events)
+                _present[e.Stream.Value] = new(found.InBook, Count(found.InFile, e), found.Line == 0 ? range.Number : found.Line);
+        }
+        var (stream, first) = _present.InOrder().Where(each => each.Value.Line > 0 && each.Value.InFile != each.Value.InBook)
+            .DefaultIfEmpty().MinBy(each => each.Value.Line);
+        return first.Line == 0 ? events : throw file.ErrorAt(first.Line,
+            $"The book already has other events in stream '{stream}'. Nothing was imported. Import into a new book.",
+            ErrorCode.VersionMismatch);
+    }
+
+    public void Dispose() => _present.Dispose();
+
     /// <summary>Leaves out what an import by 0.2.0 changed: ids, headers, and the whitespace and escapes of JSON.</summary>
-    private static StreamTally Count(Dictionary<StreamId, StreamTally> tallies, RecordedEvent e) =>
-        tallies[e.Stream] = tallies.GetValueOrDefault(e.Stream).With(e.Type, EventJson.Printed(e.Data.Span), new CommandOptions
+    private static StreamTally Count(StreamTally tally, RecordedEvent e) =>
+        tally.With(e.Type, EventJson.Printed(e.Data.Span), new CommandOptions
         {
             CausationId = e.Metadata.CausationId, CorrelationId = e.Metadata.CorrelationId, Tenant = e.Metadata.Tenant,
         });
 
-    /// <summary>Checks that what the book has of each stream is the start of that stream in the file.</summary>
-    /// <returns>The streams of the book.</returns>
-    private async Task<Dictionary<StreamId, StreamTally>> CompareAsync(CancellationToken cancellationToken)
+    private async Task<long> CountBookAsync(ProgressMeter meter, CancellationToken cancellationToken)
     {
         await book.ImportAsync([], [], cancellationToken).ConfigureAwait(false); // resolves what an interrupted import left in doubt
-        Dictionary<StreamId, StreamTally> inBook = [], inFile = [];
         var stored = BookOperations.Of(book, keys: null, explainMissingLedger: _ => default).OpenEventsWithCopiesAsync(cancellationToken);
-        await foreach (var recorded in (await stored.ConfigureAwait(false)).ConfigureAwait(false))
-            Count(inBook, recorded);
-        var unmatched = new Dictionary<StreamId, long>();
-        foreach (var (range, e, _) in inBook.Count == 0 ? [] : file.Read(null, cancellationToken))
+        var events = 0L;
+        await foreach (var e in (await stored.ConfigureAwait(false)).ConfigureAwait(false))
         {
-            if (!inBook.TryGetValue(e.Stream, out var present) || e.Version.Value > present.Events)
-                continue;
-            if (Count(inFile, e) == present)
-                unmatched.Remove(e.Stream);
-            else
-                unmatched.TryAdd(e.Stream, range.Number);
+            _present[e.Stream.Value] = new(Count(_present[e.Stream.Value]?.InBook ?? default, e), InFile: default, Line: 0);
+            meter.Add();
+            events++;
         }
-        if (unmatched.Count == 0)
-            return inBook;
-        var (stream, line) = unmatched.MinBy(each => each.Value);
-        throw file.ErrorAt(line, $"The book already has other events in stream '{stream}'. Nothing was imported. Import into a new book.",
-            ErrorCode.VersionMismatch);
+        return events;
     }
 
-    private IEnumerable<(IReadOnlyList<RecordedEvent>, PartitionId?)> Missing(
-        Dictionary<StreamId, StreamTally> present, ProgressMeter meter, CancellationToken cancellationToken)
+    private IEnumerable<(IReadOnlyList<RecordedEvent>, PartitionId?)> Missing(ProgressMeter meter, CancellationToken cancellationToken)
     {
         foreach (var parts in contents.Commands)
         {
@@ -79,7 +87,7 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
             {
                 meter.Add();
                 transaction = json.Transaction;
-                if (e.Version.Value > present.GetValueOrDefault(e.Stream).Events) // the lines share their metadata, which may be large
+                if (e.Version.Value > (_present[e.Stream.Value]?.InBook.Events ?? 0)) // the lines share their large metadata
                     events.Add(events is [.., var last] && last.Position == e.Position ? e with { Metadata = last.Metadata } : e);
             }
             if (events.Count == 0)
@@ -96,4 +104,10 @@ internal sealed class JsonLinesImport(ExportFile file, ExportContents contents, 
         && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var coordinator) && coordinator < partitions
         ? new PartitionId(coordinator)
         : null;
+
+    /// <summary>A stream that the book has.</summary>
+    /// <param name="InBook">Its events there.</param>
+    /// <param name="InFile">As many events of the file, or all that it has.</param>
+    /// <param name="Line">The first line of those; 0 for none.</param>
+    private readonly record struct PresentStream(StreamTally InBook, StreamTally InFile, long Line);
 }

@@ -8,7 +8,8 @@ namespace Daybook.Cli.Importing;
 /// Appends the events of a Marten store to a book in the order of their numbers, so each stream and each partition has them in that order.
 /// What the book has already is compared and not appended again; no other record of its progress exists.
 /// </summary>
-internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook book, ProgressMeter meter, TextWriter output)
+internal sealed class MartenImport(
+    MartenStore store, ImportMap map, TargetBook book, TemporaryMap<CopiedStream> streams, ProgressMeter meter, TextWriter output)
 {
     /// <summary>When Marten appended the event, as a header; the book's own time is that of the import.</summary>
     public const string TimeHeader = "marten-time";
@@ -20,20 +21,23 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook 
     private const int BytesInFlight = 8 << 20;
     private const int ReportEvery = 10_000;
 
-    private readonly Dictionary<string, CopiedStream> _streams = [];
     private readonly Queue<(MartenEvent Event, Task<Outcome> Append)> _appending = new();
     private long _appendingBytes;
 
-    /// <summary>What was read from Marten, by the names of the streams in the book.</summary>
-    public IReadOnlyDictionary<string, CopiedStream> Streams => _streams;
+    /// <summary>How many events were read from Marten.</summary>
+    public long Events { get; private set; }
+
+    /// <summary>How many streams they have. They are added to the map of streams, by their names in the book.</summary>
+    public long Streams { get; private set; }
 
     /// <summary>Copies what the book does not have.</summary>
+    /// <param name="there">The streams of the book.</param>
     /// <returns>How many events were appended.</returns>
     /// <exception cref="DaybookException">An event cannot be copied, or the book has other events in a stream.</exception>
-    public async Task<long> RunAsync()
+    public async Task<long> RunAsync(TemporaryMap<StreamTally> there)
     {
         await RequireNoSkippedAsync().ConfigureAwait(false);
-        var (there, read, appended) = (await StreamTally.OfAsync(book).ConfigureAwait(false), 0L, 0L);
+        var appended = 0L;
         await foreach (var e in store.ReadAsync().ConfigureAwait(false))
         {
             if (Take(e, there) is { } append)
@@ -45,8 +49,8 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook 
             while (_appending.Count == InFlight || _appendingBytes > BytesInFlight)
                 await CheckOldestAsync().ConfigureAwait(false);
             meter.Add();
-            if (++read % ReportEvery == 0)
-                await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{read:N0} events read, {appended:N0} copied."))
+            if (++Events % ReportEvery == 0)
+                await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{Events:N0} events read, {appended:N0} copied."))
                     .ConfigureAwait(false);
         }
         while (_appending.Count > 0)
@@ -69,15 +73,16 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook 
     }
 
     /// <returns>The append; null when the book has the event.</returns>
-    private Task<Outcome>? Take(MartenEvent e, Dictionary<string, StreamTally> there)
+    private Task<Outcome>? Take(MartenEvent e, TemporaryMap<StreamTally> there)
     {
         try
         {
             var (stream, type, metadata) = (map.NameOf(e.Stream), map.Events[e.Type], MetadataOf(e));
-            var copied = _streams[stream.Value] =
-                (_streams.TryGetValue(stream.Value, out var known) ? known : new CopiedStream(e.Stream, 0, default))
+            var copied = (streams[stream.Value] ?? new CopiedStream(e.Stream, 0, default))
                 .With(e, known => known.With(type, e.Json, metadata));
-            var found = there.GetValueOrDefault(stream.Value);
+            streams[stream.Value] = copied;
+            Streams += copied.Tally.Events == 1 ? 1 : 0;
+            var found = there[stream.Value] ?? default;
             if (copied.Tally.Events < found.Events)
                 return null;
             if (copied.Tally.Events > found.Events)
@@ -137,7 +142,7 @@ internal sealed class MartenImport(MartenStore store, ImportMap map, TargetBook 
 /// <param name="Stream">The stream in Marten.</param>
 /// <param name="Version">The version of its last event there.</param>
 /// <param name="Tally">The events so far, as they are in the book.</param>
-internal sealed record CopiedStream(MartenStream Stream, long Version, StreamTally Tally)
+internal readonly record struct CopiedStream(MartenStream Stream, long Version, StreamTally Tally)
 {
     /// <exception cref="DaybookException">The event is of another stream, or is older than the last one.</exception>
     public CopiedStream With(MartenEvent e, Func<StreamTally, StreamTally> counted)

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Daybook.Diagnostics;
 
 namespace Daybook.Cli.Importing;
 
@@ -29,10 +30,9 @@ internal readonly record struct StreamTally(long Events, UInt128 Checksum)
         return new StreamTally(Events + 1, BinaryPrimitives.ReadUInt128BigEndian(sum));
     }
 
-    /// <summary>Counts all events of a book.</summary>
-    public static async Task<Dictionary<string, StreamTally>> OfAsync(TargetBook book)
+    /// <summary>Counts all events of a book into an empty map.</summary>
+    public static async Task<long> CountAsync(TargetBook book, TemporaryMap<StreamTally> tallies, ProgressMeter meter)
     {
-        var tallies = new Dictionary<string, StreamTally>();
         await foreach (var recorded in book.ReadAsync().ConfigureAwait(false))
         {
             var metadata = new CommandOptions
@@ -40,10 +40,11 @@ internal readonly record struct StreamTally(long Events, UInt128 Checksum)
                 CausationId = recorded.Metadata.CausationId, CorrelationId = recorded.Metadata.CorrelationId,
                 Tenant = recorded.Metadata.Tenant, Headers = recorded.Metadata.Headers,
             };
-            tallies[recorded.Stream.Value] = tallies.GetValueOrDefault(recorded.Stream.Value).With(recorded.Type, recorded.Data.Span,
-                metadata);
+            var before = tallies[recorded.Stream.Value] ?? default;
+            tallies[recorded.Stream.Value] = before.With(recorded.Type, recorded.Data.Span, metadata);
+            meter.Add();
         }
-        return tallies;
+        return meter.Done;
     }
 
     private static void Add(IncrementalHash hash, ReadOnlySpan<byte> part)

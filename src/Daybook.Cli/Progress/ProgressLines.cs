@@ -32,6 +32,15 @@ internal static class ProgressLines
         return await running.ConfigureAwait(false);
     }
 
+    /// <summary>Counts the items of a sequence while they are consumed.</summary>
+    public static Task<T> RunAsync<TItem, T>(
+        TextWriter output, string unit, IAsyncEnumerable<TItem> items, Func<IAsyncEnumerable<TItem>, Task<T>> consume) =>
+        RunAsync(output, unit, count: null, meter => consume(items.Select(item =>
+        {
+            meter.Add();
+            return item;
+        })));
+
     /// <summary>Reads of a folder can complete at once, so the work might never return to the caller.</summary>
     private static async Task<T> StartAsync<T>(Func<ProgressMeter, Task<T>> run, ProgressMeter meter)
     {

@@ -6,10 +6,13 @@ namespace Daybook.Cli.Streams;
 
 /// <summary>Any number of streams, in the order of their names. Those that do not fit in memory are in sorted temporary files.</summary>
 /// <param name="mostInMemory">How many streams make a file.</param>
-internal sealed class SortedStreams(int mostInMemory = 250_000) : IReadOnlyCollection<StreamReport>, IDisposable
+internal sealed class SortedStreams(int mostInMemory) : IReadOnlyCollection<StreamReport>, IDisposable
 {
     private readonly List<StreamReport> _latest = [];
     private readonly List<FileStream> _files = [];
+
+    /// <summary>How many streams take about a sixth of the heap, or 40 MB.</summary>
+    public static int WithinHeap => (int)Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 1024, 250_000);
 
     public int Count => int.CreateSaturating(((long)_files.Count * mostInMemory) + _latest.Count);
 

@@ -1,6 +1,7 @@
 using Daybook.Core.Operations;
 using Daybook.Core.Tests.Engine;
 using Daybook.Diagnostics;
+using Daybook.Files;
 using Daybook.Servers;
 using Daybook.Testing.Time;
 
@@ -35,7 +36,7 @@ public sealed class BoundedMemoryTests
     [Fact]
     public void Tallies_survive_being_moved_to_a_file()
     {
-        using var blocks = new TallyBlocks<int, long>(blockLength: 4, mostInMemory: 2);
+        using var blocks = new TemporaryBlocks<int, long>(blockLength: 4, mostInMemory: 2);
         for (var i = 0; i < 300; i++)
             blocks.Get(i % 10)[i % 10 % 4] += i % 10;
 

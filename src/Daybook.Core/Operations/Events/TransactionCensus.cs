@@ -1,4 +1,5 @@
 using Daybook.Core.Log;
+using Daybook.Files;
 
 namespace Daybook.Core.Operations;
 
@@ -10,7 +11,7 @@ internal sealed class TransactionCensus(bool withCopies) : IDisposable
     private const int BlockBits = 10;
     private const int BlocksInMemory = 2048;
 
-    private readonly TallyBlocks<(int? Coordinator, long Epoch, long Block), Tally> _blocks = new(1 << BlockBits, BlocksInMemory);
+    private readonly TemporaryBlocks<(int? Coordinator, long Epoch, long Block), Tally> _blocks = new(1 << BlockBits, BlocksInMemory);
     private bool _mayLackRecords;
 
     public void Add(SharePage page)

@@ -1,11 +1,11 @@
 using System.Runtime.InteropServices;
 
-namespace Daybook.Core.Operations;
+namespace Daybook.Files;
 
 /// <summary>Blocks of values, of which only the latest are in memory. The others are in a temporary file.</summary>
 /// <param name="blockLength">How many values a block has.</param>
 /// <param name="mostInMemory">How many blocks are in memory.</param>
-internal sealed class TallyBlocks<TKey, TValue>(int blockLength, int mostInMemory) : IDisposable
+internal sealed class TemporaryBlocks<TKey, TValue>(int blockLength, int mostInMemory) : IDisposable
     where TKey : notnull
     where TValue : unmanaged
 {
