@@ -79,8 +79,8 @@ public partial interface IDaybook
 
     /// <summary>
     /// Deletes the records of a partition before an offset, for good: their events can no longer be read
-    /// (<see cref="ErrorCode.Truncated"/>), states and later events stay. Writes a snapshot of every aggregate of the partition that
-    /// has none in what is kept, and waits until every projection has applied what was recorded when the call began.
+    /// (<see cref="ErrorCode.Truncated"/>), states and later events stay. Writes a snapshot of every aggregate that loses records and
+    /// has no snapshot in what is kept, and waits until every projection has applied what was recorded when the call began.
     /// The program must have the state of every recorded category with streams; other streams simply lose their first events.
     /// </summary>
     /// <remarks>

@@ -3,10 +3,16 @@ using Daybook;
 using Daybook.Tiering.Crash;
 
 // For tests to kill. With "repartition", a cluster and a number it gives as many books there another number of partitions.
+// With "large" it runs one operation of LargeBook.
 // Else it is a book with all tiers. Its arguments: its folder, the port of the object store, whether that forgets what was moved, and the
 // number of the next command of each client. The clients send commands for ever. Each that was acknowledged is printed: "client number
 // accepted". Closed ledgers leave as soon as they can; "left 3" states how many have. Meanwhile somebody reads old events, and prints
 // "wrong" and the reason if there is anything but what was recorded.
+if (args is ["large", var operation, var place, var payments])
+{
+    await new LargeBook(place, int.Parse(payments, CultureInfo.InvariantCulture)).RunAsync(operation);
+    return;
+}
 if (args is ["repartition", var cluster, var books])
 {
     await HaltedRepartition.RunAsync(cluster, int.Parse(books, CultureInfo.InvariantCulture));

@@ -31,11 +31,15 @@ internal sealed partial class ProgressMeter
         _began = _logged = time.GetTimestamp();
     }
 
+    /// <summary>Receives the count after each step.</summary>
+    public IProgress<long>? Observer { get; init; }
+
     public long Done => Volatile.Read(ref _done);
 
     public void Add(long count = 1)
     {
         var done = Interlocked.Add(ref _done, count);
+        Observer?.Report(done);
         if (_log is not var (logger, time, operation, unit))
             return;
         var (logged, now) = (Volatile.Read(ref _logged), time.GetTimestamp());

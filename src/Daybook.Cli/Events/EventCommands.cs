@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Daybook.Cli.Progress;
 using Daybook.Cli.Views;
 
 namespace Daybook.Cli.Events;
@@ -24,8 +25,9 @@ internal static class EventCommands
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var events = await book.OpenEventsAsync(withCopies: false, query.Only(words), token).ConfigureAwait(false);
-            var found = events.Where(query.Of(words)).Take(words.GetValue(most));
-            return await lines.WriteAsync(words, found).ConfigureAwait(false) > 0 ? 0 : 1;
+            var found = await ProgressLines.RunAsync(words.InvocationConfiguration.Error, "events", events,
+                read => lines.WriteAsync(words, read.Where(query.Of(words)).Take(words.GetValue(most)))).ConfigureAwait(false);
+            return found > 0 ? 0 : 1;
         });
         return command;
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
+using Daybook.Cli.Progress;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 using Daybook.Core.Operations;
@@ -56,15 +57,18 @@ internal static class ExportCommand
     {
         if (file is null)
         {
-            if (await WriteAsync(events, LineWriter.KeepingLayout(console.Output)).ConfigureAwait(false) == 0)
+            if (await WriteAsync(events, LineWriter.KeepingLayout(console.Output), console.Error).ConfigureAwait(false) == 0)
                 await console.Error.WriteLineAsync(EventLines.NoEvents).ConfigureAwait(false);
             return;
         }
         await using var lines = new StreamWriter(file, append: false, s_utf8);
-        var written = await WriteAsync(events, lines).ConfigureAwait(false);
+        var written = await WriteAsync(events, lines, console.Error).ConfigureAwait(false);
         await console.Output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"Wrote {written:N0} events to '{file}'."))
             .ConfigureAwait(false);
     }
+
+    private static Task<long> WriteAsync(IAsyncEnumerable<string> events, TextWriter lines, TextWriter progress) =>
+        ProgressLines.RunAsync(progress, "events", events, counted => WriteAsync(counted, lines));
 
     private static async Task<long> WriteAsync(IAsyncEnumerable<string> events, TextWriter lines)
     {

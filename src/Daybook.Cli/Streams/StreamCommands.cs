@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Daybook.Cli.Events;
+using Daybook.Cli.Progress;
 using Daybook.Cli.Reports;
 using Daybook.Cli.Views;
 using Daybook.Core.Operations;
@@ -27,9 +28,13 @@ internal static class StreamCommands
         {
             await using var book = await place.OpenAsync(words, token).ConfigureAwait(false);
             var start = words.GetRequiredValue(prefix);
-            using var found = new SortedStreams();
-            await foreach (var stream in book.StreamsAsync(start, token).ConfigureAwait(false))
-                found.Add(stream);
+            using var found = new SortedStreams(SortedStreams.WithinHeap);
+            await ProgressLines.RunAsync(words.InvocationConfiguration.Error, "streams", book.StreamsAsync(start, token), async streams =>
+            {
+                await foreach (var stream in streams.ConfigureAwait(false))
+                    found.Add(stream);
+                return found;
+            }).ConfigureAwait(false);
             await report.WriteAsync(words, found,
                 start.Length == 0 ? "No streams found." : $"No streams found with the prefix '{start}'.").ConfigureAwait(false);
         });

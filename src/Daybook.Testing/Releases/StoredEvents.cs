@@ -22,14 +22,23 @@ public static class StoredEvents
     /// aggregate matter only if <paramref name="configure"/> adds a projection or reaction. Then come the timers that would fail, and the
     /// changed types of which no event was found; those have the default stream and version.</returns>
     /// <exception cref="DaybookException">The book cannot be opened.</exception>
-    public static async Task<IReadOnlyList<StoredEventFailure>> FoldAsync(Action<DaybookBuilder> configure,
-        CancellationToken cancellationToken = default)
+    public static Task<IReadOnlyList<StoredEventFailure>> FoldAsync(Action<DaybookBuilder> configure,
+        CancellationToken cancellationToken = default) => FoldAsync(configure, progress: null, cancellationToken);
+
+    /// <summary>The same check, with reports of its progress.</summary>
+    /// <param name="configure">What the application registers, and where a copy of the book is.</param>
+    /// <param name="progress">Receives, now and then, the number of events and aggregates that have been read; null for no reports.</param>
+    /// <param name="cancellationToken">Stops reading.</param>
+    /// <returns>The events that fail.</returns>
+    /// <exception cref="DaybookException">The book cannot be opened.</exception>
+    public static async Task<IReadOnlyList<StoredEventFailure>> FoldAsync(
+        Action<DaybookBuilder> configure, IProgress<long>? progress, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(configure);
         var builder = new DaybookBuilder();
         configure(builder);
         return await ReleaseCheck.RunAsync(
-            builder, (type, stream, version, error) => new StoredEventFailure(type, stream, version, error), cancellationToken)
+            builder, (type, stream, version, error) => new StoredEventFailure(type, stream, version, error), progress, cancellationToken)
             .ConfigureAwait(false);
     }
 }

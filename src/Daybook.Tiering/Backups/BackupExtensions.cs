@@ -1,3 +1,4 @@
+using Daybook.Diagnostics;
 using Daybook.Tiering.Backups;
 using Daybook.Tiering.Progress;
 
@@ -48,6 +49,8 @@ public static class BackupExtensions
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(under);
-        return await BackupRestore.IntoAsync(builder, under, options ?? new(), ledgers => ledgers, cancellationToken).ConfigureAwait(false);
+        var meter = new ProgressMeter { Observer = options?.Progress };
+        return await BackupRestore.IntoAsync(
+            builder, under, options ?? new(), ledgers => new MeteredLedgers(ledgers, meter), cancellationToken).ConfigureAwait(false);
     }
 }

@@ -26,4 +26,7 @@ public sealed record RestoreOptions
     /// book then has the newest level, so earlier releases cannot open it. Default false.
     /// </summary>
     public bool SideEffectsOff { get; init; }
+
+    /// <summary>Receives the number of ledger entries that have been read from the backup so far. Default null.</summary>
+    public IProgress<long>? Progress { get; init; }
 }

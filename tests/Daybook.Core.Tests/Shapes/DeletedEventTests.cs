@@ -86,7 +86,7 @@ public sealed class DeletedEventTests
         await using (var old = await Application().OpenAsync())
             await ReleasedBook.TruncateAsync(old);
 
-        var failures = await ReleaseCheck.RunAsync(Renaming(), (_, stream, _, _) => stream.Value, default);
+        var failures = await ReleaseCheck.RunAsync(Renaming(), (_, stream, _, _) => stream.Value, progress: null, default);
 
         Assert.Equal("pot/a", Assert.Single(failures));
     }

@@ -1,6 +1,7 @@
 using Daybook.Core.Common;
 using Daybook.Core.Log;
 using Daybook.Core.Partition;
+using Daybook.Diagnostics;
 
 namespace Daybook.Core.Features;
 
@@ -14,6 +15,9 @@ internal sealed class LedgerExpiry(
     Func<CancellationToken, ValueTask> pace)
 {
     private const int StreamsAtOnce = 256;
+
+    private readonly ProgressMeter _progress = new(
+        services.Logging.CreateLogger(LogCategories.Retention), services.Time, $"The expiry in partition {owner.Id}", "streams");
 
     /// <summary>How many streams lost events.</summary>
     public int Streams { get; private set; }
@@ -91,6 +95,7 @@ internal sealed class LedgerExpiry(
                 .ConfigureAwait(false);
             foreach (var (stream, version) in some.Zip(versions))
                 released[stream.Key] = version;
+            _progress.Add(some.Length);
             await pace(cancellationToken).ConfigureAwait(false);
         }
         return released;

@@ -38,7 +38,8 @@ internal sealed class SnapshotCheck(StoredBook storage, BookModel model)
         try
         {
             return await journal.LacksEventsAsync(cancellationToken).ConfigureAwait(false)
-                && await StoredPartition.ReplayAsync(storage.Ledgers, storage.Coordinator, journal.Partition, cancellationToken)
+                && await StoredPartition.ReplayAsync(
+                        storage.Ledgers, storage.Coordinator, journal.Partition, withCommands: false, cancellationToken)
                     .ConfigureAwait(false) is { } partition
                 ? await FindAsync(partition, changed, cancellationToken).ConfigureAwait(false)
                 : null;

@@ -47,10 +47,10 @@ internal sealed class EarlierCut(IReadOnlyList<JournalReader?> journals, IReadOn
     /// <summary>Moves the offsets back until no record before them needs one after them.</summary>
     private async ValueTask<JournalOffset[]> CloseAsync(JournalOffset[] cut, CancellationToken cancellationToken)
     {
-        var lost = new HashSet<(TransactionId, TransactionStep)>();
+        var lost = new StepSet();
         for (var i = 0; i < cut.Length; i++)
             await LoseAsync(i, cut[i], new JournalOffset(ends[i])).ConfigureAwait(false);
-        for (var isClosed = lost.Count == 0; !isClosed;)
+        for (var isClosed = lost.IsEmpty; !isClosed;)
         {
             isClosed = true;
             for (var i = 0; i < cut.Length; i++)

@@ -34,7 +34,8 @@ internal static class JournalCut
     public static async ValueTask<(JournalManifest Manifest, LedgerEnd Last)?> TryRewindAsync(JournalReader journal, JournalOffset end,
         CancellationToken cancellationToken)
     {
-        if (end < journal.Manifest.States || !await ExpiredStates.AreKeptAsync(journal, end, cancellationToken).ConfigureAwait(false))
+        if (end < journal.Manifest.States
+            || !await ExpiredStates.WithinHeap().AreKeptAsync(journal, end, cancellationToken).ConfigureAwait(false))
             return null;
         var (manifest, last) = await EndAsync(journal, end, cancellationToken).ConfigureAwait(false);
         manifest = manifest with { Heads = manifest.Heads?.Before(end) };

@@ -41,7 +41,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
             var search = new TimerSearch(source, cancellationToken);
             await source.ReadTimersAsync(async (entry, manifest) =>
             {
-                await search.PrepareAsync(entry).ConfigureAwait(false);
+                await search.PrepareAsync(entry, manifest).ConfigureAwait(false);
                 _placement.PlaceTimers(source.Partition, entry, manifest, search);
                 foreach (var journal in to)
                     await journal.WriteAsync(cancellationToken).ConfigureAwait(false);
@@ -120,7 +120,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
     {
         var state = await journal.ReadStateAsync(point, cancellationToken).ConfigureAwait(false);
         _placement.Decide(state.Decided.Keys);
-        await foreach (var streams in journal.ListAsync(state, cancellationToken).Chunk(StreamsAtOnce).ConfigureAwait(false))
+        await foreach (var streams in journal.ListAsync(state, "", cancellationToken).Chunk(StreamsAtOnce).ConfigureAwait(false))
         {
             if (journal.HasLaterHeads)
                 await catchUp().ConfigureAwait(false);

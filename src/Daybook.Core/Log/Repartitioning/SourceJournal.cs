@@ -117,8 +117,8 @@ internal sealed class SourceJournal(ILedgerStore ledgers, ICoordinator coordinat
     }
 
     /// <summary>The streams of such a state and of the runs, which may have become newer meanwhile.</summary>
-    public IAsyncEnumerable<NamedHead> ListAsync(PartitionState point, CancellationToken cancellationToken) =>
-        new OpenHeads(ledgers, () => Heads, memory) { Reload = RefreshAsync }.ListAsync(point.Streams, "", cancellationToken);
+    public IAsyncEnumerable<NamedHead> ListAsync(PartitionState point, string prefix, CancellationToken cancellationToken) =>
+        new OpenHeads(ledgers, () => Heads, memory) { Reload = RefreshAsync }.ListAsync(point.Streams, prefix, cancellationToken);
 
     /// <summary>Hands over the entries of the <see cref="TimerLedger"/>, with the manifest that names it.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Truncated"/>: a later truncation has replaced the ledger.</exception>

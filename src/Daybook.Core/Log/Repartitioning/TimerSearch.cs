@@ -5,53 +5,71 @@ namespace Daybook.Core.Log;
 /// stream, so trying every stream finds it. That can take minutes, which is why the adoption leaves it to a re-partitioning.
 /// </summary>
 /// <param name="source">The journal of the timers.</param>
-/// <param name="cancellationToken">Stops between two timers.</param>
+/// <param name="cancellationToken">Stops the search.</param>
 internal sealed class TimerSearch(SourceJournal source, CancellationToken cancellationToken)
 {
-    /// <summary>The streams by category. The category of the last timer comes first.</summary>
-    private List<(StreamId Stream, long Version)[]>? _categories;
+    /// <summary>The streams of the timers in the current entry, by the ids of their commands.</summary>
+    private readonly Dictionary<Guid, StreamId> _found = [];
+    private PartitionState? _point;
+
+    /// <summary>The category of the last timer that was found, which is searched first.</summary>
+    private string _prefix = "";
 
     public static bool IsNeeded(in JournalRecord record) => PartitionMap.IsOwnStream(record.Groups.Next().Stream);
 
-    /// <summary>Lists the streams, if an entry of the <see cref="TimerLedger"/> is the first that needs them.</summary>
-    public async ValueTask PrepareAsync(JournalEntry entry)
+    /// <summary>Searches for all timers in an entry of the <see cref="TimerLedger"/> together.</summary>
+    public async ValueTask PrepareAsync(JournalEntry entry, JournalManifest manifest)
     {
-        if (_categories is not null || !IsNeeded(entry))
+        _found.Clear();
+        if (WantedIn(entry, manifest) is not { Count: > 0 } wanted)
             return;
         await source.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        var streams = source.PointIfTruncated is not { } point ? []
-            : await source.ListAsync(await source.ReadStateAsync(point, cancellationToken).ConfigureAwait(false), cancellationToken)
-                .Select(each => (Stream: new StreamId(each.Name), each.Head.Version)).ToListAsync(cancellationToken).ConfigureAwait(false);
-        _categories = [.. streams.GroupBy(each => each.Stream.Value.Split('/')[0], StringComparer.Ordinal)
-            .Select(category => category.ToArray())];
+        if (source.PointIfTruncated is not { } point)
+            return;
+        _point ??= await source.ReadStateAsync(point, cancellationToken).ConfigureAwait(false);
+        if (_prefix.Length > 0)
+            await SearchAsync(_point, _prefix, wanted).ConfigureAwait(false);
+        if (wanted.Count > 0)
+            await SearchAsync(_point, "", wanted).ConfigureAwait(false);
     }
 
     /// <returns>Null if no stream of the partition has set the timer.</returns>
-    public StreamId? StreamOf(in JournalRecord record)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        var adopted = TimerHistory.EventsIn(record, default)![0];
-        if (!Guid.TryParse(adopted.Metadata.CorrelationId, out var command))
-            return null;
-        foreach (var category in _categories!)
-        {
-            var found = Array.FindIndex(category, each => each.Version >= adopted.Version.Value
-                && IdempotencyId.Of(TimerLedger.Table, adopted with { Stream = each.Stream }).ToCommandId().Value == command);
-            if (found < 0)
-                continue;
-            _categories = [category, .. _categories.Where(other => other != category)];
-            return category[found].Stream;
-        }
-        return null;
-    }
+    public StreamId? StreamOf(in JournalRecord record) =>
+        TimerIn(record) is var (command, _) && _found.TryGetValue(command, out var stream) ? stream : null;
 
-    private static bool IsNeeded(JournalEntry entry)
+    private static (Guid Command, RecordedEvent Adopted)? TimerIn(in JournalRecord record) =>
+        TimerHistory.EventsIn(record, default) is [var adopted, ..] && Guid.TryParse(adopted.Metadata.CorrelationId, out var command)
+            ? (command, adopted)
+            : null;
+
+    private static Dictionary<Guid, RecordedEvent> WantedIn(JournalEntry entry, JournalManifest manifest)
     {
+        var wanted = new Dictionary<Guid, RecordedEvent>();
         for (var cursor = entry.Records; cursor.MoveNext();)
         {
-            if (IsNeeded(cursor.Read()))
-                return true;
+            var record = cursor.Read();
+            if (TimerLedger.Counts(record, manifest) && IsNeeded(record) && TimerIn(record) is var (command, adopted))
+                wanted[command] = adopted;
         }
-        return false;
+        return wanted;
+    }
+
+    private async ValueTask SearchAsync(PartitionState point, string prefix, Dictionary<Guid, RecordedEvent> wanted)
+    {
+        await foreach (var (name, head) in source.ListAsync(point, prefix, cancellationToken).ConfigureAwait(false))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var stream = new StreamId(name);
+            foreach (var (command, adopted) in wanted)
+            {
+                if (head.Version < adopted.Version.Value
+                    || IdempotencyId.Of(TimerLedger.Table, adopted with { Stream = stream }).ToCommandId().Value != command)
+                    continue;
+                (_found[command], _prefix) = (stream, name[..(name.IndexOf('/', StringComparison.Ordinal) + 1)]);
+                wanted.Remove(command);
+            }
+            if (wanted.Count == 0)
+                return;
+        }
     }
 }

@@ -10,6 +10,7 @@ internal sealed class StoredPartition : IStreamPlaces
 {
     /// <summary>More than any book remembers, so that a command is found as long as its owner finds it.</summary>
     private const int MostCommands = 10_000_000;
+    private const int FewestCommands = 1024;
 
     private readonly JournalReader _journal;
     private readonly PartitionState _state;
@@ -30,13 +31,18 @@ internal sealed class StoredPartition : IStreamPlaces
     public IReadOnlyCollection<TransactionId> Decided => _state.Decided.Keys;
 
     /// <returns>Null for a partition that never had an owner.</returns>
+    public static ValueTask<StoredPartition?> ReplayAsync(
+        ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, CancellationToken cancellationToken) =>
+        ReplayAsync(ledgers, coordinator, id, withCommands: true, cancellationToken);
+
+    /// <summary>Only <see cref="OutcomeOfAsync"/> needs the commands, which can take much memory.</summary>
     public static async ValueTask<StoredPartition?> ReplayAsync(
-        ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, CancellationToken cancellationToken)
+        ILedgerStore ledgers, ICoordinator coordinator, PartitionId id, bool withCommands, CancellationToken cancellationToken)
     {
         if (await new StoredBook(ledgers, coordinator).ReadJournalAsync(id, cancellationToken).ConfigureAwait(false)
             is not { Reader: var journal })
             return null;
-        var state = await new PartitionRecovery(MostCommands, warning => throw warning)
+        var state = await new PartitionRecovery(withCommands ? MostCommands : FewestCommands, warning => throw warning)
             .RunAsync(journal, new JournalOffset(long.MaxValue), cancellationToken).ConfigureAwait(false);
         var memory = HeadMemory.Default(Scheduler.ThreadPool);
         return new(id, journal, state, new OpenHeads(ledgers, () => journal.Manifest.Heads, memory) { Reload = ReloadAsync });

@@ -8,25 +8,28 @@ internal static class ReleaseCheck
 {
     /// <param name="builder">The application's registrations, and a copy of the book.</param>
     /// <param name="failure">Makes the caller's report from an event's type, stream and version, and the reason.</param>
+    /// <param name="progress">See <see cref="StoredFold.Progress"/>.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="DaybookException">The book cannot be opened.</exception>
     public static async Task<List<T>> RunAsync<T>(
-        DaybookBuilder builder, Func<string, StreamId, StreamVersion, string, T> failure, CancellationToken cancellationToken)
+        DaybookBuilder builder, Func<string, StreamId, StreamVersion, string, T> failure, IProgress<long>? progress,
+        CancellationToken cancellationToken)
     {
         var isProjected = builder.Projections.Classes.Count > 0;
         builder.Register(model => model.IsTrial = true);
         var book = await builder.WithoutProjections().AllowMissingSubjectKeys().OpenAsync(cancellationToken: cancellationToken)
             .ConfigureAwait(false);
         await using var closing = book.ConfigureAwait(false);
-        var failures = await FindAsync(book, isProjected, cancellationToken).ConfigureAwait(false);
+        var failures = await FindAsync(book, isProjected, progress, cancellationToken).ConfigureAwait(false);
         return failures.ConvertAll(found => failure(found.EventType, found.Stream, found.Version, found.Error));
     }
 
-    private static async Task<List<ReleaseFailure>> FindAsync(Book book, bool isProjected, CancellationToken cancellationToken)
+    private static async Task<List<ReleaseFailure>> FindAsync(
+        Book book, bool isProjected, IProgress<long>? progress, CancellationToken cancellationToken)
     {
         var (plan, _) = await new ShapeCheck(book.Storage.Value!, book.Model.Shapes).CompareAsync(cancellationToken).ConfigureAwait(false);
         var (shapes, timers) = (new StoredShapes(book.Model, plan), new StoredTimers(book.Model));
-        var fold = new StoredFold(book.Model, isProjected, shapes.ErrorOf);
+        var fold = new StoredFold(book.Model, isProjected, shapes.ErrorOf) { Progress = progress };
         await timers.AddCarriedAsync(book.Storage.Value!, cancellationToken).ConfigureAwait(false);
         await foreach (var recorded in book.StoredEventsAsync(cancellationToken).ConfigureAwait(false))
         {

@@ -16,6 +16,7 @@ namespace Daybook.Core.Operations;
 internal sealed class StoredFold(BookModel model, bool isProjected, Func<RecordedEvent, string?> misread, int recentStates = 50_000)
 {
     private const int MarkBits = 1 << 26;
+    private const int ReportEvery = 1000;
 
     private readonly RecentStates _states = new(recentStates);
     private readonly HashSet<StreamId> _failed = [];
@@ -23,6 +24,10 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
 
     /// <summary>The marked streams, by the hash of their names. A stream that shares a bit is only folded twice.</summary>
     private BitArray? _marks;
+    private long _read;
+
+    /// <summary>Receives the number of events and aggregates that have been read.</summary>
+    public IProgress<long>? Progress { get; init; }
 
     public IReadOnlyList<ReleaseFailure> Failures => _failures;
 
@@ -32,6 +37,7 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
             Mark(tag);
         TryFold(recorded);
         CheckTags(recorded);
+        Count();
     }
 
     /// <summary>Reads the marked aggregates: they have copies of other streams' events, have lost their first events, or were not recent.
@@ -45,6 +51,7 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
             return;
         await foreach (var summary in partitions.StreamsAsync("", cancellationToken).ConfigureAwait(false))
         {
+            Count();
             if (model.AggregateOf(summary.Stream) is not { } aggregate || _failed.Contains(summary.Stream))
                 continue;
             var needsState = _marks?[BitOf(summary.Stream.Value)] == true
@@ -56,6 +63,12 @@ internal sealed class StoredFold(BookModel model, bool isProjected, Func<Recorde
     }
 
     private static int BitOf(string stream) => stream.GetHashCode(StringComparison.Ordinal) & (MarkBits - 1);
+
+    private void Count()
+    {
+        if (++_read % ReportEvery == 0)
+            Progress?.Report(_read);
+    }
 
     private void Mark(string stream) => (_marks ??= new BitArray(MarkBits))[BitOf(stream)] = true;
 

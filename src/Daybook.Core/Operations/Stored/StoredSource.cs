@@ -34,9 +34,10 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
 
     public async Task<Outcome?> OutcomeOfAsync(CommandId command, CancellationToken cancellationToken)
     {
-        await foreach (var partition in ReplayAllAsync(cancellationToken).ConfigureAwait(false))
+        foreach (var id in await ListPartitionsAsync(cancellationToken).ConfigureAwait(false))
         {
-            if (await partition.OutcomeOfAsync(command, cancellationToken).ConfigureAwait(false) is { } outcome)
+            if (await StoredPartition.ReplayAsync(book.Ledgers, book.Coordinator, id, cancellationToken).ConfigureAwait(false) is { } found
+                && await found.OutcomeOfAsync(command, cancellationToken).ConfigureAwait(false) is { } outcome)
                 return outcome;
         }
         return null;
@@ -75,5 +76,5 @@ internal sealed class StoredSource(StoredBook book) : IBookSource
         [.. Enumerable.Range(0, await book.CountPartitionsAsync(cancellationToken).ConfigureAwait(false)).Select(i => new PartitionId(i))];
 
     private ValueTask<StoredPartition?> ReplayAsync(PartitionId partition, CancellationToken cancellationToken) =>
-        StoredPartition.ReplayAsync(book.Ledgers, book.Coordinator, partition, cancellationToken);
+        StoredPartition.ReplayAsync(book.Ledgers, book.Coordinator, partition, withCommands: false, cancellationToken);
 }

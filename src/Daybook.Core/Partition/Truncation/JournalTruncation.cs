@@ -74,12 +74,12 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
         }
     }
 
-    /// <summary>Keeps the states of all streams. One that comes meanwhile has no events before the plan.</summary>
+    /// <summary>Keeps the states of the streams that lose records.</summary>
     private ValueTask KeepAllAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken)
     {
         var progress = new ProgressMeter(
             services.Logging.CreateLogger(LogCategories.Partitions), services.Time, $"The truncation of partition {owner.Id}", "streams");
-        return owner.Reads.Heads.VisitAsync(KeepSomeAsync, cancellationToken);
+        return new CutStreams(owner, KeepSomeAsync).VisitAsync(plan.Start, cancellationToken);
 
         async ValueTask KeepSomeAsync(List<NamedHead> streams)
         {

@@ -10,31 +10,33 @@ namespace Daybook.Core.Upgrade;
 /// hash of the stream, so a guess can be verified. Most commands contain the key of that aggregate; the others are left to
 /// <see cref="Log.TimerSearch"/>.
 /// </summary>
-/// <param name="streams">The streams of the partition.</param>
-internal sealed class TimerStreams(IReadOnlyList<StreamId> streams)
+/// <param name="prefixes">What comes before the keys in the names of the partition's streams.</param>
+internal sealed class TimerStreams(IReadOnlyCollection<string> prefixes)
 {
-    private readonly ILookup<string, StreamId> _byKey =
-        streams.ToLookup(stream => stream.Value[(stream.Value.IndexOf('/', StringComparison.Ordinal) + 1)..], StringComparer.Ordinal);
+    /// <summary>Raw streams can have any number of them.</summary>
+    private const int MostPrefixes = 1024;
 
     public static async ValueTask<TimerStreams> ListAsync(PartitionOwner owner, CancellationToken cancellationToken)
     {
-        var streams = new List<StreamId>();
+        var prefixes = new HashSet<string>(StringComparer.Ordinal);
         await owner.Reads.Heads.VisitAsync(
             page =>
             {
-                streams.AddRange(page.Select(each => new StreamId(each.Name)));
+                foreach (var (name, _) in page.TakeWhile(_ => prefixes.Count < MostPrefixes))
+                    prefixes.Add(name[..(name.IndexOf('/', StringComparison.Ordinal) + 1)]);
                 return default;
             },
             cancellationToken).ConfigureAwait(false);
-        return new TimerStreams(streams);
+        return new TimerStreams(prefixes);
     }
 
     /// <summary>The event in the stream that scheduled a command; unchanged if that is not found.</summary>
     /// <param name="recorded">Has the version and the command id of the event that set the timer.</param>
     /// <param name="command">The timer's command.</param>
     public RecordedEvent Locate(RecordedEvent recorded, StoredCommand command) =>
-        ValuesIn(command.Body).SelectMany(value => _byKey[value])
-            .Select(stream => recorded with { Stream = stream })
+        ValuesIn(command.Body).Where(value => value.Length is > 0 and <= StreamId.MaxLength && !value.Any(char.IsControl))
+            .SelectMany(key => prefixes.Select(prefix => prefix + key)).Where(name => name.Length <= StreamId.MaxLength)
+            .Select(name => recorded with { Stream = new StreamId(name) })
             .FirstOrDefault(guess => TimerTable.CommandIdOf(guess) == command.Id, recorded);
 
     private static List<string> ValuesIn(byte[] json)
