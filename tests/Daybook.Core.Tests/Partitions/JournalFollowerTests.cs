@@ -113,7 +113,7 @@ public sealed class JournalFollowerTests
     /// <summary>A store that a restore can replace. A follower may only open ledgers.</summary>
     private sealed class Replaceable : ILedgerStore
     {
-        public required ILedgerStore Current { get; set; }
+        public required FaultyLedgerStore Current { get; set; }
 
         public int MaxEntryBytes => Current.MaxEntryBytes;
 

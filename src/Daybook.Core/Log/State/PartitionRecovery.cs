@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Daybook.Coordination;
 
 namespace Daybook.Core.Log;
@@ -7,6 +8,7 @@ namespace Daybook.Core.Log;
 /// <param name="commandWindow">The size of the window.</param>
 /// <param name="warn">Receives the failure of a recovery point.</param>
 /// <param name="dirtyHeads">The <see cref="HeadChanges.Limit"/>; 0 for a reader that will not write the journal.</param>
+[SuppressMessage("Design", "CA1001", Justification = "The cursor releases its reads at the end of the records, or with their token.")]
 internal sealed class PartitionRecovery(int commandWindow, Action<DaybookException> warn, int dirtyHeads = 0)
 {
     /// <summary>A follower holds this multiple of the limit of dirty heads, as an owner does while its flush lags.</summary>

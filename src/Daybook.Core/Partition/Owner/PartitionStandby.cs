@@ -107,12 +107,14 @@ internal sealed class PartitionStandby(JournalFollower follower, Scheduler sched
             using (pace is null ? null : await pace.EnterAsync(ended).ConfigureAwait(false))
                 await follower.CatchUpAsync(ended).ConfigureAwait(false);
             CaughtUp?.Invoke();
-            if (recovery.IsFull || !await (pace?.WaitAsync(recovery, ended) ?? recovery.WaitAsync(ended)).ConfigureAwait(false))
+            if (recovery.IsFull || !await WaitAsync().ConfigureAwait(false))
                 return recovery.Next > before;
             _setbacks = 0;
         }
         while (++waits < WaitsPerManifest && !recovery.IsFlushDue);
         return true;
+
+        ValueTask<bool> WaitAsync() => pace is null ? recovery.WaitAsync(ended) : pace.WaitAsync(recovery, ended);
     }
 
     /// <summary>A ledger is missing when it was replaced, or was empty at another process's takeover. That spoils no replay.</summary>
