@@ -4,6 +4,7 @@ using Daybook.Core.Tests.Engine;
 using Daybook.Core.Tests.Heads;
 using Daybook.Ledgers;
 using Daybook.Scheduling;
+using Daybook.Testing.Faults;
 
 namespace Daybook.Core.Tests.Partitions;
 
