@@ -25,6 +25,37 @@ public sealed class StateCacheTests
         Assert.Equal([false, false, true, true, true], Kept);
     }
 
+    [Theory, InlineData(0, 0, 5), InlineData(10, 90, 100)]
+    public void Passes_over_more_states_than_fit_keep_most_of_them(int probation, int leastHits, int mostHits)
+    {
+        var (cache, heads) = (new StateCache(100, probation: probation), Heads("a", 125));
+
+        var hits = Enumerable.Range(0, 10).Select(_ => Use(cache, heads)).ToList();
+
+        Assert.InRange(hits[^1], leastHits, mostHits);
+        Assert.InRange(cache.Hot.Count(), 100, 100 + probation);
+    }
+
+    [Fact]
+    public void Other_states_replace_those_that_have_become_idle()
+    {
+        var (cache, later) = (new StateCache(100, probation: 10), Heads("b", 80));
+        Use(cache, Heads("a", 100));
+
+        Assert.Equal(later.Length, Enumerable.Range(0, 4).Select(_ => Use(cache, later)).ToList()[^1]);
+    }
+
+    private static StreamHead[] Heads(string category, int count) =>
+        [.. Enumerable.Range(0, count).Select(i => new StreamHead($"{category}/{i}") { Version = 1 })];
+
+    /// <returns>How many of the states were cached.</returns>
+    private int Use(StateCache cache, StreamHead[] heads) => heads.Count(head =>
+    {
+        var isCached = StateCache.TryGet(head, _wallets, out _);
+        cache.Put(head, _wallets, "state", isKnown: true);
+        return isCached;
+    });
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -52,6 +52,7 @@ internal sealed record BookPlan
         MaxRecordBytes = Options.MaxRecordBytes,
         SnapshotEvery = Options.SnapshotEvery,
         CachedStates = Memory.CachedStates,
+        HasProbation = Options.CachedStates == new DaybookOptions().CachedStates,
         DirtyHeads = Memory.DirtyHeads,
         RecoveryPointEvery = Options.RecoveryPointEvery,
         SmallPointEvery = Options.RecoveryPointEvery == new DaybookOptions().RecoveryPointEvery

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Runtime.InteropServices;
 using Daybook.Core.Common;
 using Daybook.Core.Model;
@@ -33,13 +34,13 @@ internal sealed class HeadFlush
     public async ValueTask WriteAsync(HeadRunWriter writer, CancellationToken cancellationToken)
     {
         var (key, places) = (new byte[HeadKeys.MostBytes], new List<(long Version, Location At)>());
-        Heads.Sort(static (one, other) => HeadKeys.Compare(one.Name, other.Name));
-        foreach (var stream in Heads)
+        var sorted = new SortedKeys(Heads);
+        foreach (var index in sorted.Order)
         {
-            writer.Add(HeadKeys.OfHead(stream.Name, key), stream.Head);
+            writer.Add(sorted[index], Heads[index].Head);
             await writer.PaceAsync(cancellationToken).ConfigureAwait(false);
         }
-        foreach (var stream in Heads.Where(static stream => stream.Head.Version > PlaceList.ShortStream))
+        foreach (var stream in sorted.Order.Select(index => Heads[index]).Where(stream => stream.Head.Version > PlaceList.ShortStream))
         {
             places.Clear();
             _changes.PlacesOf(stream.Change, places);
@@ -50,6 +51,30 @@ internal sealed class HeadFlush
             }
             await writer.PaceAsync(cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>The keys of the heads in one buffer. Sorting the names themselves would miss the CPU's cache at each comparison.</summary>
+    private sealed class SortedKeys
+    {
+        private readonly ArrayBufferWriter<byte> _keys;
+        private readonly int[] _starts;
+
+        public SortedKeys(List<CapturedHead> heads)
+        {
+            _keys = new(HeadKeys.MostBytes + (heads is [var first, ..] ? heads.Count * first.Name.Length : 0));
+            (_starts, Order) = (new int[heads.Count + 1], [.. Enumerable.Range(0, heads.Count)]);
+            for (var i = 0; i < heads.Count; i++)
+            {
+                _keys.Advance(HeadKeys.OfHead(heads[i].Name, _keys.GetSpan(HeadKeys.MostBytes)).Length);
+                _starts[i + 1] = _keys.WrittenCount;
+            }
+            Array.Sort(Order, (one, other) => this[one].SequenceCompareTo(this[other]));
+        }
+
+        /// <summary>The indexes of the heads, by key.</summary>
+        public int[] Order { get; }
+
+        public ReadOnlySpan<byte> this[int index] => _keys.WrittenSpan[_starts[index].._starts[index + 1]];
     }
 }
 

@@ -2,19 +2,25 @@ using Daybook.Core.Model;
 
 namespace Daybook.Core.Log;
 
-/// <summary>Folded states in memory, the most used kept (a clock: second chance for those touched since the hand last came by).</summary>
+/// <summary>
+/// Folded states in memory, the most used kept (a clock: second chance for those touched since the hand last came by). A newcomer moves the
+/// hand by one step. If that finds a state in use, the newcomer is on probation, and stays only while it is dirty or used again. So a pass
+/// over more aggregates than fit does not empty the cache.
+/// </summary>
 /// <param name="capacity">How many are kept.</param>
 /// <param name="streams">Loses a clean head together with its state.</param>
-internal sealed class StateCache(int capacity, StreamTable? streams = null)
+/// <param name="probation">How many more may be on probation. Beyond that, the hand moves until it finds a place.</param>
+internal sealed class StateCache(int capacity, StreamTable? streams = null, int probation = 0)
 {
     private readonly List<StreamHead> _cached = [];
+    private readonly Queue<StreamHead> _onProbation = [];
     private int _hand;
 
     /// <summary>The number of the last durable batch. What was changed in a later one stays cached: it cannot be loaded yet.</summary>
     public long Durable { get; set; }
 
     /// <summary>The streams in use.</summary>
-    public IEnumerable<StreamHead> Hot => _cached;
+    public IEnumerable<StreamHead> Hot => _cached.Concat(_onProbation);
 
     /// <summary>The state, those events in flight included.</summary>
     /// <returns>False when it must be loaded, also since another model's aggregate has folded it.</returns>
@@ -45,7 +51,7 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null)
     public void Adopt(BookModel model)
     {
         var successors = new Dictionary<AggregateModel, AggregateModel?>();
-        foreach (var head in _cached)
+        foreach (var head in Hot)
         {
             if (head.Hot is not { IsLocked: false, Model: { } before } hot)
                 continue;
@@ -76,14 +82,31 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null)
         if (head.Hot is { } hot)
             return hot;
         hot = head.Hot = new HotStream();
-        if (_cached.Count < capacity || !TryReplace(head))
+        if (_cached.Count < capacity || !(TryReplace(head, steps: 1) || TryPutOnProbation(head) || TryReplace(head, 2 * _cached.Count)))
             _cached.Add(head);
         return hot;
     }
 
-    private bool TryReplace(StreamHead head)
+    /// <summary>A dirty head keeps its state, so that the flush can store it.</summary>
+    private bool TryPutOnProbation(StreamHead head)
     {
-        for (var steps = 0; steps < 2 * _cached.Count; steps++)
+        for (var steps = 0; steps < 2 && _onProbation.TryDequeue(out var oldest); steps++)
+        {
+            if (streams is { IsTracked: true } && streams.IsDirty(oldest))
+                oldest.Hot!.Referenced = false;
+            else if (TryEvict(oldest))
+                continue;
+            _onProbation.Enqueue(oldest);
+        }
+        if (_onProbation.Count >= probation)
+            return false;
+        _onProbation.Enqueue(head);
+        return true;
+    }
+
+    private bool TryReplace(StreamHead head, int steps)
+    {
+        for (; steps > 0; steps--)
         {
             _hand = (_hand + 1) % _cached.Count;
             if (!TryEvict(_cached[_hand]))

@@ -96,6 +96,9 @@ internal sealed class StreamTable
         _unused.Push(place);
     }
 
+    /// <summary>Whether the runs lack a change of a head.</summary>
+    public bool IsDirty(StreamHead head) => head.Change > Changes.Released;
+
     /// <summary>Depends on a seed of the process: names come from clients, which must not be able to choose what collides.</summary>
     public static uint Hash(ReadOnlySpan<char> name) => (uint)string.GetHashCode(name);
 
@@ -111,8 +114,6 @@ internal sealed class StreamTable
         }
         return -1;
     }
-
-    private bool IsDirty(StreamHead head) => head.Change > Changes.Released;
 
     private StreamHead Add(string name, uint hash)
     {

@@ -38,6 +38,9 @@ internal sealed record PartitionLimits
     /// <summary>How many states are kept in memory.</summary>
     public int CachedStates { get; init; } = 100_000;
 
+    /// <summary>Whether up to a third more states may be kept on probation (see <see cref="Log.StateCache"/>).</summary>
+    public bool HasProbation { get; init; }
+
     /// <summary>How many changed heads are written to the index together.</summary>
     public int DirtyHeads { get; init; } = 32 * 1024;
 

@@ -53,17 +53,27 @@ internal sealed class InlineStates(PartitionServices services)
             watch.Leave();
         }
         if (buffer.Length <= InlineState.MostBytes)
-            head.Head = head.Head with { State = new(head.Head.Version, head.Model.Fingerprint, buffer.ToArray()) };
+            head.Head = head.Head with { State = new(head.Head.Version, head.Model.Fingerprint, buffer.Copy()) };
     }
 
     /// <summary>Stops the serializer of a large state early.</summary>
     private sealed class SmallBuffer : IBufferWriter<byte>
     {
         private readonly byte[] _bytes = new byte[32 * 1024];
+        private Memory<byte> _free;
 
         public int Length { get; set; }
 
-        public byte[] ToArray() => _bytes[..Length];
+        /// <summary>The copies share arrays, because each object that outlives a garbage collection makes it longer.</summary>
+        public ReadOnlyMemory<byte> Copy()
+        {
+            if (_free.Length < Length)
+                _free = new byte[16 * 1024];
+            var copy = _free[..Length];
+            _bytes.AsMemory(0, Length).CopyTo(copy);
+            _free = _free[Length..];
+            return copy;
+        }
 
         public void Advance(int count) => Length += count;
 
