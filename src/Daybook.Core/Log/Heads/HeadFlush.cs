@@ -16,12 +16,14 @@ internal sealed class HeadFlush
     /// <param name="end">The <see cref="HeadRun.End"/>.</param>
     public HeadFlush(StreamTable table, JournalOffset end)
     {
-        (_changes, End, Heads) = (table.Changes.Capture(), end, new(table.Changes.Heads));
+        (_changes, End) = (table.Changes.Capture(), end);
+        var (heads, count) = (ArrayPool<CapturedHead>.Shared.Rent(table.Changes.Heads), 0);
         foreach (var head in _changes.Heads())
         {
             var hot = head.Hot is { IsLoaded: true } loaded ? loaded : null;
-            Heads.Add(new CapturedHead(head.Name, head.Change, hot?.Model, hot?.State) { Head = head.Stored });
+            heads[count++] = new CapturedHead(head.Name, head.Change, hot?.Model, hot?.State, head.Stored);
         }
+        Heads = new(heads, 0, count);
     }
 
     public JournalOffset End { get; }
@@ -29,12 +31,20 @@ internal sealed class HeadFlush
     /// <summary>The number of the last change in it.</summary>
     public long Last => _changes.Last;
 
-    public List<CapturedHead> Heads { get; }
+    public ArraySegment<CapturedHead> Heads { get; private set; }
+
+    /// <summary>Lets a later flush reuse the memory, which saves full garbage collections. Nobody may use the heads afterwards.</summary>
+    public void Recycle()
+    {
+        Heads.AsSpan().Clear();
+        ArrayPool<CapturedHead>.Shared.Return(Heads.Array!);
+        Heads = [];
+    }
 
     public async ValueTask WriteAsync(HeadRunWriter writer, CancellationToken cancellationToken)
     {
         var (key, places) = (new byte[HeadKeys.MostBytes], new List<(long Version, Location At)>());
-        var sorted = new SortedKeys(Heads);
+        using var sorted = new SortedKeys(Heads);
         foreach (var index in sorted.Order)
         {
             writer.Add(sorted[index], Heads[index].Head);
@@ -52,30 +62,6 @@ internal sealed class HeadFlush
             await writer.PaceAsync(cancellationToken).ConfigureAwait(false);
         }
     }
-
-    /// <summary>The keys of the heads in one buffer. Sorting the names themselves would miss the CPU's cache at each comparison.</summary>
-    private sealed class SortedKeys
-    {
-        private readonly ArrayBufferWriter<byte> _keys;
-        private readonly int[] _starts;
-
-        public SortedKeys(List<CapturedHead> heads)
-        {
-            _keys = new(HeadKeys.MostBytes + (heads is [var first, ..] ? heads.Count * first.Name.Length : 0));
-            (_starts, Order) = (new int[heads.Count + 1], [.. Enumerable.Range(0, heads.Count)]);
-            for (var i = 0; i < heads.Count; i++)
-            {
-                _keys.Advance(HeadKeys.OfHead(heads[i].Name, _keys.GetSpan(HeadKeys.MostBytes)).Length);
-                _starts[i + 1] = _keys.WrittenCount;
-            }
-            Array.Sort(Order, (one, other) => this[one].SequenceCompareTo(this[other]));
-        }
-
-        /// <summary>The indexes of the heads, by key.</summary>
-        public int[] Order { get; }
-
-        public ReadOnlySpan<byte> this[int index] => _keys.WrittenSpan[_starts[index].._starts[index + 1]];
-    }
 }
 
 /// <summary>A head on its way into a run.</summary>
@@ -83,7 +69,5 @@ internal sealed class HeadFlush
 /// <param name="Change">The number of its last change.</param>
 /// <param name="Model">What folded its cached state.</param>
 /// <param name="State">That state; null if there is none.</param>
-internal sealed record CapturedHead(string Name, long Change, AggregateModel? Model, object? State)
-{
-    public StoredHead Head { get; set; }
-}
+/// <param name="Head">What the run gets.</param>
+internal record struct CapturedHead(string Name, long Change, AggregateModel? Model, object? State, StoredHead Head);

@@ -158,6 +158,8 @@ internal sealed partial class HeadWorker : IDisposable
             await _states.AddAsync(flush).ConfigureAwait(false);
             await Indexer.WriteAsync(flush, _ended.Token).ConfigureAwait(false);
             Publish(flush.Last);
+            if (!_states.HasHung)
+                flush.Recycle();
             return request.HasMore;
         }
         catch (OperationCanceledException)

@@ -7,7 +7,8 @@ namespace Daybook.Core.Partition;
 /// <summary>Serializes the small states of a flush, outside the owner's turn.</summary>
 internal sealed class InlineStates(PartitionServices services)
 {
-    private bool _hasHung;
+    /// <summary>Whether a serializer has not returned. Its thread may still change the heads of its flush.</summary>
+    public bool HasHung { get; private set; }
 
     /// <summary>Whether the states of an aggregate are stored with their heads. Without a known fold, nothing would notice when
     /// <c>Apply</c> changes, not even for a stream that is too short for a snapshot.</summary>
@@ -17,26 +18,31 @@ internal sealed class InlineStates(PartitionServices services)
     /// <summary>Gives the heads their states. One that cannot be written is left out, which costs only speed.</summary>
     public async ValueTask AddAsync(HeadFlush flush)
     {
-        var heads = flush.Heads.FindAll(head => head is { Model: { } model, State: { } state } && Suit(model, services.Limits)
-            && model.Form.IsStorable(state));
-        if (_hasHung || heads.Count == 0)
+        if (HasHung || !flush.Heads.Any(Suits))
             return;
         try
         {
             await FoldWatch.RunAsync(services.Scheduler, services.Time, services.Limits.HandlerTimeout, watch =>
             {
                 var buffer = new SmallBuffer();
-                heads.ForEach(head => Add(head, buffer, watch));
+                foreach (ref var head in flush.Heads.AsSpan())
+                {
+                    if (Suits(head))
+                        Add(ref head, buffer, watch);
+                }
                 return default;
             }).ConfigureAwait(false);
         }
         catch (DaybookException) // each further attempt would lose another thread
         {
-            _hasHung = true;
+            HasHung = true;
         }
     }
 
-    private static void Add(CapturedHead head, SmallBuffer buffer, FoldWatch watch)
+    private bool Suits(CapturedHead head) =>
+        head is { Model: { } model, State: { } state } && Suit(model, services.Limits) && model.Form.IsStorable(state);
+
+    private static void Add(ref CapturedHead head, SmallBuffer buffer, FoldWatch watch)
     {
         buffer.Length = 0;
         watch.Enter(head.Name);
