@@ -47,7 +47,7 @@ public sealed partial class DaybookOptions
     /// <summary>
     /// The number of records of a partition after which a recovery point is taken; it bounds what a takeover must replay. A book that is
     /// closed takes one earlier if that makes the next opening read less. At least 1,000. Default 500,000. Unless you change it, a
-    /// book at level 0.3.0 takes one after about 150,000, or more with a larger <see cref="CommandWindow"/>.
+    /// book at level 0.3.0 takes one after about 180,000, or more with a larger <see cref="CommandWindow"/>.
     /// </summary>
     public int RecoveryPointEvery { get; set; } = 500_000;
 

@@ -56,7 +56,7 @@ internal sealed record BookPlan
         DirtyHeads = Memory.DirtyHeads,
         RecoveryPointEvery = Options.RecoveryPointEvery,
         SmallPointEvery = Options.RecoveryPointEvery == new DaybookOptions().RecoveryPointEvery
-            ? Math.Max(150_000, Options.CommandWindow / 5 * 3)
+            ? Math.Max(180_000, Options.CommandWindow / 25 * 18)
             : int.MaxValue,
         CommandRetention = Options.CommandRetention,
         MaxStreams = Options.MaxStreamsPerTransaction,
