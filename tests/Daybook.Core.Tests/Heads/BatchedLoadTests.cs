@@ -53,7 +53,7 @@ public sealed class BatchedLoadTests
         var (entered, posted) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
         book.OwnerOf(default).Post(new InspectRequest<bool>(_ => entered.TrySetResult() && posted.Task.Wait(Wait.Limit)));
         await entered.Task;
-        Task<string>[] reads = [.. keys.Select(async key => (await book.ReadAsync<Label>(key)).State!.Text)];
+        Task<string>[] reads = [.. keys.Select(async key => (await book.ReadAsync<Sticker>(key)).State!.Text)];
         posted.SetResult();
         return reads;
     }
@@ -68,14 +68,14 @@ public sealed class BatchedLoadTests
         await book.OwnerOf(default).Heads.FlushAsync();
     }
 
-    public sealed record Print(string Label);
+    public sealed record Print(string Sticker);
 
-    [EventType("label.printed")]
+    [EventType("sticker.printed")]
     public sealed record Printed(string Text);
 
-    public sealed record Label
+    public sealed record Sticker
     {
-        public Label(string text)
+        public Sticker(string text)
         {
             if (text == "1")
                 s_readable.Wait();
@@ -86,11 +86,11 @@ public sealed class BatchedLoadTests
 
         public string Padding { get; init; } = new('x', 400);
 
-        public static Label Create(Printed e) => new(e.Text);
+        public static Sticker Create(Printed e) => new(e.Text);
     }
 
     private static class Labeling
     {
-        public static Decision Handle(Print c, Label? label) => Decision.Emit(new Printed(c.Label));
+        public static Decision Handle(Print c, Sticker? sticker) => Decision.Emit(new Printed(c.Sticker));
     }
 }
