@@ -6,7 +6,10 @@ namespace Daybook.Postgres.Ledgers;
 /// One order of appends across ledgers. One group is in flight while the next one gathers, and a group commits whole or not at all, so the
 /// database always holds a prefix of what was accepted. The first group that fails ends the lane and all of its writers. Thread-safe.
 /// </summary>
-internal sealed class AppendLane(GroupCommitter committer, Scheduler scheduler)
+/// <param name="committer">Writes a group.</param>
+/// <param name="scheduler">Runs the commits.</param>
+/// <param name="linger">How long deferred appends wait for one that starts a commit.</param>
+internal sealed class AppendLane(GroupCommitter committer, Scheduler scheduler, TimeSpan linger)
 {
     private readonly Lock _lock = new();
     private readonly Queue<PendingAppend> _waiting = [];
@@ -14,6 +17,7 @@ internal sealed class AppendLane(GroupCommitter committer, Scheduler scheduler)
     private PostgresLedgerWriter[] _losers = [];
     private volatile DaybookException? _failure;
     private bool _isCommitting;
+    private bool _isDue;
 
     /// <summary>Why the lane has ended; null while it works.</summary>
     public DaybookException? Failure => _failure;
@@ -23,19 +27,44 @@ internal sealed class AppendLane(GroupCommitter committer, Scheduler scheduler)
     public bool CanBeReplaced => _failure is not null && Array.TrueForAll(_losers, writer => writer.IsReleased);
 
     /// <summary>Gives an append its place in the order, unless the lane has ended.</summary>
-    public bool TryAccept(PendingAppend append)
+    public bool TryAccept(PendingAppend append, bool isDeferred)
     {
         lock (_lock)
         {
             if (_failure is not null)
                 return false;
             _waiting.Enqueue(append);
-            if (_isCommitting)
-                return true;
+            if (isDeferred && !_isCommitting && _waiting.Count == 1)
+                _ = LingerAsync(append);
+        }
+        if (!isDeferred)
+            Flush();
+        return true;
+    }
+
+    /// <summary>Commits all waiting appends, at once or after the group in flight.</summary>
+    public void Flush()
+    {
+        lock (_lock)
+        {
+            _isDue = _waiting.Count > 0;
+            if (_isCommitting || !_isDue)
+                return;
             _isCommitting = true;
         }
         _ = CommitAsync();
-        return true;
+    }
+
+    /// <summary>Uses the system's clock, because the stopped clock of a test must not keep an entry from being written.</summary>
+    private async Task LingerAsync(PendingAppend oldest)
+    {
+        await scheduler.DelayAsync(linger, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        lock (_lock)
+        {
+            if (!_waiting.TryPeek(out var first) || first != oldest)
+                return;
+        }
+        Flush();
     }
 
     private async Task CommitAsync()
@@ -56,7 +85,11 @@ internal sealed class AppendLane(GroupCommitter committer, Scheduler scheduler)
     {
         lock (_lock)
         {
-            _group.Fill(_waiting);
+            if (_isDue)
+                _group.Fill(_waiting);
+            else if (_waiting.TryPeek(out var deferred))
+                _ = LingerAsync(deferred);
+            _isDue &= _waiting.Count > 0;
             return _isCommitting = _group.Appends.Count > 0;
         }
     }

@@ -11,7 +11,7 @@ internal sealed class LedgerWriters(GroupCommitter committer, LedgerChanges chan
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<LedgerId, PostgresLedgerWriter> _writers = new();
     private readonly Signal _released = new(options.Scheduler);
-    private AppendLane _lane = new(committer, options.Scheduler);
+    private AppendLane _lane = new(committer, options.Scheduler, options.Linger);
 
     public bool HasAny => !_writers.IsEmpty;
 
@@ -83,7 +83,7 @@ internal sealed class LedgerWriters(GroupCommitter committer, LedgerChanges chan
                 return _lane;
             if (committer.Loss is { } loss)
                 throw new DaybookException(loss.Code, loss.Message, loss);
-            return _lane.CanBeReplaced ? _lane = new AppendLane(committer, options.Scheduler) : null;
+            return _lane.CanBeReplaced ? _lane = new AppendLane(committer, options.Scheduler, options.Linger) : null;
         }
     }
 }

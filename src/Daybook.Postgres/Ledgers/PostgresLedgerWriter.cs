@@ -4,7 +4,8 @@ using Daybook.Scheduling;
 namespace Daybook.Postgres.Ledgers;
 
 /// <summary>Numbers the entries of one ledger, and hands them to the lane in which the ledger was created.</summary>
-internal sealed class PostgresLedgerWriter(LedgerState ledger, AppendLane lane, LedgerWriters writers, Scheduler scheduler) : ILedgerWriter
+internal sealed class PostgresLedgerWriter(LedgerState ledger, AppendLane lane, LedgerWriters writers, Scheduler scheduler)
+    : ILedgerWriter, IDeferringWriter
 {
     private readonly Lock _lock = new();
     private Func<LedgerId, DaybookException>? _stopped;
@@ -26,21 +27,11 @@ internal sealed class PostgresLedgerWriter(LedgerState ledger, AppendLane lane, 
     /// <summary>Whether its user is done with it, or was replaced by a recovery or a deletion in this process.</summary>
     public bool IsReleased => _isReleased;
 
-    public Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry)
-    {
-        if (entry.Length > PostgresLedgerStore.EntryLimit)
-            return Task.FromException<EntryId>(LedgerErrors.TooLarge(Id, entry.Length, PostgresLedgerStore.EntryLimit));
-        lock (_lock)
-        {
-            if ((ledger.IsDeleted ? LedgerErrors.NoSuchLedger(Id) : _stopped?.Invoke(Id) ?? EndedByOthers()) is { } error)
-                return Task.FromException<EntryId>(error);
-            var append = new PendingAppend(this, _next, entry, scheduler);
-            if (!lane.TryAccept(append))
-                return Task.FromException<EntryId>(LedgerFailures.WriterEnded(Id, lane.Failure!));
-            (_next, _lastAppend) = (_next.Next, append.Task);
-            return append.Task;
-        }
-    }
+    public Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry) => AppendAsync(entry, isDeferred: false);
+
+    public Task<EntryId> AppendDeferredAsync(ReadOnlyMemory<byte> entry) => AppendAsync(entry, isDeferred: true);
+
+    public void Flush() => lane.Flush();
 
     public async ValueTask CloseAsync(CancellationToken cancellationToken = default)
     {
@@ -81,11 +72,28 @@ internal sealed class PostgresLedgerWriter(LedgerState ledger, AppendLane lane, 
     public DaybookException? EndedByOthers() =>
         ledger.IsDeleted ? LedgerErrors.NoSuchLedger(Id) : ledger.IsClosed ? LedgerErrors.Fenced(Id) : null;
 
+    private Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry, bool isDeferred)
+    {
+        if (entry.Length > PostgresLedgerStore.EntryLimit)
+            return Task.FromException<EntryId>(LedgerErrors.TooLarge(Id, entry.Length, PostgresLedgerStore.EntryLimit));
+        lock (_lock)
+        {
+            if ((ledger.IsDeleted ? LedgerErrors.NoSuchLedger(Id) : _stopped?.Invoke(Id) ?? EndedByOthers()) is { } error)
+                return Task.FromException<EntryId>(error);
+            var append = new PendingAppend(this, _next, entry, scheduler);
+            if (!lane.TryAccept(append, isDeferred))
+                return Task.FromException<EntryId>(LedgerFailures.WriterEnded(Id, lane.Failure!));
+            (_next, _lastAppend) = (_next.Next, append.Task);
+            return append.Task;
+        }
+    }
+
     private async Task StopAsync(Func<LedgerId, DaybookException> why)
     {
         Task last;
         lock (_lock)
             (_stopped, last) = (_stopped ?? why, _lastAppend);
+        Flush();
         await last.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

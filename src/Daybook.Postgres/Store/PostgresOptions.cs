@@ -68,6 +68,9 @@ public sealed record PostgresOptions
     /// <summary>The pool that the parts of a book share; null for a part that is opened alone.</summary>
     internal ConnectionPool? Pool { get; init; }
 
+    /// <summary>The longest that a deferred entry waits for a commit to share, by the system's clock.</summary>
+    internal TimeSpan Linger { get; init; } = TimeSpan.FromMilliseconds(10);
+
     internal SchemaName StoreSchema => new($"{Schema}_store");
 
     internal string KeysSchema => $"{Schema}_keys";

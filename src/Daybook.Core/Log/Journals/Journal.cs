@@ -42,6 +42,9 @@ internal sealed class Journal(
     /// <summary>Appends a sealed entry. The bytes belong to the ledger until the task completes.</summary>
     public Task<EntryId> AppendAsync(ReadOnlyMemory<byte> entry) => writer.AppendAsync(entry);
 
+    /// <summary>The writer of the present ledger, if it can defer entries.</summary>
+    public IDeferringWriter? Deferring => writer as IDeferringWriter;
+
     /// <summary>Reads all entries whose records lie at or after an offset and before the offset <paramref name="end"/>.</summary>
     public IAsyncEnumerable<JournalEntry> ReadAsync(JournalOffset from, JournalOffset end, CancellationToken cancellationToken) =>
         Reader.ReadAsync(from, end, cancellationToken);

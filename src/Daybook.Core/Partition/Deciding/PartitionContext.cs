@@ -142,4 +142,7 @@ internal readonly record struct Ownership(
 {
     /// <summary>The level of the journal at the takeover.</summary>
     public Version Level { get; init; } = BookLevels.V02;
+
+    /// <summary>Whether the store takes entries that are <see cref="Batch.IsDeferred"/>.</summary>
+    public bool CanDefer { get; init; }
 }

@@ -224,6 +224,7 @@ internal sealed class Recorder(PartitionContext context)
     {
         if (context.Batches.Open.Entry.Encoder.Length > context.Limits.BatchBytes)
             context.Seal();
+        context.Batches.Open.HasVisibleRecords |= kind is not (RecordKind.Prepared or RecordKind.End);
         return new RecordScope(context.Batches.Open.Entry, kind, maxBytes);
     }
 }

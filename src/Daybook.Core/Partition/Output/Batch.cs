@@ -34,6 +34,12 @@ internal sealed class Batch(long number, EntryBuilder entry)
     /// written.</summary>
     public bool IsAwaited => Replies.Count + Lookups.Count + Messages.Count > 0;
 
+    /// <summary>Whether a record may matter to readers. Prepared and End records do not.</summary>
+    public bool HasVisibleRecords { get; set; }
+
+    /// <summary>Whether the sealed entry starts no commit of the store, but leaves with a later entry.</summary>
+    public bool IsDeferred { get; set; }
+
     /// <summary>Forgets everything but the buffers.</summary>
     public void Clear()
     {
@@ -41,6 +47,7 @@ internal sealed class Batch(long number, EntryBuilder entry)
         Lookups.Clear();
         Messages.Clear();
         DurableMessages.Clear();
+        (HasVisibleRecords, IsDeferred) = (false, false);
     }
 
     /// <summary>Begins another batch in the buffers of this one, which was cleared.</summary>

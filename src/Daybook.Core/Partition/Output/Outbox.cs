@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Common;
 
 namespace Daybook.Core.Partition;
@@ -26,21 +27,21 @@ internal sealed class Outbox(Ownership ownership, BatchQueue batches, PartitionL
 
     /// <summary>Replies once everything decided so far is durable.</summary>
     public void ReplyWhenDurable<T>(Request<T> request, T response) =>
-        (batches.Last?.Replies ?? Output.Replies).Add(request.ReplyWith(response));
+        (Await(batches.Last)?.Replies ?? Output.Replies).Add(request.ReplyWith(response));
 
     /// <summary>Fails a request once everything decided so far is durable.</summary>
     public void FailWhenDurable(Request request, DaybookException error) =>
-        (batches.Last?.Replies ?? Output.Replies).Add(new Reply(request, error));
+        (Await(batches.Last)?.Replies ?? Output.Replies).Add(new Reply(request, error));
 
     /// <summary>Replies with what the owner has in memory, once the batch of its last change is durable. That batch may be older than the
     /// request, so the reply also needs a valid lease (invariant F4).</summary>
     public void ReplyFromMemory<T>(Request<T> request, T response, long changedIn = 0) =>
-        (changedIn > batches.Durable ? batches.At(changedIn).Replies : Output.Replies)
+        (changedIn > batches.Durable ? Await(batches.At(changedIn)).Replies : Output.Replies)
             .Add(request.ReplyWith(response) with { IsFromMemory = true });
 
     /// <summary>Has a request answered from a command's record, once that is durable.</summary>
     public void ReplyFromRecord(Request<Outcome> request, Location record) =>
-        (batches.Holding(record)?.Lookups ?? Output.Lookups).Add(new RecordLookup(request, record));
+        (Await(batches.Holding(record))?.Lookups ?? Output.Lookups).Add(new RecordLookup(request, record));
 
     /// <summary>Sends a message that depends on no record.</summary>
     public void Send(TransactionMessage message) => Output.Messages.Add(message);
@@ -49,22 +50,26 @@ internal sealed class Outbox(Ownership ownership, BatchQueue batches, PartitionL
     public void SendWhenSafe(TransactionMessage message, long batch)
     {
         var isSafe = batch <= batches.Durable || (batch < batches.Open.Number && ownership.SharesOrder(message.To));
-        (isSafe ? Output.Messages : batches.At(batch).Messages).Add(message);
+        (isSafe ? Output.Messages : Await(batches.At(batch)).Messages).Add(message);
     }
 
     /// <summary>Sends a message once everything decided so far is safe.</summary>
     public void SendWhenSafe(TransactionMessage message) => SendWhenSafe(message, batches.Last?.Number ?? batches.Durable);
 
     /// <summary>Sends a message once everything decided so far is durable, even if the store keeps one order.</summary>
-    public void SendWhenDurable(TransactionMessage message) => (batches.Last?.DurableMessages ?? Output.Messages).Add(message);
+    public void SendWhenDurable(TransactionMessage message) =>
+        (Await(batches.Last)?.DurableMessages ?? Output.Messages).Add(message);
 
     /// <summary>Has a state loaded, once all its events are durable.</summary>
     public void Load(StateLoad load)
     {
         if (IsReadable(load))
+        {
             Output.Loads.Add(load);
-        else
-            _heldLoads.Enqueue(load);
+            return;
+        }
+        _heldLoads.Enqueue(load);
+        Await(batches.At(load.Head.Hot!.ChangedIn));
     }
 
     /// <summary>Starts a load that depends on no record.</summary>
@@ -85,25 +90,34 @@ internal sealed class Outbox(Ownership ownership, BatchQueue batches, PartitionL
 
     /// <summary>
     /// Whether the open batch should be written now or grow first. While other entries are in flight, one that nobody waits for grows. On
-    /// an ordered store, messages leave when their entry is accepted, so an entry with messages never waits.
+    /// an ordered store, messages leave when their entry is accepted, so an entry with messages never waits. Nor does one
+    /// that a deferred entry may be waiting for.
     /// </summary>
     public bool IsOpenBatchDue()
     {
         if (batches.InFlight == 0)
             return true;
         var open = batches.Open;
+        if (batches.Pending[^1].IsDeferred && (open.HasVisibleRecords || open.IsAwaited || open.DurableMessages.Count > 0))
+            return true;
         var hasRoom = open.IsAwaited && batches.InFlight < limits.EntriesInFlight;
         return ownership.SharesOrder(ownership.Id)
             ? hasRoom || open.Messages.Count > 0
             : hasRoom && open.Entry.Count >= limits.LeastPipelinedRecords;
     }
 
-    /// <summary>Hands the open batch to the ledger, and releases the messages that need no more than that.</summary>
+    /// <summary>
+    /// Hands the open batch to the ledger, and releases the messages that need no more than that. It defers an entry that nobody waits
+    /// for, and one with a commit whose participants are about to resolve it. A lone transaction then takes one commit of the store.
+    /// </summary>
     public void Seal()
     {
         var batch = batches.Seal(ownership.Epoch);
         Output.Entries.Add(batch);
+        var commits = ownership.CanDefer && batch.Messages.Exists(static message => message is DecisionMessage { Commit: true });
         batch.Messages.RemoveAll(_sendsOnAcceptance ??= TrySendOnAcceptance);
+        batch.IsDeferred = ownership.CanDefer && batch.Messages.Count + batch.DurableMessages.Count == 0
+            && (commits || !(batch.HasVisibleRecords || batch.IsAwaited));
     }
 
     /// <summary>The oldest entry in flight is durable: releases everything that waited for it.</summary>
@@ -135,6 +149,13 @@ internal sealed class Outbox(Ownership ownership, BatchQueue batches, PartitionL
         }
         foreach (var request in batches.Open.Requests)
             Fail(request, nothingWritten);
+    }
+
+    [return: NotNullIfNotNull(nameof(batch))]
+    private Batch? Await(Batch? batch)
+    {
+        Output.NeedsFlush |= batch is { IsDeferred: true };
+        return batch;
     }
 
     private bool IsReadable(StateLoad load) => load.Head.Hot!.ChangedIn <= batches.Durable;

@@ -34,6 +34,9 @@ internal sealed class PartitionOutput
     /// <summary>Messages to other partitions. Each may be lost, doubled or late.</summary>
     public List<TransactionMessage> Messages { get; } = [];
 
+    /// <summary>Whether somebody has begun to wait for an entry that was deferred.</summary>
+    public bool NeedsFlush { get; set; }
+
     /// <summary>The journal shall continue in a new ledger from this offset; reported back as <see cref="LedgerChanged"/>.</summary>
     public JournalOffset? NextLedgerFrom { get; set; }
 

@@ -17,7 +17,9 @@ internal sealed class EntryWriter(Journal journal, PartitionFeed feed, AppendedC
     {
         feed.Offer(batch.Entry);
         commands.Offer(batch.Entry.Next, batch.Entry.Bytes.Span);
-        var append = journal.AppendAsync(batch.Entry.Bytes);
+        var append = batch.IsDeferred && journal.Deferring is { } deferring
+            ? deferring.AppendDeferredAsync(batch.Entry.Bytes)
+            : journal.AppendAsync(batch.Entry.Bytes);
         if (append.IsFaulted)
             return ErrorOf(append);
         appends.Add(append);

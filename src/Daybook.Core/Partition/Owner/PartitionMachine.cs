@@ -91,6 +91,7 @@ internal sealed class PartitionMachine
         var isRolling = _roll.Continue();
         if (_context.Batches.Open.HasRecords && (isRolling || _outbox.IsOpenBatchDue()))
             _context.Seal();
+        output.NeedsFlush |= isRolling;
     }
 
     /// <summary>Replies to every request in the machine, for an owner that stops for good (invariant T6).</summary>

@@ -53,7 +53,10 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
         if (state.Streams.Find(services.Map.OwnStreamOf(id).Value) is { Version: > 0 } own)
             OwnStreamAtTakeover = own.ViewWith(null);
         var ownership = new Ownership(id, services.Map, journal.Epoch, journal.Ledger, next,
-            _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers) { Level = journal.Manifest.WritesAt };
+            _ => services.Ownership.IsWhole && journal.OrdersAcrossLedgers)
+        {
+            Level = journal.Manifest.WritesAt, CanDefer = journal.Deferring is not null,
+        };
         _watch = new HandlerWatch();
         _machine = new PartitionMachine(new PartitionContext(ownership, state, services.Models.Now, services.Limits, _watch)
         {
@@ -222,6 +225,9 @@ internal sealed class PartitionOwner : IThreadPoolWorkItem
     {
         _machine.EndTurn(_output);
         CarryOut();
+        if (_output.NeedsFlush || _drain.HasBegun)
+            Journal.Deferring?.Flush();
+        _output.NeedsFlush = false;
         _sender.Send(_output.Messages);
         if (_output.Loads.Count > 0)
             Reads.Load(_output.Loads);

@@ -13,8 +13,10 @@ internal sealed class TransactionDrain(PartitionServices services)
 
     private volatile Promise<bool>? _drained;
 
+    public bool HasBegun => _drained is not null;
+
     /// <summary>Whether the drain has begun, and an input could start another transaction.</summary>
-    public bool Refuses(PartitionInput input) => _drained is not null && input is WriteRequest or MomentRequest or LockMessage;
+    public bool Refuses(PartitionInput input) => HasBegun && input is WriteRequest or MomentRequest or LockMessage;
 
     /// <summary>Called at the end of each turn, after its messages were sent.</summary>
     public void EndTurn(PartitionMachine machine)
