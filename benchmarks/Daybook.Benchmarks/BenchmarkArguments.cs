@@ -50,6 +50,9 @@ internal sealed record BenchmarkArguments
     /// <summary>How many events each account has when it is loaded after a restart; null if the option was not given.</summary>
     public int? History { get; init; }
 
+    /// <summary>How much longer the way to the database takes, in each direction.</summary>
+    public TimeSpan Delay { get; init; }
+
     public int Partitions { get; init; } = 8;
 
     /// <summary>Where the book is made; a new folder below the temporary one by default. Deleted afterwards.</summary>

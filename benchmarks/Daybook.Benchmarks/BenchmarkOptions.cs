@@ -38,6 +38,7 @@ internal sealed class BenchmarkOptions
     private readonly Option<int> _heapLimit = Positive("--heap-limit", "The heap limit of the processes of payments, in MiB.", 0);
     private readonly Option<bool> _timeOrdered = new("--time-ordered") { Description = "Payments have version 7 keys and ids." };
     private readonly Option<int> _history = Positive("--history", "Each account has this many events, and is loaded after a restart.", 0);
+    private readonly Option<int> _delay = Positive("--delay", "Milliseconds that are added to each way to and from the database.", 0);
     private readonly Option<int> _partitions = Positive("--partitions", "How many partitions a book has.", s_default.Partitions);
     private readonly Option<string?> _data = new("--data") { HelpName = "DIR", Description = "Where the book is made." };
     private readonly Option<string?> _zooKeeper = new("--zookeeper") { HelpName = "HOST:PORT",
@@ -73,7 +74,7 @@ internal sealed class BenchmarkOptions
         {
             _scenario, _seconds, _json, _allocations, _listen, _inFlight, _accounts, _fee, _zipf, _nodes, _events, _partitions, _data,
             _zooKeeper, _ensemble, _writeQuorum, _ackQuorum, _bookies, _protocol, _entryBytes, _entries, _under, _rounds, _peers,
-            _counts, _heapLimit, _timeOrdered, _history,
+            _counts, _heapLimit, _timeOrdered, _history, _delay,
         };
         command.SetAction((words, _) => run(Read(words)));
         return command;
@@ -83,6 +84,9 @@ internal sealed class BenchmarkOptions
     public static string? MistakeIn(BenchmarkArguments arguments, IScenario scenario) => arguments switch
     {
         { Zipf: not <= MaxZipf } => $"--zipf can be at most {MaxZipf}.",
+        { Scenario: "http-transfer" } and ({ Zipf: > 0 } or { Fee: true }) => "http-transfer has no --fee and no --zipf.",
+        { Scenario: "http-transfer", Accounts: < 2 } => "http-transfer needs at least 2 --accounts.",
+        { Delay.Ticks: > 0, Scenario: not "http-transfer" } => "--delay applies only to http-transfer.",
         { Zipf: > 0 } or { Fee: true } when !arguments.Scenario.EndsWith("transfer", StringComparison.Ordinal) =>
             "--fee and --zipf apply only to the transfer scenarios.",
         { History: not null } when !scenario.TakesHistory =>
@@ -114,6 +118,7 @@ internal sealed class BenchmarkOptions
         HeapLimit = words.GetValue(_heapLimit) is var limit and > 0 ? limit : null,
         TimeOrdered = words.GetValue(_timeOrdered),
         History = words.GetValue(_history) is var history and > 0 ? history : null,
+        Delay = TimeSpan.FromMilliseconds(words.GetValue(_delay)),
         Partitions = words.GetValue(_partitions),
         Data = words.GetValue(_data),
         ZooKeeper = words.GetValue(_zooKeeper),

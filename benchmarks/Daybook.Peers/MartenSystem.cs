@@ -18,6 +18,9 @@ public sealed record MartenAccount(string Id, long Balance)
     public MartenAccount Apply(Changed e) => this with { Balance = Balance + e.Amount };
 }
 
+/// <summary>Records that an idempotency key was used.</summary>
+public sealed record Receipt(Guid Id);
+
 /// <summary>An event of a given size.</summary>
 public sealed record Text(string Value);
 
@@ -57,19 +60,35 @@ internal static class MartenSystem
     public static SystemUnderTest Transfer { get; } = System((store, arguments) =>
     {
         var pairs = TransferScenario.Pairs(arguments);
-        return async _ =>
+        return _ =>
         {
-            var transfer = pairs.Next();
-            await using var session = store.LightweightSession();
-            var batch = session.CreateBatchQuery();
-            var accounts = new[] { transfer.From, transfer.To }.Order(StringComparer.Ordinal)
-                .Select(name => batch.Events.FetchForExclusiveWriting<MartenAccount>(name)).ToArray();
-            await batch.Execute();
-            foreach (var account in await Task.WhenAll(accounts))
-                Change(account, account.Key == transfer.From ? -1 : 1);
-            await session.SaveChangesAsync();
+            var (from, to) = pairs.Next();
+            return TransferAsync(store, new Transfer(from, to, 1), key: null);
         };
     }) with { LacksFees = true };
+
+    /// <summary>Opens a store on an empty server, and fills it with accounts.</summary>
+    public static async Task<DocumentStore> OpenAsync(string server, int accounts, int history = 1)
+    {
+        var store = await OpenEmptyAsync(server);
+        await FillAsync(store, accounts, history);
+        return store;
+    }
+
+    /// <summary>One transfer. With a key, it fails if the key was used before.</summary>
+    public static async ValueTask TransferAsync(IDocumentStore store, Transfer transfer, Guid? key)
+    {
+        await using var session = store.LightweightSession();
+        var batch = session.CreateBatchQuery();
+        var accounts = new[] { transfer.From, transfer.To }.Order(StringComparer.Ordinal)
+            .Select(name => batch.Events.FetchForExclusiveWriting<MartenAccount>(name)).ToArray();
+        await batch.Execute();
+        foreach (var account in await Task.WhenAll(accounts))
+            Change(account, account.Key == transfer.From ? -transfer.Amount : transfer.Amount);
+        if (key is { } id)
+            session.Insert(new Receipt(id));
+        await session.SaveChangesAsync();
+    }
 
     private static void Change(JasperFx.Events.IEventStream<MartenAccount> account, long amount)
     {
@@ -82,8 +101,7 @@ internal static class MartenSystem
         new("marten", "disk", async (arguments, _) =>
         {
             var server = await PostgresSystem.StartServerAsync();
-            var store = await OpenAsync(server.ConnectionString);
-            await FillAsync(store, arguments.Accounts, arguments.History ?? 1);
+            var store = await OpenAsync(server.ConnectionString, arguments.Accounts, arguments.History ?? 1);
             if (arguments.History is not null)
                 await ColdBook.SettleAsync(server.ConnectionString);
             return new RunningSystem(operation(store, arguments), server, store);
@@ -92,7 +110,7 @@ internal static class MartenSystem
             IsAbort = e => e is MartenException or JasperFx.ConcurrencyException or NpgsqlException,
         };
 
-    private static async Task<DocumentStore> OpenAsync(string server)
+    private static async Task<DocumentStore> OpenEmptyAsync(string server)
     {
         var connection = new NpgsqlConnectionStringBuilder(server) { MaxPoolSize = Connections, MaxAutoPrepare = 50,
             AutoPrepareMinUsages = 2, Timeout = 60 };
@@ -101,6 +119,7 @@ internal static class MartenSystem
             options.Connection(connection.ConnectionString);
             options.Events.StreamIdentity = StreamIdentity.AsString;
             options.Events.AppendMode = EventAppendMode.Quick;
+            options.RegisterDocumentType<Receipt>();
             options.Projections.Snapshot<MartenAccount>(SnapshotLifecycle.Inline);
         });
         await store.Storage.ApplyAllConfiguredChangesToDatabaseAsync();

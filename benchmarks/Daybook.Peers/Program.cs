@@ -1,11 +1,14 @@
 using Daybook.Benchmarks;
 using Daybook.Benchmarks.Scenarios;
 using Daybook.Peers;
+using Daybook.Peers.Http;
 using Daybook.Peers.Providers;
 using Daybook.Peers.Replicas;
 
 if (args is [Replica.Verb, .. var settings])
     return await Replica.RunAsync(settings);
+if (args is [TransferServer.Verb, var json])
+    return await TransferServer.RunAsync(json);
 return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
 {
     ["append"] = new Comparison("append", DaybookSystem.Append, PostgresSystem.Append, MartenSystem.Append, OrleansSystem.JournaledAppend),
@@ -21,6 +24,7 @@ return await BenchmarkProgram.RunAsync(args, new Dictionary<string, IScenario>
     {
         Cold = new(arguments => TransferScenario.Pairs(arguments).Count, PostgresSystem.Transfer, MartenSystem.Transfer),
     },
+    ["http-transfer"] = new HttpTransferScenario(),
     ["orleans-transfer"] = new Comparison("orleans-transfer", DaybookSystem.SiloTransfer, OrleansSystem.Transfer,
         OrleansSystem.OrderedTransfer) { WarmUp = 30 },
     ["replica-command"] = new Comparison("replica-command", PostgresSystem.ForwardedCommand, PostgresSystem.OwnerCommand) { WarmUp = 15 },

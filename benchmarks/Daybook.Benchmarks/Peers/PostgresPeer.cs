@@ -14,6 +14,7 @@ internal sealed class PostgresPeer : IAsyncDisposable
         create table streams (id text primary key, version bigint not null, balance bigint not null default 0);
         create table events (position bigint generated always as identity, stream text not null, version bigint not null,
             type text not null, data bytea not null, primary key (stream, version));
+        create table receipts (id uuid primary key);
         """;
 
     private const string Append = """
@@ -24,6 +25,15 @@ internal sealed class PostgresPeer : IAsyncDisposable
 
     private const string Transfer = """
         with locked as (select id from streams where id in ($1, $2) order by id for update),
+            changed as (
+                update streams set version = version + 1, balance = balance + case when id = $1 then -$3 else $3 end
+                where id in (select id from locked) and (select balance from streams where id = $1) >= $3 returning id, version)
+        insert into events (stream, version, type, data) select id, version, 'bench.changed.v1', $4 from changed
+        """;
+
+    private const string TransferOnce = """
+        with receipt as (insert into receipts values ($5) on conflict do nothing returning id),
+            locked as (select id from streams where id in ($1, $2) and exists (select from receipt) order by id for update),
             changed as (
                 update streams set version = version + 1, balance = balance + case when id = $1 then -$3 else $3 end
                 where id in (select id from locked) and (select balance from streams where id = $1) >= $3 returning id, version)
@@ -75,6 +85,10 @@ internal sealed class PostgresPeer : IAsyncDisposable
             return collector is null ? RunAsync(Transfer, 2, from, to, 1L, data) : RunAsync(Payment, 3, from, to, collector, 1L, 1L, data);
         };
     }
+
+    /// <summary>One transfer with an idempotency key.</summary>
+    public ValueTask TransferOnceAsync(Transfer transfer, Guid key) =>
+        RunAsync(TransferOnce, 2, transfer.From, transfer.To, transfer.Amount, new byte[12], key);
 
     public ValueTask DisposeAsync() => _source.DisposeAsync();
 

@@ -1,0 +1,99 @@
+using System.Text.Json;
+using Daybook.AspNetCore;
+using Daybook.Benchmarks.Measuring;
+using Daybook.Benchmarks.Peers;
+using Daybook.Benchmarks.Scenarios;
+using Daybook.Embedded;
+using Daybook.Hosting;
+using Daybook.Postgres;
+using Daybook.Projections;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook.Peers.Http;
+
+/// <summary>The child process of <c>http-transfer</c>. It prints its address, and then answers each line of input with its
+/// <see cref="ServerFigures"/>.</summary>
+internal static class TransferServer
+{
+    /// <summary>The first argument of the process.</summary>
+    public const string Verb = "transfer-server";
+
+    public const string Route = "/daybook/commands/Transfer";
+
+    public static async Task<int> RunAsync(string json)
+    {
+        var settings = JsonSerializer.Deserialize<ServerSettings>(json)!;
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        if (HasBook(settings))
+            builder.AddDaybook(book => Configure(book, settings));
+        await using var app = builder.Build();
+        app.Urls.Add("http://127.0.0.1:0");
+        await MapAsync(app, settings);
+        await app.StartAsync();
+        if (HasBook(settings))
+            await BenchmarkBook.OpenAccountsAsync(app.Services.GetRequiredService<IDaybook>(), settings.Accounts);
+        var lag = app.Services.GetService<IReadModel<AccountTotal>>() is { } totals
+            ? await LagProbe.StartAsync(app.Services.GetRequiredService<IDaybook>(), totals)
+            : null;
+        Console.WriteLine(app.Urls.Single());
+        await Task.Factory.StartNew(
+            () => Report(settings, lag), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        return 0;
+    }
+
+    private static bool HasBook(ServerSettings settings) =>
+        settings.System is HttpSystem.Folder or HttpSystem.Postgres or HttpSystem.WithModel;
+
+    private static void Configure(DaybookBuilder book, ServerSettings settings)
+    {
+        (settings.System == HttpSystem.Folder ? book.UseEmbedded(settings.Store) : book.UsePostgres(settings.Store))
+            .UseAccounts().Configure(options => options.Partitions = settings.Partitions);
+        if (settings.System == HttpSystem.WithModel)
+            book.AddProjection<AccountTotals, AccountTotal>();
+    }
+
+    private static async Task MapAsync(WebApplication app, ServerSettings settings)
+    {
+        switch (settings.System)
+        {
+            case HttpSystem.Empty:
+                MapPeer(app, (_, _) => ValueTask.CompletedTask);
+                break;
+            case HttpSystem.Sql:
+                var peer = await PostgresPeer.PrepareAsync(settings.Store, settings.Accounts);
+                MapPeer(app, peer.TransferOnceAsync);
+                break;
+            case HttpSystem.Marten:
+                var store = await MartenSystem.OpenAsync(settings.Store, settings.Accounts);
+                MapPeer(app, (transfer, key) => MartenSystem.TransferAsync(store, transfer, key));
+                break;
+            default:
+                app.MapDaybook(configure: options => options.Expose<Transfer>());
+                break;
+        }
+    }
+
+    private static void MapPeer(WebApplication app, Func<Transfer, Guid, ValueTask> run) =>
+        app.MapPost(Route, async (Transfer transfer, [FromHeader(Name = CommandHeaders.IdempotencyKey)] Guid key) =>
+        {
+            await run(transfer, key);
+            return TypedResults.Ok(new Receipt(key));
+        });
+
+    private static void Report(ServerSettings settings, LagProbe? lag)
+    {
+        AllocationSampler? sampler = null;
+        while (Console.ReadLine() is not null)
+        {
+            sampler?.Print();
+            sampler?.Dispose();
+            sampler = settings.SamplesAllocations ? new AllocationSampler() : null;
+            Console.WriteLine(JsonSerializer.Serialize(new ServerFigures(GC.GetTotalAllocatedBytes(), lag?.TakeP99())));
+        }
+    }
+}
