@@ -129,7 +129,8 @@ internal sealed class BodyValidator(JsonSerializerOptions json)
             throw Wrong(path, "the number must be finite");
     }
 
-    private static bool IsScalar(Type declared) =>
+    /// <summary>Whether a type has values that System.Text.Json reads although they are not valid.</summary>
+    public static bool IsScalar(Type declared) =>
         (Nullable.GetUnderlyingType(declared) ?? declared) is var type && (type.IsEnum || type == typeof(double) || type == typeof(float));
 
     private JsonTypeInfo DerivedOf(JsonTypeInfo contract, Utf8JsonReader value)

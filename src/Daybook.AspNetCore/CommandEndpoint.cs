@@ -40,7 +40,7 @@ internal sealed class CommandEndpoint<TBody, TCommand>(Func<TBody, CommandId, Ht
     {
         var (book, tenant) = (ServedBook.Of(context), ServedBook.TenantOf(context));
         var key = RequestKey.Of(context.Request, tenant ?? ServedBook.KeyScopeOf(context));
-        var options = CommandHeaders.OptionsOf(context.Request) with { Tenant = tenant };
+        var options = CommandHeaders.OptionsOf(context.Request, tenant);
         var retries = new CommandRetries(context, key, options);
         var request = new HttpCommandContext(context, tenant);
         using var body = HasBody ? await JsonBody.BufferedAsync(context.Request).ConfigureAwait(false) : new BufferedBody();

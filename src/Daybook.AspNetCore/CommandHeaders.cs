@@ -53,13 +53,16 @@ public static class CommandHeaders
     public static CommandOptions OptionsOf(HttpRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return new CommandOptions
-        {
-            ExpectedVersion = EntityTags.ExpectedBy(request.HttpContext),
-            CorrelationId = TextOf(request, CorrelationId),
-            CausationId = TextOf(request, CausationId),
-        };
+        return OptionsOf(request, tenant: null);
     }
+
+    internal static CommandOptions OptionsOf(HttpRequest request, string? tenant) => new()
+    {
+        ExpectedVersion = EntityTags.ExpectedBy(request.HttpContext),
+        CorrelationId = TextOf(request, CorrelationId),
+        CausationId = TextOf(request, CausationId),
+        Tenant = tenant,
+    };
 
     /// <summary>The text of a header; null when it is missing or empty.</summary>
     internal static string? TextOf(HttpRequest request, string header) => request.Headers[header].ToString() is { Length: > 0 } text ? text

@@ -29,6 +29,8 @@ internal static class EntityTags
     public static ExpectedVersion ExpectedBy(HttpContext context)
     {
         var (headers, tenant) = (context.Request.Headers, TenantPartOf(context));
+        if (headers.IfMatch.Count + headers.IfNoneMatch.Count == 0)
+            return ExpectedVersion.Any;
         var (match, noneMatch) = (Parse(HeaderNames.IfMatch, headers.IfMatch), Parse(HeaderNames.IfNoneMatch, headers.IfNoneMatch));
         var allowed = match.Count == 0 || HasAny(match) ? null : VersionsOf(match.Where(tag => !tag.IsWeak), tenant);
         var excluded = VersionsOf(noneMatch, tenant);

@@ -38,7 +38,8 @@ public static class JsonBody
         try
         {
             var value = Deserialize(body, type, json);
-            new BodyValidator(json).Validate(body.Bytes, type, value);
+            if (!FlatBodies.IsFlat(json.GetTypeInfo(type)))
+                new BodyValidator(json).Validate(body.Bytes, type, value);
             return value;
         }
         catch (JsonException e)
@@ -94,12 +95,13 @@ public static class JsonBody
 
     private static void RequirePlainJson(HttpRequest request)
     {
-        if (!request.HasJsonContentType())
+        var isUsual = request.ContentType is "application/json" or "application/json; charset=utf-8"; // saves parsing it
+        if (!isUsual && !request.HasJsonContentType())
             throw Unsupported("content type", $"The content type must be application/json; it was '{request.ContentType}'.");
         var encoding = request.Headers.ContentEncoding.ToString();
         if (encoding.Length > 0 && !encoding.Equals("identity", StringComparison.OrdinalIgnoreCase))
             throw Unsupported("content encoding", $"The body must not have a content encoding; it was '{encoding}'.");
-        var charset = request.GetTypedHeaders().ContentType?.Charset.Value?.Trim('"');
+        var charset = isUsual ? null : request.GetTypedHeaders().ContentType?.Charset.Value?.Trim('"');
         if (charset is not null && !charset.Equals("utf-8", StringComparison.OrdinalIgnoreCase))
             throw Unsupported("charset", $"The body must be UTF-8; its charset was '{charset}'.");
     }

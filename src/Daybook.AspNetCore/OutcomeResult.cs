@@ -81,15 +81,17 @@ public sealed class OutcomeResult(Outcome outcome, string? created = null) : IRe
             ("stream", stream), ("version", conflict.Actual.Value));
     }
 
-    private JsonHttpResult<AcceptedCommand> Accepted(Outcome.Accepted accepted, HttpResponse response)
+    private IResult Accepted(Outcome.Accepted accepted, HttpResponse response)
     {
         response.Headers.ETag = EntityTags.Of(response.HttpContext, accepted.Version);
         if (created is not null)
             response.Headers.Location = string.Concat(created.EnumerateRunes().Select(Escaped));
         var body = new AcceptedCommand(accepted.CommandId.Value, "accepted", accepted.Version.Value, accepted.Position.ToString(),
             IsWithheld ? null : accepted.Result is EventData stored ? GatewayJson.OfStored(stored.Data) : accepted.Result);
-        return TypedResults.Json(body, Json ?? GatewayJson.ForResponses(response.HttpContext.RequestServices),
-            statusCode: IsCreating ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+        var status = IsCreating ? StatusCodes.Status201Created : StatusCodes.Status200OK;
+        return Json is not null && body.Result is null
+            ? new SmallJson(JsonSerializer.SerializeToUtf8Bytes(body, Json.GetTypeInfo(typeof(AcceptedCommand))), status)
+            : TypedResults.Json(body, Json ?? GatewayJson.ForResponses(response.HttpContext.RequestServices), statusCode: status);
     }
 
     /// <summary>A server refuses to send other characters in a header, and the command has taken effect by then.</summary>
@@ -107,4 +109,15 @@ public sealed class OutcomeResult(Outcome outcome, string? created = null) : IRe
     private ProblemHttpResult Problem(int status, string name, string title, string detail,
         params ReadOnlySpan<(string Name, object? Value)> more) =>
         ProblemResult.Problem(status, title, detail, [("outcome", name), ("commandId", outcome.CommandId.Value), .. more]);
+
+    /// <summary>A body of a known length leaves in one write, without chunks.</summary>
+    private sealed class SmallJson(byte[] body, int status) : IResult
+    {
+        public Task ExecuteAsync(HttpContext httpContext)
+        {
+            var response = httpContext.Response;
+            (response.StatusCode, response.ContentType, response.ContentLength) = (status, "application/json; charset=utf-8", body.Length);
+            return response.Body.WriteAsync(body).AsTask();
+        }
+    }
 }
