@@ -40,7 +40,6 @@ public sealed class LargeBook(string folder, int count)
     private static DaybookBuilder Register(DaybookBuilder builder) => builder.AddHandlers(typeof(Settlements))
         .Configure(o => (o.Partitions, o.LedgerBytes, o.RecoveryPointEvery, o.CommandWindow) = (1, 16 << 20, 100_000, 10_000));
 
-    /// <summary>An opening reads the last segment into one array, so segments are small.</summary>
     private DaybookBuilder Builder(string suffix = "") =>
         Register(new DaybookBuilder().UseEmbedded(folder + suffix, new() { SegmentBytes = 16 << 20, MaxEntryBytes = 4 << 20 }));
 

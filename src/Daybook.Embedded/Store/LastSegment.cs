@@ -15,13 +15,14 @@ internal sealed class LastSegment
         while (scan.TryRead(out var record))
         {
             _provenTo = Math.Max(_provenTo, record.Header.DurableTo);
+            content.Release(Math.Min(_provenTo, record.Offset)); // MakeDurable writes the rest again
             if (record.Header.Kind == RecordKind.Footer)
             {
                 IsSealed = scan.Offset == content.Length;
                 End = record.Offset;
                 return;
             }
-            Apply(record, path);
+            Apply(record, scan.Payload(record), path);
         }
         End = scan.Offset;
         if (scan.IsDamaged())
@@ -55,10 +56,10 @@ internal sealed class LastSegment
         var file = files.FileSystem.Open(path, create: false);
         try
         {
-            if (SegmentContent.Read(file) is { Used: > 0 } content)
+            if (new SegmentContent(file) is { Used: > 0 } content)
             {
                 var scan = new SegmentScan(content, files.IdentityOf(number));
-                if (TryReadCatalogue(ref scan, content.Span, files.IdentityOf(number)) is { } catalogue)
+                if (TryReadCatalogue(scan, content, files.IdentityOf(number)) is { } catalogue)
                     return new LastSegment(number, file, content, scan, catalogue, path);
                 if (new SegmentScan(content, files.IdentityOf(number)).IsDamaged())
                     throw StoreErrors.Damaged(
@@ -85,10 +86,10 @@ internal sealed class LastSegment
     public static void ExpectUnused(SegmentFiles files, long number, ReadOnlySpan<byte> beginning)
     {
         using var file = files.FileSystem.OpenRead(files.PathOf(number));
-        var content = SegmentContent.Read(file);
+        var content = new SegmentContent(file);
         for (var at = 0; at < content.Used; at++)
         {
-            var found = content.Span[at];
+            var found = content.At(at, 1).Span[0];
             if (found != 0 && (at >= beginning.Length || found != beginning[at]))
                 throw StoreErrors.Damaged(
                     files.PathOf(number), at,
@@ -100,7 +101,7 @@ internal sealed class LastSegment
     public static bool IsUnused(SegmentFiles files, long number)
     {
         using var file = files.FileSystem.OpenRead(files.PathOf(number));
-        return SegmentContent.Read(file).Used <= SegmentHeader.Size + RecordHeader.SizeOf(new LedgerCatalogue().ToBytes().Length);
+        return new SegmentContent(file).Used <= SegmentHeader.Size + RecordHeader.SizeOf(new LedgerCatalogue().ToBytes().Length);
     }
 
     /// <summary>Removes what follows the valid records, so that it can never come back behind newer ones, and makes them durable.</summary>
@@ -122,20 +123,20 @@ internal sealed class LastSegment
     public void MakeDurable()
     {
         var end = IsSealed ? _content.Length : (int)End;
-        File.Write(_provenTo, [_content.Memory[(int)_provenTo..end]]);
+        File.Write(_provenTo, [_content.At(_provenTo, end - (int)_provenTo)]);
         File.Sync();
     }
 
-    private static LedgerCatalogue? TryReadCatalogue(ref SegmentScan scan, ReadOnlySpan<byte> bytes, in SegmentIdentity identity) =>
-        SegmentHeader.Matches(bytes, identity) && scan.TryRead(out var first) && first.Header.Kind == RecordKind.Catalogue
+    private static LedgerCatalogue? TryReadCatalogue(SegmentScan scan, SegmentContent content, in SegmentIdentity identity) =>
+        SegmentHeader.Matches(content.At(0, SegmentHeader.Size).Span, identity) && scan.TryRead(out var first)
+        && first.Header.Kind == RecordKind.Catalogue
             ? LedgerCatalogue.TryRead(scan.Payload(first))
             : null;
 
-    private void Apply(ScannedRecord record, string path)
+    private void Apply(ScannedRecord record, ReadOnlySpan<byte> payload, string path)
     {
         var header = record.Header;
-        var metadata = header.Kind == RecordKind.Created ? _content.Span.Slice((int)record.PayloadOffset, header.PayloadLength).ToArray()
-            : default;
+        var metadata = header.Kind == RecordKind.Created ? payload.ToArray() : default;
         if (Catalogue.Apply(header.Kind, header.Ledger, header.Entry, metadata) is { } impossible)
             throw StoreErrors.Damaged(path, record.Offset, $"the log contains {impossible}");
         if (header.Kind == RecordKind.Entry)

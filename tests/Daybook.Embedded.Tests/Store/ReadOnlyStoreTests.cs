@@ -22,6 +22,31 @@ public sealed class ReadOnlyStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Opening_holds_only_a_part_of_the_last_segment_in_memory()
+    {
+        var random = new Random(1);
+        var entries = Enumerable.Range(0, 40).Select(_ => new byte[random.Next(600_000)]).ToList();
+        entries.ForEach(random.NextBytes);
+        LedgerId ledger;
+        await using (var written = await EmbeddedLedgerStore.OpenAsync(_folder.Path))
+        {
+            await using var writer = await written.CreateAsync();
+            ledger = writer.Id;
+            foreach (var entry in entries)
+                await writer.AppendAsync(entry);
+        }
+        await (await EmbeddedLedgerStore.OpenAsync(_folder.Path)).DisposeAsync(); // it writes the end of the segment again
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        using var store = ReadOnlyFolder.OpenLedgers(_folder.Path);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8 << 20);
+        var reader = await store.OpenAsync(ledger);
+        Assert.Equal(entries.Count, await reader.ReadAsync(new EntryId(0), reader.LastAddConfirmed)
+            .CountAsync(entry => entry.Data.Span.SequenceEqual(entries[(int)entry.Id.Value])));
+    }
+
+    [Fact]
     public async Task Readers_share_a_folder_and_keep_a_writer_out_until_they_end()
     {
         await WriteAsync(entries: 1);

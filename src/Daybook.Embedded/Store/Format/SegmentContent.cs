@@ -4,56 +4,79 @@ using Daybook.Files;
 namespace Daybook.Embedded.Store.Format;
 
 /// <summary>
-/// What a segment file holds. Most of a young one is reserved space, which reads as zeros: it is neither copied nor looked at again, so a
-/// store opens in a time that depends on what was written.
+/// What a segment file holds. It is read from front to back, and only the bytes that were not released are in memory. Most of a young
+/// segment is reserved space, which reads as zeros and is looked at only once.
 /// </summary>
 internal sealed class SegmentContent
 {
     private const int ChunkBytes = 256 * 1024;
 
-    private readonly int _fileLength;
-    private byte[]? _bytes;
+    private readonly IFile _file;
+    private byte[] _window = [];
+    private int _start;
+    private int _end;
+    private int _released;
 
-    private SegmentContent(int fileLength) => _fileLength = fileLength;
+    public SegmentContent(IFile file)
+    {
+        (_file, Length) = (file, checked((int)file.Length));
+        Used = FindUsed();
+    }
 
     /// <summary>The length of the file.</summary>
-    public int Length { get; private set; }
+    public int Length { get; }
 
     /// <summary>Where the last byte ends that is not zero.</summary>
-    public int Used { get; private set; }
+    public int Used { get; }
 
-    public ReadOnlyMemory<byte> Memory => Bytes.AsMemory(0, Length);
-
-    public ReadOnlySpan<byte> Span => Bytes.AsSpan(0, Length);
-
-    /// <summary>A blank file needs none. The array is new and large, so the system gives memory only for what is written to it.</summary>
-    private byte[] Bytes => _bytes ??= new byte[_fileLength];
-
-    public static SegmentContent Read(IFile file)
+    /// <summary>Some bytes that were not released; fewer at the end of the file. Each byte is read from the file only once, so what was
+    /// verified stays as it was. The result is valid until the next call.</summary>
+    public ReadOnlyMemory<byte> At(long offset, int length)
     {
-        var content = new SegmentContent(checked((int)file.Length));
+        var end = (int)Math.Min(offset + length, Length);
+        if (end > _end)
+            ReadUpTo((int)Math.Min((long)end + ChunkBytes, Length));
+        return _window.AsMemory((int)offset - _start, end - (int)offset);
+    }
+
+    /// <summary>Gives up the bytes before an offset, up to which the file must have been read.</summary>
+    public void Release(long offset) => _released = Math.Max(_released, (int)offset);
+
+    private void ReadUpTo(int end)
+    {
+        var kept = _window.AsSpan(_released - _start, _end - _released);
+        if (end - _released > _window.Length)
+            _window = GC.AllocateUninitializedArray<byte>((int)Math.Min(2L * (end - _released), Length - _released));
+        kept.CopyTo(_window);
+        _start = _released;
+        Read(_end, _window.AsSpan(_end - _start, end - _end));
+        _end = end;
+    }
+
+    private int FindUsed()
+    {
         var chunk = ArrayPool<byte>.Shared.Rent(ChunkBytes);
         try
         {
-            while (file.Read(content.Length, chunk.AsSpan(0, Math.Min(ChunkBytes, content._fileLength - content.Length))) is var read
-                and > 0)
-                content.Add(chunk.AsSpan(0, read));
+            for (var end = Length; end > 0; end -= ChunkBytes)
+            {
+                var start = Math.Max(0, end - ChunkBytes);
+                var bytes = chunk.AsSpan(0, end - start);
+                Read(start, bytes);
+                if (bytes.LastIndexOfAnyExcept((byte)0) is var last and >= 0)
+                    return start + last + 1;
+            }
+            return 0;
         }
         finally
         {
             ArrayPool<byte>.Shared.Return(chunk);
         }
-        return content;
     }
 
-    private void Add(ReadOnlySpan<byte> chunk)
+    private void Read(int offset, Span<byte> bytes)
     {
-        var used = chunk.LastIndexOfAnyExcept((byte)0) + 1;
-        if (used > 0)
-        {
-            chunk[..used].CopyTo(Bytes.AsSpan(Length));
-            Used = Length + used;
-        }
-        Length += chunk.Length;
+        if (_file.Read(offset, bytes) < bytes.Length)
+            throw new EndOfStreamException("A segment file became shorter while it was read.");
     }
 }
