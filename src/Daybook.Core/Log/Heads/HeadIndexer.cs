@@ -43,8 +43,7 @@ internal sealed class HeadIndexer : IDisposable
         var flush = new HeadFlush(table, end);
         await WriteAsync(flush, cancellationToken).ConfigureAwait(false);
         table.Release(flush.Last);
-        foreach (var head in table.All)
-            table.Forget(head);
+        table.ForgetIdle();
         while (flush.Heads.Count > 0 && await MergeAsync(long.MaxValue, cancellationToken).ConfigureAwait(false))
             cancellationToken.ThrowIfCancellationRequested();
         return End;

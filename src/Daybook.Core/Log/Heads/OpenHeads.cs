@@ -73,11 +73,14 @@ internal sealed class OpenHeads(ILedgerStore ledgers, Func<HeadIndex?> index, He
     public ValueTask<StoredHead[]> FindAsync(string[] names, CancellationToken cancellationToken) =>
         ReadAsync(names, static (runs, names, token) => runs.FindAsync(names, token), cancellationToken);
 
-    /// <summary>Looks up the heads of some streams that a table lacks, together. Nobody else may use the table.</summary>
+    /// <summary>Looks up the heads of some streams that a table lacks, together. Nobody else may use the table. Heads that stay unchanged
+    /// may leave it at the next call.</summary>
     public async ValueTask ResolveAsync(StreamTable table, IEnumerable<string> names, CancellationToken cancellationToken)
     {
         if (!table.IsPartial)
             return;
+        if (table.Count - table.Changes.Heads > table.Changes.Limit)
+            table.ForgetIdle();
         if (MayLoadFilter)
             await LoadFilterAsync(cancellationToken).ConfigureAwait(false);
         StreamHead[] heads = [.. names.Select(table.GetOrAdd).Where(head => !head.IsResolved).Distinct()];

@@ -42,6 +42,7 @@ internal sealed class JournalMerge(SourceJournal[] from, TargetJournal[] to, Epo
             await source.ReadTimersAsync(async (entry, manifest) =>
             {
                 await search.PrepareAsync(entry, manifest).ConfigureAwait(false);
+                await _placement.ResolveAsync(source.Partition, entry, search, cancellationToken).ConfigureAwait(false);
                 _placement.PlaceTimers(source.Partition, entry, manifest, search);
                 foreach (var journal in to)
                     await journal.WriteAsync(cancellationToken).ConfigureAwait(false);

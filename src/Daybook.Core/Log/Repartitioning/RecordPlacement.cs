@@ -35,6 +35,10 @@ internal sealed class RecordPlacement(TargetJournal[] journals, PartitionMap bef
     public ValueTask ResolveAsync(SourceJournal from, CancellationToken cancellationToken) =>
         _routing.ResolveAsync(() => StreamsIn(from.Entry, from.Partition), cancellationToken);
 
+    /// <summary>Looks up the streams of an entry of timers. Call it before <see cref="PlaceTimers"/>.</summary>
+    public ValueTask ResolveAsync(PartitionId from, JournalEntry timers, TimerSearch search, CancellationToken cancellationToken) =>
+        _routing.ResolveAsync(() => StreamsIn(timers, from).Concat(search.Streams), cancellationToken);
+
     /// <summary>Places records of the entry that a journal has come to.</summary>
     public void Place(SourceJournal from, EntrySlice slice)
     {

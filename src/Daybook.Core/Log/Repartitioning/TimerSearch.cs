@@ -15,6 +15,9 @@ internal sealed class TimerSearch(SourceJournal source, CancellationToken cancel
     /// <summary>The category of the last timer that was found, which is searched first.</summary>
     private string _prefix = "";
 
+    /// <summary>The streams that were found for the current entry.</summary>
+    public IEnumerable<string> Streams => _found.Values.Select(stream => stream.Value);
+
     public static bool IsNeeded(in JournalRecord record) => PartitionMap.IsOwnStream(record.Groups.Next().Stream);
 
     /// <summary>Searches for all timers in an entry of the <see cref="TimerLedger"/> together.</summary>

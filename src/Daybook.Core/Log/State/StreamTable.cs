@@ -99,6 +99,13 @@ internal sealed class StreamTable
     /// <summary>Whether the runs lack a change of a head.</summary>
     public bool IsDirty(StreamHead head) => head.Change > Changes.Released;
 
+    /// <summary>Calls <see cref="Forget"/> for every head.</summary>
+    public void ForgetIdle()
+    {
+        foreach (var head in All)
+            Forget(head);
+    }
+
     /// <summary>Depends on a seed of the process: names come from clients, which must not be able to choose what collides.</summary>
     public static uint Hash(ReadOnlySpan<char> name) => (uint)string.GetHashCode(name);
 
