@@ -48,6 +48,27 @@ public sealed class OtherWritersTests
         Assert.Equal(1, (await stored.ViewOfAsync(new StreamId("wallet/w100"), default)).Version);
     }
 
+    [Theory, InlineData(true), InlineData(false)]
+    public async Task Change_that_was_planned_before_a_run_was_dropped_loses_no_stream(bool truncates)
+    {
+        await using (var book = await _book.OpenAsync())
+            await FillAsync(book, 1, 1000);
+        var takeover = new JournalTakeover(_book.Ledgers, _book.Records, new JournalIdentity(default, 1, default), Scheduler.ThreadPool);
+        await using (var journal = await takeover.RunAsync(new Epoch(100), default))
+        {
+            var planned = journal.Manifest;
+            await new JournalHeads(journal).DropAsync(planned.Heads!.Runs[0]);
+
+            var error = await Assert.ThrowsAsync<DaybookException>(() => truncates
+                ? journal.TruncateAsync(planned.ReplayStart, journal.RecoveredNext, default).AsTask()
+                : journal.TakeRecoveryPointAsync(writer => new(planned.RecoveryPoint! with { Ledger = writer.Id }), default).AsTask());
+
+            Assert.Equal(ErrorCode.Unavailable, error.Code);
+        }
+        await using var again = await _book.OpenAsync();
+        await ExpectAsync(again, 1000);
+    }
+
     [Fact]
     public async Task Import_continues_streams_that_are_only_in_runs()
     {

@@ -147,6 +147,9 @@ internal sealed record JournalManifest
     /// <summary>A ledger of the chain; null for one that was truncated or never was in it.</summary>
     public JournalLedger? Find(LedgerId ledger) => Ledgers.IndexOf(ledger) is var at and >= 0 ? Ledgers[at] : null;
 
+    /// <summary>Whether a takeover finds every stream: in the records, or in the recovery point and the runs that it needs.</summary>
+    internal bool HasAllHeads => RecoveryPoint is { } point ? point.Offset >= Start && !(point.Heads > HeadsEnd) : Start.Value == 0;
+
     /// <summary>The manifest with fewer runs of heads, and without a recovery point that needs the others.</summary>
     /// <returns>Null if no replay could make up for them, because the journal was truncated.</returns>
     public JournalManifest? WithOnly(HeadIndex? heads) =>
