@@ -120,6 +120,7 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
     /// <summary>Drops the heads that the runs have, and skips the records that they stand for.</summary>
     private void Follow(JournalManifest manifest)
     {
+        _hasLaterHeads |= manifest is { Heads: not null, HeadsEnd.Value: 0 }; // the runs of an unfinished conversion
         if (manifest.HeadsEnd is var end && end <= _replay!.HeadsFrom)
             return;
         (_replay.HeadsFrom, _state.Streams.IsPartial, _hasLaterHeads) = (end, true, false);
@@ -147,7 +148,7 @@ internal sealed class PartitionRecovery(int commandWindow, Action<DaybookExcepti
     {
         var manifest = journal.Manifest;
         var limit = Level >= BookLevels.V03 || manifest.WritesAt >= BookLevels.V03 ? dirtyHeads : 0;
-        _hasLaterHeads = manifest.HeadsEnd.Value == 0 && (manifest.Heads is not null || manifest.RecoveryPoint is { Heads: null });
+        _hasLaterHeads = manifest is { HeadsEnd.Value: 0, RecoveryPoint.Heads: null };
         if (manifest.RecoveryPoint is { } point)
         {
             try
