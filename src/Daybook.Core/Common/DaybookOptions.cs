@@ -35,8 +35,8 @@ public sealed partial class DaybookOptions
     /// </summary>
     public long CommandFilterBytes { get; set; } = 192L * 1024 * 1024;
 
-    /// <summary>How many folded states each partition keeps in memory; at least 16. Default 100,000, and up to a third more that
-    /// were used only once.</summary>
+    /// <summary>How many folded states each partition keeps in memory; at least 16. Default 100,000. Unless you change it, fewer are kept
+    /// if they are large, and up to a third more that were used only once.</summary>
     public int CachedStates { get; set; } = 100_000;
 
     /// <summary>The number of events of a stream after which its state is written as a snapshot; 0 for never. Default 200. A state of more

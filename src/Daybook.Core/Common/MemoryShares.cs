@@ -3,11 +3,10 @@ namespace Daybook;
 /// <summary>Divides <see cref="DaybookOptions.MemoryBudget"/>. An option that is not at its default is taken as it is.</summary>
 internal sealed class MemoryShares
 {
-    private const int BytesPerCommand = 40;
-
     /// <summary>A head with its name, its changes, and a small state.</summary>
-    private const int BytesPerHead = 500;
+    public const int BytesPerHead = 500;
 
+    private const int BytesPerCommand = 40;
     private const int LeastHeads = 256;
     private const int MostDirtyHeads = 32 * 1024;
 
@@ -22,6 +21,7 @@ internal sealed class MemoryShares
         (FilterBytes, KeyPageBytes) = (rest / 2, Math.Min(rest / 16, 256L << 20));
         var heads = rest / 16 * 7 / options.Partitions / BytesPerHead;
         CachedStates = (int)Fit(options.CachedStates, defaults.CachedStates, heads / 4 * 3, 4 * LeastHeads);
+        CachedBytes = options.CachedStates != defaults.CachedStates ? long.MaxValue : Math.Max(heads / 4 * 3, CachedStates) * BytesPerHead;
         DirtyHeads = (int)Math.Clamp(heads / 3, LeastHeads, MostDirtyHeads);
 
         static long Fit(long value, long standard, long share, long least) => value != standard ? value : Math.Clamp(share, least, value);
@@ -35,6 +35,9 @@ internal sealed class MemoryShares
 
     /// <inheritdoc cref="CommandWindow"/>
     public int CachedStates { get; }
+
+    /// <inheritdoc cref="CommandWindow"/>
+    public long CachedBytes { get; }
 
     /// <inheritdoc cref="CommandWindow"/>
     public int DirtyHeads { get; }

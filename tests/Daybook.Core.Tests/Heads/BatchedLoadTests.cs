@@ -40,7 +40,7 @@ public sealed class BatchedLoadTests
 
             Assert.Equal(["0", "2"], [await reads[0], await reads[2]]);
             var error = await Assert.ThrowsAsync<DaybookException>(() => reads[1]);
-            Assert.Contains("'label/1' cannot be read", error.Message, StringComparison.Ordinal);
+            Assert.Contains("'sticker/1' cannot be read", error.Message, StringComparison.Ordinal);
         }
         finally
         {
@@ -58,7 +58,7 @@ public sealed class BatchedLoadTests
         return reads;
     }
 
-    private DaybookBuilder Builder() => _book.Builder().AddHandlers(typeof(Labeling));
+    private DaybookBuilder Builder() => _book.Builder().AddHandlers(typeof(Printing));
 
     private async Task FillAsync(int count)
     {
@@ -89,7 +89,7 @@ public sealed class BatchedLoadTests
         public static Sticker Create(Printed e) => new(e.Text);
     }
 
-    private static class Labeling
+    private static class Printing
     {
         public static Decision Handle(Print c, Sticker? sticker) => Decision.Emit(new Printed(c.Sticker));
     }

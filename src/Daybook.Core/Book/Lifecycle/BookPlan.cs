@@ -52,6 +52,7 @@ internal sealed record BookPlan
         MaxRecordBytes = Options.MaxRecordBytes,
         SnapshotEvery = Options.SnapshotEvery,
         CachedStates = Memory.CachedStates,
+        CachedBytes = Memory.CachedBytes,
         HasProbation = Options.CachedStates == new DaybookOptions().CachedStates,
         DirtyHeads = Memory.DirtyHeads,
         RecoveryPointEvery = Options.RecoveryPointEvery,

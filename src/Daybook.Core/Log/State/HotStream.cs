@@ -33,6 +33,12 @@ internal sealed class HotStream
     /// <summary>What its events since the last snapshot would cost to load, as far as this owner has seen them.</summary>
     public LoadCost Cost { get; set; }
 
+    /// <summary>The size of its state's stored form when that was last measured. Only the <see cref="StateCache"/> sets it.</summary>
+    public int Bytes { get; set; }
+
+    /// <summary>The size of the events that were written since then.</summary>
+    public int Unmeasured { get; set; }
+
     /// <summary>Set on use, cleared by the hand of the cache's clock.</summary>
     public bool Referenced { get; set; }
 

@@ -12,15 +12,30 @@ namespace Daybook.Core.Log;
 /// <param name="probation">How many more may be on probation. Beyond that, the hand moves until it finds a place.</param>
 internal sealed class StateCache(int capacity, StreamTable? streams = null, int probation = 0)
 {
+    /// <summary>A stored form up to this size is covered by <see cref="MemoryShares.BytesPerHead"/>.</summary>
+    private const int SmallBytes = 64;
+
+    /// <summary>How many bytes of objects there are for each byte of a stored form.</summary>
+    private const int Expansion = 3;
+
+    /// <summary>This many states stay however large they are. Otherwise the largest would be loaded again for each command.</summary>
+    private const int LeastStates = 16;
+
     private readonly List<StreamHead> _cached = [];
     private readonly Queue<StreamHead> _onProbation = [];
+    private long _largeBytes;
     private int _hand;
+
+    /// <summary>How much memory the states may take, with their heads.</summary>
+    public long MostBytes { get; init; } = long.MaxValue;
 
     /// <summary>The number of the last durable batch. What was changed in a later one stays cached: it cannot be loaded yet.</summary>
     public long Durable { get; set; }
 
     /// <summary>The streams in use.</summary>
     public IEnumerable<StreamHead> Hot => _cached.Concat(_onProbation);
+
+    private long Bytes => ((long)_cached.Count * MemoryShares.BytesPerHead) + _largeBytes;
 
     /// <summary>The state, those events in flight included.</summary>
     /// <returns>False when it must be loaded, also since another model's aggregate has folded it.</returns>
@@ -42,6 +57,23 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
         var hot = Warm(head);
         (hot.Model, hot.State, hot.IsLoaded, hot.Referenced) = (model, state, isKnown, true);
         return hot;
+    }
+
+    /// <summary>Notes the size of a state's stored form, and evicts idle states until all fit. The stream must not be idle.</summary>
+    public void Resize(HotStream hot, int bytes)
+    {
+        _largeBytes += ExcessOf(bytes) - ExcessOf(hot.Bytes);
+        (hot.Bytes, hot.Unmeasured) = (bytes, 0);
+        while (Bytes > MostBytes && _onProbation.TryDequeue(out var waiting)) // the hand must reach it
+        {
+            if (!TryEvict(waiting))
+                _cached.Add(waiting);
+        }
+        while (Bytes > MostBytes && _cached.Count > LeastStates && TryReplace(null!, 2 * _cached.Count))
+        {
+            _cached[_hand] = _cached[^1];
+            _cached.RemoveAt(_cached.Count - 1);
+        }
     }
 
     /// <summary>
@@ -82,10 +114,13 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
         if (head.Hot is { } hot)
             return hot;
         hot = head.Hot = new HotStream();
-        if (_cached.Count < capacity || !(TryReplace(head, steps: 1) || TryPutOnProbation(head) || TryReplace(head, 2 * _cached.Count)))
+        var isFull = _cached.Count >= capacity || (Bytes >= MostBytes && _cached.Count >= LeastStates);
+        if (!isFull || !(TryReplace(head, steps: 1) || TryPutOnProbation(head) || TryReplace(head, 2 * _cached.Count)))
             _cached.Add(head);
         return hot;
     }
+
+    private long ExcessOf(int bytes) => Math.Min((long)Math.Max(bytes - SmallBytes, 0) * Expansion, MostBytes / LeastStates);
 
     /// <summary>A dirty head keeps its state, so that the flush can store it.</summary>
     private bool TryPutOnProbation(StreamHead head)
@@ -127,7 +162,7 @@ internal sealed class StateCache(int capacity, StreamTable? streams = null, int 
         }
         if (hot.IsLocked || hot.ChangedIn > Durable)
             return false;
-        head.Hot = null;
+        (head.Hot, _largeBytes) = (null, _largeBytes - ExcessOf(hot.Bytes));
         streams?.Forget(head);
         return true;
     }

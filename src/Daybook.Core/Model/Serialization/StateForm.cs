@@ -1,4 +1,5 @@
 using System.Buffers;
+using Daybook.Core.Common;
 using Daybook.Core.Serialization;
 
 namespace Daybook.Core.Model;
@@ -68,6 +69,21 @@ internal sealed class StateForm(Type type, IEventSerializer? serializer, bool is
             serializer!.SerializeAs(kept, type, destination);
         else
             destination.Write(Store(kept).Bytes.Span);
+    }
+
+    /// <summary>The size of a state that is kept in its stored form; null for any other.</summary>
+    public static int? KnownSizeOf(object? kept) => (kept as StoredState)?.Bytes.Length;
+
+    /// <summary>The size of a kept state's stored form; 0 if it has none. It throws what the serializer throws.</summary>
+    public int SizeOf(object? kept)
+    {
+        if (KnownSizeOf(kept) is { } known)
+            return known;
+        if (kept is null || serializer is null || !isIdentity || !IsStored)
+            return 0;
+        using var written = new RecordEncoder();
+        Write(kept, written);
+        return written.Length;
     }
 
     /// <summary>Reads a state from its stored form.</summary>

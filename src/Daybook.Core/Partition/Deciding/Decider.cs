@@ -181,6 +181,7 @@ internal sealed class Decider(PartitionContext context, Recorder recorder)
         head.Advance(version, at, time);
         var hot = context.Cache.Put(head, model, state, isKnown);
         hot.ChangedIn = hot.SafeAfter = context.Batches.Open.Number;
+        StateSizes.Changed(context, hot, version);
     }
 
     private void Record(RawAppend request, StreamHead head)

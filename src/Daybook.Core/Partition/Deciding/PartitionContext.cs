@@ -18,7 +18,7 @@ internal sealed class PartitionContext
     {
         (_ownership, State, Model, Limits, Watch) = (ownership, state, model, limits, watch);
         Cache = new StateCache(limits.CachedStates, state.Streams,
-            limits.HasProbation ? Math.Min(limits.DirtyHeads, limits.CachedStates / 3) : 0);
+            limits.HasProbation ? Math.Min(limits.DirtyHeads, limits.CachedStates / 3) : 0) { MostBytes = limits.CachedBytes };
         Locks = new LockTable(Cache);
         Batches = new BatchQueue(ownership.Ledger, ownership.Next) { Level = ownership.Level };
         Outbox = new Outbox(ownership, Batches, limits);
@@ -91,7 +91,7 @@ internal sealed class PartitionContext
     {
         loaded.Head.Resolve(loaded.Found);
         if (loaded.Model is not null)
-            Cache.Put(loaded.Head, loaded.Model, loaded.State, isKnown: true);
+            StateSizes.Loaded(this, Cache.Put(loaded.Head, loaded.Model, loaded.State, isKnown: true), loaded);
         if (loaded.IsWorthStoring)
             State.Streams.Changes.Add(loaded.Head);
     }

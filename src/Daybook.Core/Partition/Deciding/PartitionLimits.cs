@@ -38,6 +38,9 @@ internal sealed record PartitionLimits
     /// <summary>How many states are kept in memory.</summary>
     public int CachedStates { get; init; } = 100_000;
 
+    /// <summary>How much memory those states may take, with their heads.</summary>
+    public long CachedBytes { get; init; } = long.MaxValue;
+
     /// <summary>Whether up to a third more states may be kept on probation (see <see cref="Log.StateCache"/>).</summary>
     public bool HasProbation { get; init; }
 

@@ -212,6 +212,7 @@ internal sealed class Recorder(PartitionContext context)
         }
         if (head.Hot is { } hot)
             hot.Cost = hot.Cost.After(context.Batches.Open.Number, context.Batches.LedgerBytes, encoder.Length - start);
+        context.Cache.Warm(head).Unmeasured += encoder.Length - start;
         EventGroup.End(encoder, place);
     }
 
