@@ -17,8 +17,8 @@ public sealed partial class DaybookOptions
     public TimeSpan CommandRetention { get; set; } = TimeSpan.FromHours(24);
 
     /// <summary>
-    /// How many bytes a process uses for what the book keeps in memory: heads of streams, states, filters and command windows; at least
-    /// 16 MiB. Default null: 60 % of the heap's limit, which follows that of the container. <see cref="CommandWindow"/>,
+    /// How many bytes a process uses for what the book keeps in memory: heads of streams, states, filters and command windows; from
+    /// 16 MiB to the heap's limit, which follows that of the container. Default null: 60 % of that limit. <see cref="CommandWindow"/>,
     /// <see cref="CommandFilterBytes"/> and <see cref="CachedStates"/> are lowered to fit, unless you change them.
     /// </summary>
     public long? MemoryBudget { get; set; }
@@ -125,7 +125,7 @@ public sealed partial class DaybookOptions
         Within(nameof(Partitions), Partitions, 1, 4096);
         Within(nameof(CommandWindow), CommandWindow, 1_000, 10_000_000);
         Within(nameof(CommandRetention), (long)CommandRetention.TotalMilliseconds, 0, 36_500L * 24 * 60 * 60 * 1000, " ms");
-        Within(nameof(MemoryBudget), MemoryBudget ?? long.MaxValue, 16L << 20, long.MaxValue, " bytes");
+        ValidateMemoryBudget();
         Within(nameof(CommandFilterBytes), CommandFilterBytes, 0, long.MaxValue, " bytes");
         Within(nameof(CachedStates), CachedStates, 16, int.MaxValue);
         Within(nameof(SnapshotEvery), SnapshotEvery, 0, int.MaxValue);
@@ -140,6 +140,15 @@ public sealed partial class DaybookOptions
         Within(nameof(RequestTimeout), (long)RequestTimeout.TotalMilliseconds, 100, 60 * 60 * 1000, " ms");
         Within(nameof(FinalizeUpgradeAfter), (long)(FinalizeUpgradeAfter?.TotalMilliseconds ?? 0), 0, 365L * 24 * 60 * 60 * 1000, " ms");
         Within(nameof(OwnershipTimeout), (long)OwnershipTimeout.TotalMilliseconds, 0, 24 * 60 * 60 * 1000, " ms");
+    }
+
+    private void ValidateMemoryBudget()
+    {
+        var limit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        if (MemoryBudget < 16 << 20 || MemoryBudget > limit)
+            throw new DaybookException(ErrorCode.InvalidArgument,
+                $"The option {nameof(DaybookOptions)}.{nameof(MemoryBudget)} is {MemoryBudget} bytes; it must be at least 16 MiB, and at " +
+                $"most the {limit >> 20} MiB that this process may use. Leave it unset to follow that limit.");
     }
 
     private static void Within(string option, long value, long least, long greatest, string unit = "")

@@ -14,6 +14,13 @@ public sealed class LargeStateTests
     private readonly MemoryLedgerStore _ledgers = new();
     private readonly MemoryCoordinator _records = new();
 
+    [Theory, InlineData(1 << 20), InlineData(long.MaxValue)]
+    public void Budget_must_fit_the_process(long budget)
+    {
+        var error = Assert.Throws<DaybookException>(new DaybookOptions { MemoryBudget = budget }.Validate);
+        Assert.Contains("that this process may use", error.Message, StringComparison.Ordinal);
+    }
+
     [Theory, InlineData(1, true), InlineData(1, false), InlineData(50, true)]
     public async Task Large_states_are_cached_as_far_as_the_budget_allows(int events, bool isImmutable)
     {
