@@ -9,7 +9,7 @@ public sealed class PartitionOutputTests
     public static TheoryData<string> Outputs => [.. typeof(PartitionOutput).GetProperties().Select(property => property.Name).Except(
     [
         nameof(PartitionOutput.HasNothingDue), nameof(PartitionOutput.Messages), nameof(PartitionOutput.Loads),
-        nameof(PartitionOutput.LargeState),
+        nameof(PartitionOutput.LargeState), nameof(PartitionOutput.NeedsFlush),
     ])];
 
     [Theory]

@@ -40,9 +40,9 @@ internal static class ExamplePages
             $0
             """),
         ("docs/reading.md", 1, "await foreach", $"{AppendPayment} $0"),
-        ("docs/reading.md", 3, "payments)", "$0.Take(1)"),
-        ("docs/reading.md", 4, "payments)", "$0.Take(1)"),
-        ("docs/reading.md", 5, "in transactions", "$0.Take(1)"),
+        ("docs/reading.md", 5, "payments)", "$0.Take(1)"),
+        ("docs/reading.md", 6, "payments)", "$0.Take(1)"),
+        ("docs/reading.md", 7, "in transactions", "$0.Take(1)"),
         ("docs/tiers.md", 3, "key)));", """$0 await encrypted.PutAsync("secret", new byte[] { 1 });"""),
         ("docs/upgrading.md", 1, "var failures",
             """await (await new DaybookBuilder().UseEmbedded("copy-of-production").OpenAsync()).DisposeAsync(); $0"""),
