@@ -83,6 +83,7 @@ public sealed class BackgroundTests
     public async Task Ledgers_that_the_next_owner_replays_are_copied_and_stay(int? recoveryPoint)
     {
         _recoveryPoint = recoveryPoint is { } offset ? new(offset) : null;
+        _attic.OffloadEvery = TimeSpan.FromDays(30); // a round that saw the clock jump would rest for days, and block the call below
         var (before, after) = (await _attic.WriteAsync(10), await _attic.WriteAsync(10));
         await using var tiers = await OwnAsync(new Epoch(1), before, after);
         await tiers.OffloadAsync();

@@ -22,6 +22,9 @@ internal sealed class Attic
 
     public FaultyUnderStore Under { get; init; } = new(new MemoryUnderStore());
 
+    /// <summary>The pause between two rounds in the background.</summary>
+    public TimeSpan OffloadEvery { get; set; } = TimeSpan.FromSeconds(10);
+
     /// <summary>Opens the tiers, as after a restart.</summary>
     public TieredLedgerStore Open(bool hasDisk = true, long memory = 1 << 20) => new(Ledgers, Coordinator, new TieringOptions
     {
@@ -32,6 +35,7 @@ internal sealed class Attic
         Files = Disk,
         Time = Time,
         Logger = Log,
+        OffloadEvery = OffloadEvery,
     });
 
     /// <summary>Writes a ledger with entries of very different sizes, and closes it.</summary>
