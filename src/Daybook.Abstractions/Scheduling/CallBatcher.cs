@@ -17,6 +17,7 @@ internal sealed class CallBatcher<TRequest, TResult>(
     private readonly Queue<BatchedCall<TRequest, TResult>> _waiting = [];
     private int _batches;
     private bool _isQueued;
+    private bool _isInBurst;
 
     /// <summary>Waits for the result of a request. Cancelling ends only this call.</summary>
     public async Task<TResult> CallAsync(TRequest request, CancellationToken cancellationToken)
@@ -25,20 +26,32 @@ internal sealed class CallBatcher<TRequest, TResult>(
         var call = new BatchedCall<TRequest, TResult>(request, scheduler, cancellationToken);
         using var cancelling = cancellationToken.UnsafeRegister(
             static (call, token) => ((Promise<TResult>)call!).TrySetException(new OperationCanceledException(token)), call);
+        var isDeferred = CallBurst.TryDefer(EndBurst);
         lock (_lock)
+        {
             _waiting.Enqueue(call);
-        if (!CallBurst.TryDefer(Dispatch))
+            _isInBurst |= isDeferred;
+        }
+        if (!isDeferred)
             Dispatch();
         return await call.Task.ConfigureAwait(false);
     }
 
     void IThreadPoolWorkItem.Execute() => _ = RunNextAsync();
 
+    private void EndBurst()
+    {
+        lock (_lock)
+            _isInBurst = false;
+        Dispatch();
+    }
+
+    /// <summary>During a burst it leaves the calls to the end of that, also when a batch has just finished.</summary>
     private void Dispatch()
     {
         lock (_lock)
         {
-            if (_isQueued || _batches == mostBatches || _waiting.Count == 0)
+            if (_isQueued || _isInBurst || _batches == mostBatches || _waiting.Count == 0)
                 return;
             (_isQueued, _batches) = (true, _batches + 1);
         }
