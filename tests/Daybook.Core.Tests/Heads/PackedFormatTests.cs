@@ -65,6 +65,20 @@ public sealed class PackedFormatTests
         Assert.Equal(commands, window.InOrder());
     }
 
+    [Fact]
+    public async Task Recovery_point_without_commands_or_transactions_has_only_its_end()
+    {
+        var ledgers = new MemoryLedgerStore();
+        await using var ledger = await ledgers.CreateAsync();
+        using var capture = new RecoveryPointCapture(PartitionState.ToFill(1000, 10), default, ledger.Id);
+
+        await capture.WriteAsync(ledger, new Epoch(1), () => default);
+
+        var reader = await ledgers.OpenAsync(ledger.Id);
+        Assert.Equal(new EntryId(0), reader.LastAddConfirmed);
+        Assert.Equal(1, JournalReader.Verified(ledger.Id, await reader.ReadAsync(new EntryId(0))).Frame.Count);
+    }
+
     private static async Task<JournalEntry> EntryAsync(byte[] body)
     {
         var ledgers = new MemoryLedgerStore();

@@ -61,7 +61,8 @@ internal sealed class RecoveryPointCapture : IDisposable
                 WriteCommands();
             if (_command == _lastCommand)
                 WriteRest(streams);
-            TurnPage();
+            if (_open.Count > 0) // readers take an entry without records for damage
+                TurnPage();
         }
         if (!_full.TryDequeue(out var entry))
             return null;
