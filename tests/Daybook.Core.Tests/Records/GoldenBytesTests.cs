@@ -31,7 +31,8 @@ public sealed class GoldenBytesTests
             while (cursor.MoveNext())
                 found.Add(cursor.Kind);
         }
-        var later = Enum.GetValues<RecordKind>().Where(kind => kind > RecordKind.RecoveryEnd); // other tests pin their bytes
+        var later = Enum.GetValues<RecordKind>()
+            .Where(kind => kind is RecordKind.RecoveryPackedCommands or >= RecordKind.RunItems); // other tests pin their bytes
         Assert.Equal(Enum.GetValues<RecordKind>().Except([RecordKind.Staged, .. later]), found.Order());
     }
 

@@ -53,7 +53,6 @@ internal sealed record BookPlan
         SnapshotEvery = Options.SnapshotEvery,
         CachedStates = Memory.CachedStates,
         CachedBytes = Memory.CachedBytes,
-        HasProbation = Options.CachedStates == new DaybookOptions().CachedStates,
         DirtyHeads = Memory.DirtyHeads,
         RecoveryPointEvery = Options.RecoveryPointEvery,
         SmallPointEvery = Options.RecoveryPointEvery == new DaybookOptions().RecoveryPointEvery

@@ -13,6 +13,9 @@ internal static class HeadKeys
 
     private const byte PlacesMark = 0xFF;
 
+    /// <inheritdoc cref="Compare"/>
+    public static Comparer<string> Order { get; } = Comparer<string>.Create(Compare);
+
     /// <summary>Sorts names as their UTF-8 does, which puts surrogate pairs last.</summary>
     public static int Compare(string one, string other)
     {

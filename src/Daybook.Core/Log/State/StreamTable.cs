@@ -11,7 +11,6 @@ namespace Daybook.Core.Log;
 internal sealed class StreamTable
 {
     private const int InitialPlaces = 16;
-    private static readonly Comparer<string> s_order = Comparer<string>.Create(HeadKeys.Compare);
     private readonly Stack<int> _unused = [];
     private StreamHead?[] _heads = new StreamHead?[InitialPlaces];
     private PlaceIndex _index = new(InitialPlaces);
@@ -72,7 +71,7 @@ internal sealed class StreamTable
     /// <summary>The first heads of a range that the runs do not have as they are now, in the order of their names.</summary>
     public List<NamedHead> Unstored(NameRange range) =>
     [
-        .. All.Where(head => IsDirty(head) && !head.IsEmpty && range.Includes(head.Name)).OrderBy(head => head.Name, s_order)
+        .. All.Where(head => IsDirty(head) && !head.IsEmpty && range.Includes(head.Name)).OrderBy(head => head.Name, HeadKeys.Order)
             .Take(range.Most).Select(head => new NamedHead(head.Name, head.Stored)),
     ];
 

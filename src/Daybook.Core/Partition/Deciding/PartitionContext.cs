@@ -17,8 +17,7 @@ internal sealed class PartitionContext
     public PartitionContext(Ownership ownership, PartitionState state, BookModel model, PartitionLimits limits, HandlerWatch watch)
     {
         (_ownership, State, Model, Limits, Watch) = (ownership, state, model, limits, watch);
-        Cache = new StateCache(limits.CachedStates, state.Streams,
-            limits.HasProbation ? Math.Min(limits.DirtyHeads, limits.CachedStates / 3) : 0) { MostBytes = limits.CachedBytes };
+        Cache = new StateCache(limits.CachedStates, state.Streams, limits.StatesOnProbation) { MostBytes = limits.CachedBytes };
         Locks = new LockTable(Cache);
         Batches = new BatchQueue(ownership.Ledger, ownership.Next) { Level = ownership.Level };
         Outbox = new Outbox(ownership, Batches, limits);

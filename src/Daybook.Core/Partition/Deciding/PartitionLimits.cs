@@ -41,8 +41,8 @@ internal sealed record PartitionLimits
     /// <summary>How much memory those states may take, with their heads.</summary>
     public long CachedBytes { get; init; } = long.MaxValue;
 
-    /// <summary>Whether up to a third more states may be kept on probation (see <see cref="Log.StateCache"/>).</summary>
-    public bool HasProbation { get; init; }
+    /// <summary>How many more may be on probation (see <see cref="Log.StateCache"/>); none if the user has set their number.</summary>
+    public int StatesOnProbation => CachedBytes == long.MaxValue ? 0 : Math.Min(DirtyHeads, CachedStates / 3);
 
     /// <summary>How many changed heads are written to the index together.</summary>
     public int DirtyHeads { get; init; } = 32 * 1024;

@@ -59,7 +59,7 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
         if (plan.Start == owner.Journal.Manifest.Start)
             return plan.Start;
         await RequireStates(cancellationToken).ConfigureAwait(false);
-        await KeepAllAsync(owner, plan, cancellationToken).ConfigureAwait(false);
+        await KeepStatesAsync(owner, plan, cancellationToken).ConfigureAwait(false);
         await settle(owner.Id, plan.Recorded, cancellationToken).ConfigureAwait(false);
         using var turn = await _cutting.GetOrAdd(owner.Id, _ => new AsyncLock(services.Scheduler)).EnterAsync(cancellationToken)
             .ConfigureAwait(false);
@@ -75,7 +75,7 @@ internal sealed class JournalTruncation(PartitionRouter router, PartitionService
     }
 
     /// <summary>Keeps the states of the streams that lose records.</summary>
-    private ValueTask KeepAllAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken)
+    private ValueTask KeepStatesAsync(PartitionOwner owner, TruncationPlan plan, CancellationToken cancellationToken)
     {
         var progress = new ProgressMeter(
             services.Logging.CreateLogger(LogCategories.Partitions), services.Time, $"The truncation of partition {owner.Id}", "streams");

@@ -17,8 +17,6 @@ internal readonly record struct ListedStream(StreamId Stream, long Version, Back
 /// <param name="start">The partition, and the names that are left out.</param>
 internal sealed class BackfillListing(IPartitionClient partitions, string category, BackfillPlace start)
 {
-    private static readonly Comparer<string> s_order = Comparer<string>.Create(HeadKeys.Compare);
-
     private Epoch? _owner;
 
     /// <param name="mostSorted">How many streams may be in memory.</param>
@@ -41,7 +39,7 @@ internal sealed class BackfillListing(IPartitionClient partitions, string catego
         StreamPage first, int most, CancellationToken cancellationToken)
     {
         var few = await ListAsync(first, cancellationToken).Take(most + 1).ToListAsync(cancellationToken).ConfigureAwait(false);
-        return few.Count <= most ? (few.OrderBy(each => each.Stream.Value, s_order).ToAsyncEnumerable(), true)
+        return few.Count <= most ? (few.OrderBy(each => each.Stream.Value, HeadKeys.Order).ToAsyncEnumerable(), true)
             : (ListAsync(first, cancellationToken), await IsSortedAsync(first, cancellationToken).ConfigureAwait(false));
     }
 
