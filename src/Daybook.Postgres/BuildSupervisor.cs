@@ -63,7 +63,7 @@ internal sealed class BuildSupervisor : IAsyncDisposable
         {
             Failed(away);
         }
-        _running = RunAsync(_stop.Token);
+        _running = Task.WhenAll(RunAsync(_stop.Token), new IndexKeeper(_sink, _time, _logger).RunAsync(_stop.Token));
     }
 
     public async ValueTask DisposeAsync()

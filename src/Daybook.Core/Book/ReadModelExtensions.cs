@@ -2,10 +2,10 @@ using Daybook.Projections;
 
 namespace Daybook;
 
-/// <summary>Filters, sorts, pages and counts the documents of a read model.</summary>
+/// <summary>Filters, sorts, pages, counts and sums the documents of a read model.</summary>
 public static class ReadModelExtensions
 {
-    /// <summary>Starts a query over the documents, in key order. PostgreSQL runs it as SQL; other sinks scan their documents.</summary>
+    /// <summary>Starts a query over the documents, in key order. It uses the projection's indexes, if it has any.</summary>
     /// <param name="model">The read model.</param>
     /// <param name="keyPrefix">Limits the query to the keys that start with this text, compared ordinally.</param>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: no key can start with the prefix.</exception>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
 using Daybook.Projections;
+using Daybook.Projections.Queries;
 
 namespace Daybook.Embedded.Sqlite;
 
@@ -9,6 +10,8 @@ namespace Daybook.Embedded.Sqlite;
 internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
     where TDocument : class
 {
+    private static readonly JsonDocumentOptions s_anyDepth = new() { MaxDepth = int.MaxValue };
+
     private readonly SqliteProjectionOptions _options;
     private readonly DocumentForm<TDocument> _form;
     private readonly DocumentFold<TDocument> _fold;
@@ -31,7 +34,13 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
         _upsert = $"INSERT INTO {_table} (key, document, checksum) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET document = " +
             "excluded.document, checksum = excluded.checksum";
         _delete = $"DELETE FROM {_table} WHERE key = ?1";
+        Indexes = [.. QueryIndex.Of(code, options.Json).Select(index => new SqliteIndex(index, _table, _form.RecordedShapes[^1]))];
     }
+
+    internal string Table => _table;
+
+    /// <summary>The indexes that the code declares.</summary>
+    internal SqliteIndex[] Indexes { get; }
 
     internal SqliteShapes Shapes { get; }
 
@@ -56,6 +65,7 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
     public void Write(SqliteSession session)
     {
         var (documents, sum) = (0L, 0L);
+        var indexes = LiveIndexes(session);
         foreach (var slot in _fold.Slots.OrderBy(s => s.Key, StringComparer.Ordinal)) // neighbours in the tree follow each other
         {
             if (slot.Existed)
@@ -65,6 +75,8 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
                 var json = Json(slot);
                 var checksum = SqliteChecksum.Of(slot.Key, json);
                 session[_upsert].Bind(1, slot.Key).Bind(2, json).Bind(3, checksum).Run();
+                if (indexes.Length > 0)
+                    Index(session, slot.Key, indexes);
                 (documents, sum) = (documents + 1, sum + checksum);
             }
             else if (slot.Existed)
@@ -94,6 +106,44 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
         {
             throw BadDocument(key, error);
         }
+    }
+
+    /// <summary>Returns null if there is no such document. Fails as <see cref="Parse"/> does.</summary>
+    internal TDocument? Read(SqliteSession session, string key)
+    {
+        var select = session[_select].Bind(1, key);
+        try
+        {
+            return select.Step() ? Parse(select.Utf8(0), select.Int64(1), key) : null;
+        }
+        finally
+        {
+            select.Reset();
+        }
+    }
+
+    /// <summary>The JSON that queries see. Unlike the stored one, it has the members that were added to the type since.</summary>
+    internal JsonDocument JsonOf(TDocument document)
+    {
+        var json = new ArrayBufferWriter<byte>();
+        _form.Write(document, json);
+        return JsonDocument.Parse(json.WrittenMemory, s_anyDepth);
+    }
+
+    internal DaybookException Lost(string key) =>
+        SqliteErrors.Corrupted(_options.Path, $"is damaged: table {_table} lacks the document '{key}', which is in its index");
+
+    private SqliteIndex[] LiveIndexes(SqliteSession session) =>
+        Indexes.Length > 0 && SqliteIndexCatalog.Live(session, _table) is var live
+            ? Array.FindAll(Indexes, index => live.Contains(index.Name))
+            : [];
+
+    /// <summary>Stores the entries of the document that is in the buffer.</summary>
+    private void Index(SqliteSession session, string key, SqliteIndex[] indexes)
+    {
+        using var json = JsonDocument.Parse(_buffer.WrittenMemory, s_anyDepth);
+        foreach (var index in indexes)
+            index.Put(session, key, json);
     }
 
     private ReadOnlySpan<byte> Json(DocumentSlot<TDocument> slot)

@@ -1,4 +1,5 @@
 using Daybook.Projections;
+using Daybook.Scheduling;
 
 namespace Daybook.Embedded.Sqlite;
 
@@ -8,19 +9,28 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
     : SqliteWriter(database, ProjectionId.Of(projection.GetType()), ProjectionAttribute.IsAtomic(projection.GetType()))
     where TDocument : class
 {
+    private readonly Scheduler _scheduler = options.Scheduler;
+
     internal SqliteDocuments<TDocument> Documents { get; } = new(ProjectionId.Of(projection.GetType()), projection, options);
 
-    public override ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch,
-        CancellationToken cancellationToken = default) =>
-        Database.Writes.RunAsync(
+    internal SqliteIndexer<TDocument> Indexer => field ??= new(Database, Documents, _scheduler);
+
+    public override async ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch,
+        CancellationToken cancellationToken = default)
+    {
+        var (next, isIndexing) = await Database.Writes.RunAsync(
             scope =>
             {
                 SqliteSchema.CreateTable(scope.Session, Projection);
                 SqliteContents.Check(scope.Session, Projection, Database.Path);
                 Documents.Shapes.Admit(scope.Session);
-                return Claim(scope.Session, partition, epoch);
+                return (Claim(scope.Session, partition, epoch), Indexer.Start(scope.Session));
             },
-            cancellationToken);
+            cancellationToken).ConfigureAwait(false);
+        if (isIndexing)
+            Indexer.Continue();
+        return next;
+    }
 
     protected override async ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken)
     {
@@ -70,6 +80,7 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
         var versions = Checkpoints.Outdated(session);
         foreach (var version in versions)
         {
+            SqliteIndexCatalog.DropAll(session, SqliteSchema.TableOf(Projection.Name, version));
             session.Execute($"DROP TABLE IF EXISTS {SqliteSchema.TableOf(Projection.Name, version)}");
             SqliteContents.Remove(session, SqliteSchema.TableOf(Projection.Name, version));
             SqliteShapes.Remove(session, SqliteSchema.TableOf(Projection.Name, version));

@@ -17,6 +17,8 @@ internal sealed class SqliteReadModel<TDocument>(
 
     public JsonSerializerOptions Json => json;
 
+    public bool SupportsChoices => true;
+
     public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         (await GetManyAsync([key], cancellationToken).ConfigureAwait(false)).GetValueOrDefault(key);
 
@@ -65,6 +67,40 @@ internal sealed class SqliteReadModel<TDocument>(
         finally
         {
             read?.Reset();
+            database.Return(session);
+        }
+    }
+
+    public ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
+        QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default) =>
+        RunAsync(plan, scan => scan.FindAsync(after, limit, cancellationToken), cancellationToken);
+
+    public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
+        RunAsync(plan, scan => scan.CountAsync(cancellationToken), cancellationToken);
+
+    private async ValueTask<T> RunAsync<T>(
+        QueryPlan plan, Func<IndexScan<TDocument>, ValueTask<T>> run, CancellationToken cancellationToken)
+    {
+        if (writer.Documents.Indexes.Length == 0)
+            return await run(new IndexScan<TDocument>(this, null, plan)).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        await CreateTableAsync(cancellationToken).ConfigureAwait(false);
+        var session = Translated(database, static source => source.Rent());
+        try
+        {
+            session["BEGIN"].Run();
+            var snapshot = new SqliteIndexSnapshot<TDocument>(session, writer.Documents);
+            if (snapshot.IsBehind)
+                writer.Indexer.Continue();
+            return await run(new IndexScan<TDocument>(this, snapshot, plan)).ConfigureAwait(false);
+        }
+        catch (SqliteException error)
+        {
+            throw SqliteErrors.From(error, database.Path);
+        }
+        finally
+        {
+            session.Rollback();
             database.Return(session);
         }
     }

@@ -5,7 +5,7 @@ namespace Daybook.Embedded.Sqlite;
 /// <summary>
 /// The tables. <c>daybook_checkpoints</c> has a row for each version of a projection and partition; the documents of one version are in
 /// <c>projection_NAME_vVERSION (key, document, checksum)</c>; <c>daybook_skips</c> names the events that operators skipped;
-/// <c>daybook_contents</c> has what each table of documents should hold. The pragmas
+/// <c>daybook_contents</c> has what each table of documents should hold; <see cref="SqliteIndexCatalog"/> lists the indexes. The pragmas
 /// <c>application_id</c> and <c>user_version</c> identify the file and its format.
 /// </summary>
 internal static class SqliteSchema

@@ -29,6 +29,12 @@ internal sealed class SqliteStatement : IDisposable
         return this;
     }
 
+    internal SqliteStatement BindBlob(int ordinal, ReadOnlySpan<byte> bytes)
+    {
+        SqliteException.ThrowExceptionForRC(raw.sqlite3_bind_blob(_statement, ordinal, bytes), _database);
+        return this;
+    }
+
     internal SqliteStatement Bind(int ordinal, string text)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetMaxByteCount(text.Length));
@@ -61,6 +67,15 @@ internal sealed class SqliteStatement : IDisposable
         {
         }
         return raw.sqlite3_changes(_database);
+    }
+
+    /// <summary>Runs it to its end and returns the first column of each row.</summary>
+    internal List<string> Texts()
+    {
+        var texts = new List<string>();
+        while (Step())
+            texts.Add(Text(0));
+        return texts;
     }
 
     internal long Int64(int column) => raw.sqlite3_column_int64(_statement, column);

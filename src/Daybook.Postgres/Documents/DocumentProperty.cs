@@ -31,6 +31,9 @@ internal sealed class DocumentProperty
         _kind = PropertyJson.KindOf(_type, _json);
     }
 
+    /// <summary>The JSON names that lead to it, as an SQL literal.</summary>
+    internal string Path => _path;
+
     /// <summary>Determined from the serializer's output for values of the type.</summary>
     internal DocumentValueKind Kind => _kind ?? DocumentValueKind.Text;
 
@@ -57,14 +60,13 @@ internal sealed class DocumentProperty
 
     internal static string CastAt(string path, string type) => $"((document #>> {path})::{type})";
 
-    /// <summary>The expression that queries use, for creating an index.</summary>
+    /// <summary>The expression that <c>InPostgres()</c> uses, for creating an index.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: its value depends on settings of the session, so the
     /// server refuses it.</exception>
     internal string Indexable => Kind != DocumentValueKind.Time
         ? As(Kind)
         : throw new DaybookException(ErrorCode.InvalidArgument,
-            $"The time '{_lambda}' cannot be indexed, because parsing it depends on the session; store a date or a number beside it and " +
-            "index that.");
+            $"The time '{_lambda}' cannot be indexed, because Query() cannot compare its stored value. Store it in a plain property.");
 
     /// <summary>Requires that the server orders values of the property as .NET does.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: their text in a document sorts in another

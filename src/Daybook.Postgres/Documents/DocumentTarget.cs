@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text.Json;
-using Daybook.Postgres.Queries;
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
 using Daybook.Projections;
@@ -9,14 +8,13 @@ using Npgsql;
 namespace Daybook.Postgres.Documents;
 
 /// <summary>One build of a document projection: a table of keys and documents.</summary>
-internal sealed class DocumentTarget<TDocument> : IProjectionTarget
+internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTarget
     where TDocument : class
 {
     private readonly PostgresDatabase _database;
     private readonly IDocumentProjection<TDocument> _code;
     private readonly DocumentForm<TDocument> _form;
     private readonly JsonbDocuments _jsonb;
-    private readonly List<string> _indexed;
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property chosen for an index cannot be
     /// indexed.</exception>
@@ -30,7 +28,7 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget
         Table = BuildKey.Qualified(database.Schema, build.Table);
         View = BuildKey.Qualified(database.Schema, build.LiveView);
         Events = build.IsShadow ? ShadowEvents.Upsert(database.Schema, build, "key", "select * from unnest($1, $2)") : null;
-        _indexed = [.. ((code as IIndexedDocuments<TDocument>)?.Indexed ?? []).Select(p => DocumentProperty.Of(p, Json).Indexable)];
+        Indexes = PostgresIndex.Of(code, Json, build.Projection);
     }
 
     /// <summary>How documents are written and read.</summary>
@@ -43,6 +41,8 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget
     public string Shape { get; }
 
     public string Table { get; }
+
+    public IReadOnlyList<PostgresIndex> Indexes { get; }
 
     /// <summary>For a shadow, writes the event that last changed a document; null for other builds.</summary>
     internal string? Events { get; }
@@ -61,8 +61,11 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget
                 cancellationToken).ConfigureAwait(false);
             return;
         }
-        foreach (var expression in _indexed)
-            await connection.ExecuteAsync($"create index on {Table} ({expression})", cancellationToken).ConfigureAwait(false);
+        foreach (var index in Indexes)
+        {
+            await connection.ExecuteAsync($"create index {index.NameIn(Build)} on {Table} {index.Definition}", cancellationToken)
+                .ConfigureAwait(false);
+        }
     }
 
     public IPartitionFold NewFold() => new DocumentPartitionFold<TDocument>(this, new DocumentFold<TDocument>(

@@ -1,18 +1,24 @@
 using System.Linq.Expressions;
+using Daybook.Projections;
 
 namespace Daybook.Postgres.Queries;
 
 /// <summary>
-/// Implemented by a document projection in addition to its contract: its tables in PostgreSQL get an index on each of these properties,
-/// which
-/// <see cref="PostgresQuery{TDocument}"/> then uses. Other sinks ignore it. Existing tables are not changed; a higher version gets the
-/// indexes.
+/// Declares indexes of one property each. <see cref="IIndexedProjection{TDocument}"/> also offers several properties and directions, and
+/// needs no reference to this package.
 /// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
-public interface IIndexedDocuments<TDocument>
+public interface IIndexedDocuments<TDocument> : IIndexedProjection<TDocument>
     where TDocument : class
 {
-    /// <summary>The properties, such as <c>b => b.Currency</c> or <c>o => o.Address.City</c>. Times cannot be indexed; store a date or a
-    /// number beside them.</summary>
+    /// <summary>The properties, such as <c>b => b.Currency</c> or <c>o => o.Address.City</c>. Times are indexed newest first. Lists and
+    /// objects are indexed in PostgreSQL only, for <see cref="PostgresQuery{TDocument}"/>.</summary>
     IEnumerable<Expression<Func<TDocument, object?>>> Indexed { get; }
+
+    /// <inheritdoc/>
+    void IIndexedProjection<TDocument>.DeclareIndexes(DocumentIndexes<TDocument> indexes)
+    {
+        foreach (var property in Indexed ?? [])
+            indexes.ByIfUsable(property);
+    }
 }

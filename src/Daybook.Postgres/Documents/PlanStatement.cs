@@ -1,120 +1,77 @@
 using System.Globalization;
-using System.Linq.Expressions;
-using System.Text;
-using Daybook.Postgres.Schema;
 using Daybook.Projections.Queries;
 using Npgsql;
+using static System.FormattableString;
 
 namespace Daybook.Postgres.Documents;
 
-/// <summary>Writes a query's plan into a command. Values become parameters, and properties the expressions that indexes have.</summary>
+/// <summary>Writes a query's plan into a command, in a form that lets the server read a page from the indexes.</summary>
 internal sealed class PlanStatement(NpgsqlCommand command, string view, QueryPlan plan)
 {
-    internal void Count() => command.CommandText = $"select count(*) from {view} where {Conditions()}";
+    /// <summary>Up to this many alternatives are each read in order from an index. Beyond it, planning costs more than it saves.</summary>
+    private const int MaxParts = 16;
+
+    private const int MaxScale = 28;
+
+    private readonly PlanConditions _conditions = new(command);
+
+    /// <summary>The declared indexes that exist.</summary>
+    internal IReadOnlyList<QueryIndex> Indexes { get; init; } = [];
+
+    internal void Count() => Aggregate("count(*)");
+
+    /// <summary>Selects the row that <see cref="SumOf"/> reads.</summary>
+    internal void Sum(QueryProperty property) =>
+        Aggregate($"coalesce(sum({PropertySql.Value(property)}), 0)::text, coalesce(sum(abs({PropertySql.Value(property)})), 0)::text");
+
+    /// <summary>If the sum of the magnitudes fits a decimal with all its digits, so does every partial sum. Otherwise null.</summary>
+    internal static decimal? SumOf(NpgsqlDataReader row) =>
+        row.GetString(1).Split('.') is var parts && (parts.Length == 1 || parts[1].Length <= MaxScale)
+        && decimal.TryParse(string.Concat(parts), NumberStyles.None, CultureInfo.InvariantCulture, out _)
+            ? decimal.Parse(row.GetString(0), NumberStyles.Number, CultureInfo.InvariantCulture)
+            : null;
 
     /// <summary>Selects the key, the document and the text of each sort value.</summary>
     internal void Find(QueryPosition? after, int limit)
     {
-        var conditions = Conditions();
-        var order = string.Concat(plan.Order.Select(sort => $"{Value(sort.Property)} {(sort.IsDescending ? "desc" : "asc")}, "));
-        var first = $"order by {order}key limit {limit.ToString(CultureInfo.InvariantCulture)}";
-        // Joined by "or", the ranges would make the server read an index from its beginning.
-        string[] ranges = after is null ? ["true"] : RangesAfter(after, 0);
-        var parts = ranges.Select(range => $"(select key, document from {view} where {conditions} and {range} {first})");
+        var split = IndexUse.Split(plan, Indexes);
+        var uses = split.Select(Best).ToList();
+        var isSplit = split.Count is > 1 and <= MaxParts && uses.TrueForAll(use => use is { Sorts: true });
+        // A range on a property does not help a tenant's page in key order, which the primary key serves.
+        var usesTenantIndex = uses.TrueForAll(use => use is not null && (use.Equal > 0 || plan.Order.Count > 0));
+        var pages = isSplit
+            ? uses.SelectMany(use => Pages(use!.Plan, use, usesTenantIndex, after, limit))
+            : Pages(plan, Best(plan), usesTenantIndex, after, limit);
         var values = string.Concat(plan.Order.Select(sort => $", document #>> {DocumentProperty.PathOf(sort.Property.Path)}"));
-        command.CommandText = $"select key, document{values} from ({string.Join(" union all ", parts)}) as page {first}";
+        var all = string.Join(isSplit ? " union " : " union all ", pages);
+        command.CommandText = Invariant($"select key, document{values} from ({all}) as page {By(plan.Order)} limit {limit}");
     }
 
-    /// <summary>Disjoint conditions that together select what follows a position, judging by the sort keys from an index on.</summary>
-    private string[] RangesAfter(QueryPosition after, int index)
+    /// <summary>One statement for each range. Joined by "or", they would make the server read an index from its beginning.</summary>
+    private IEnumerable<string> Pages(QueryPlan part, IndexUse? use, bool usesTenantIndex, QueryPosition? after, int limit)
     {
-        if (index == plan.Order.Count)
-            return [$"key > {Parameter(after.Key)}"];
-        var (property, isDescending) = plan.Order[index];
-        var (value, tie) = (Value(property), string.Join(" or ", RangesAfter(after, index + 1)));
-        if (after.Values[index] is not { } text)
-            return isDescending ? [$"{value} is null and ({tie})", $"{value} is not null"] : [$"{value} is null and ({tie})"];
-        var last = Parameter(text, property.Kind);
-        return isDescending
-            ? [$"{value} <= {last} and ({value} < {last} or {tie})"]
-            : [$"{value} >= {last} and ({value} > {last} or {tie})", $"{value} is null"];
+        var (conditions, isSorted) = (_conditions.Of(part, usesTenantIndex), use is { Sorts: true });
+        string[] ranges = after is null ? ["true"] : _conditions.RangesAfter(part.Order, after, splitsTies: isSorted);
+        // The server does not see that "is null" fixes a column, so the order names the fixed columns too.
+        var fixedColumns = use is { Sorts: true } ? use.Index.Columns.Take(use.Equal) : [];
+        var order = By(fixedColumns.Select(column => column with { IsDescending = column.IsDescending != use!.IsReversed })
+            .Concat(part.Order));
+        // It has no statistics of a tenant's share, and would read and sort all if it expects less than a page. An unknown limit makes it
+        // prefer the plan that starts fastest.
+        var rows = isSorted && usesTenantIndex && QueryIndex.TenantOf(part.KeyPrefix) is not null
+            ? Invariant($"(select {limit})")
+            : Invariant($"{limit}");
+        return ranges.Select(range => $"(select key, document from {view} where {conditions} and {range} {order} limit {rows})");
     }
 
-    private string Conditions()
+    private void Aggregate(string columns)
     {
-        List<string> conditions = ["true", .. plan.Filters.Select(Condition)];
-        if (plan.KeyPrefix is { } prefix) // as a range, which the primary key serves
-        {
-            conditions.Add($"key >= {Parameter(prefix)}");
-            if (EndOf(prefix) is { } end)
-                conditions.Add($"key < {Parameter(end)}");
-        }
-        return string.Join(" and ", conditions);
+        var isNarrowed = IndexUse.Split(plan, Indexes).All(part => IndexUse.Ranked(part, Indexes).Any(use => use.Narrows));
+        command.CommandText = $"select {columns} from {view} where {_conditions.Of(plan, isNarrowed)}";
     }
 
-    private string Condition(QueryFilter filter) => (filter.Operator, filter.Value) switch
-    {
-        (ExpressionType.Equal, null) => $"{Value(filter.Property)} is null",
-        (ExpressionType.NotEqual, null) => $"{Value(filter.Property)} is not null",
-        (_, null) => "false",
-        (var comparison, { } value) => $"{Value(filter.Property)} {Operator(comparison)} {Parameter(value, filter.Property.Kind)}",
-    };
+    private IndexUse? Best(QueryPlan part) => IndexUse.Ranked(part, Indexes) is [var best, ..] ? best : null;
 
-    /// <summary>A value in the form that <see cref="Value"/> gives its property.</summary>
-    private string Parameter(string text, QueryValueKind kind)
-    {
-        if (kind is QueryValueKind.Text or QueryValueKind.Number)
-            return Parameter(text.Replace('\0', '\u0001'), kind == QueryValueKind.Text ? "text" : "numeric");
-        var time = DateTimeOffset.Parse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
-        var ticks = (kind == QueryValueKind.Instant ? time.UtcTicks : time.Ticks) - DateTime.UnixEpoch.Ticks;
-        return Parameter(ticks.ToString(CultureInfo.InvariantCulture), "bigint");
-    }
-
-    private string Parameter(string text, string type = "text")
-    {
-        if (StorableText.Problem(text) is { } problem)
-            throw new DaybookException(ErrorCode.InvalidArgument, $"The cursor or a value of the query {problem}, which no document can.");
-        command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = text });
-        return string.Create(CultureInfo.InvariantCulture, $"${command.Parameters.Count}::{type}");
-    }
-
-    /// <summary>The least text that is greater than all texts with the prefix; null if there is none.</summary>
-    private static string? EndOf(string prefix)
-    {
-        for (var rest = prefix.AsSpan(); !rest.IsEmpty;)
-        {
-            _ = Rune.DecodeLastFromUtf16(rest, out var last, out var length);
-            rest = rest[..^length];
-            if (last.Value < 0x10FFFF)
-                return string.Concat(rest, char.ConvertFromUtf32(last.Value == 0xD7FF ? 0xE000 : last.Value + 1));
-        }
-        return null;
-    }
-
-    private static string Value(QueryProperty property)
-    {
-        var path = DocumentProperty.PathOf(property.Path);
-        var text = $"(document #>> {path})";
-        return property.Kind switch
-        {
-            QueryValueKind.Text => DocumentProperty.TextAt(path),
-            QueryValueKind.Number => DocumentProperty.CastAt(path, "numeric"),
-            QueryValueKind.Instant => Ticks(text, $"(left({text}, 19) || ltrim(substr({text}, 20), '.0123456789'))::timestamptz"),
-            _ => Ticks(text, $"left({text}, 19)::timestamp"),
-        };
-    }
-
-    /// <summary>The server rounds to microseconds, so it parses only whole seconds. The fraction starts at character 20.</summary>
-    private static string Ticks(string text, string seconds) => $"(date_part('epoch', {seconds})::bigint * 10000000 + " +
-        $"rpad(substr(split_part(translate(substr({text}, 20), '-Z', '++'), '+', 1), 2), 7, '0')::bigint)";
-
-    private static string Operator(ExpressionType comparison) => comparison switch
-    {
-        ExpressionType.Equal => "=",
-        ExpressionType.NotEqual => "is distinct from",
-        ExpressionType.LessThan => "<",
-        ExpressionType.LessThanOrEqual => "<=",
-        ExpressionType.GreaterThan => ">",
-        _ => ">=",
-    };
+    private static string By(IEnumerable<QuerySort> order) =>
+        $"order by {string.Concat(order.Select(sort => $"{PropertySql.Sorted(sort)}, "))}key";
 }

@@ -13,6 +13,9 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     where TDocument : class
 {
     private readonly string _get = $"select document from {target.View} where key = $1";
+    private readonly ReadyIndexes _ready = new(target.View, target.Indexes);
+
+    public bool SupportsChoices => true;
 
     /// <summary>How documents are serialized.</summary>
     public JsonSerializerOptions Json => target.Json;
@@ -51,12 +54,34 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
             : throw new DaybookException(ErrorCode.InvalidArgument, $"The key to read from {problem}, which no key can.");
 
     public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
-        QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default) =>
-        await ReadAsync(command => new PlanStatement(command, Source, plan).Find(after, limit), RowOf, cancellationToken)
+        QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default)
+    {
+        var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
+        return await ReadAsync(command => statement(command).Find(after, limit), RowOf, cancellationToken)
             .ToListAsync(cancellationToken).ConfigureAwait(false);
+    }
 
-    public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
-        CountAsync(command => new PlanStatement(command, Source, plan).Count(), cancellationToken);
+    public async ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default)
+    {
+        var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
+        return await CountAsync(command => statement(command).Count(), cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default)
+    {
+        var statement = await StatementAsync(plan, cancellationToken).ConfigureAwait(false);
+        var sums = await ReadAsync(command => statement(command).Sum(property), PlanStatement.SumOf, cancellationToken)
+            .ToListAsync(cancellationToken).ConfigureAwait(false);
+        return sums is [var sum] ? sum : 0;
+    }
+
+    /// <summary>Prepares to write a plan for the indexes that exist.</summary>
+    internal async ValueTask<Func<NpgsqlCommand, PlanStatement>> StatementAsync(QueryPlan plan, CancellationToken cancellationToken)
+    {
+        var indexes = _ready.Known ?? _ready.Found(await ReadAsync(_ready.Fill, row => row.GetString(0), cancellationToken)
+            .ToListAsync(cancellationToken).ConfigureAwait(false));
+        return command => new PlanStatement(command, Source, plan) { Indexes = indexes };
+    }
 
     /// <summary>Runs a command that selects keys and documents.</summary>
     internal IAsyncEnumerable<KeyValuePair<string, TDocument>> ReadAsync(

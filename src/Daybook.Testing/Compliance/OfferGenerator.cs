@@ -5,10 +5,17 @@ using System.Reflection;
 namespace Daybook.Testing.Compliance;
 
 /// <summary>Generates offers, conditions and sort keys from a few awkward values for each property, so that many of them meet.</summary>
-internal sealed class OfferGenerator(int seed)
+/// <param name="seed">Decides what is generated.</param>
+/// <param name="only">The properties that conditions and sort keys use; null for all.</param>
+internal sealed class OfferGenerator(int seed, string[]? only = null)
 {
     private static readonly DateTimeOffset s_noon = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
     private static readonly ParameterExpression s_offer = Expression.Parameter(typeof(Offer), "o");
+    private static readonly MemberExpression s_title = Expression.Property(s_offer, nameof(Offer.Title));
+    private static readonly string[] s_starts = ["", "a", "A", "a ", "e", "é", "%", "_", "😀", "a\u0001", "\U0010FFFF"];
+
+    private static readonly StringComparison[] s_startComparisons =
+        [StringComparison.Ordinal, StringComparison.Ordinal, StringComparison.OrdinalIgnoreCase, StringComparison.InvariantCulture];
 
     private static readonly (PropertyInfo Property, object?[] Values)[] s_columns =
     [
@@ -54,6 +61,8 @@ internal sealed class OfferGenerator(int seed)
     ];
 
     private readonly Random _random = new(seed);
+    private readonly (PropertyInfo Property, object?[] Values)[] _queried =
+        Array.FindAll(s_columns, column => only?.Contains(column.Property.Name) != false);
 
     /// <summary>Every value of every property occurs if there are at least 13 offers.</summary>
     public Offer[] Offers(int count)
@@ -71,9 +80,12 @@ internal sealed class OfferGenerator(int seed)
     public Expression<Func<Offer, bool>> Condition() => Expression.Lambda<Func<Offer, bool>>(
         _random.Next(4) == 0 ? Expression.AndAlso(Comparison(), Comparison()) : Comparison(), s_offer);
 
+    /// <summary>Comparisons, lists and prefixes, joined by <c>||</c> and <c>&amp;&amp;</c>.</summary>
+    public Expression<Func<Offer, bool>> Compound() => Expression.Lambda<Func<Offer, bool>>(Compound(depth: 2), s_offer);
+
     public Expression<Func<Offer, object?>> SortKey()
     {
-        var property = Any(s_columns).Property;
+        var property = Any(_queried).Property;
         var key = Cast(Expression.Property(s_offer, property), CastsOf(property.PropertyType));
         return Expression.Lambda<Func<Offer, object?>>(Expression.Convert(key, typeof(object)), s_offer);
     }
@@ -82,7 +94,7 @@ internal sealed class OfferGenerator(int seed)
 
     private BinaryExpression Comparison()
     {
-        var (property, values) = Any(s_columns);
+        var (property, values) = Any(_queried);
         var (type, casts) = (property.PropertyType, CastsOf(property.PropertyType));
         var member = Cast(Expression.Property(s_offer, property), casts);
         var operand = casts.Length > 0 && _random.Next(3) == 0
@@ -94,6 +106,34 @@ internal sealed class OfferGenerator(int seed)
             ? Expression.MakeBinary(comparison, member, operand)
             : Expression.MakeBinary(comparison, operand, member);
     }
+
+    private Expression Compound(int depth) => _random.Next(depth == 0 ? 4 : 9) switch
+    {
+        0 => Negated(List()),
+        1 => Expression.AndAlso(Expression.NotEqual(s_title, Expression.Constant(null)), Negated(Start())),
+        2 or 3 => Comparison(),
+        4 => List(),
+        5 => Expression.AndAlso(Compound(depth - 1), Compound(depth - 1)),
+        _ => Expression.OrElse(Compound(depth - 1), Compound(depth - 1)),
+    };
+
+    private Expression Negated(Expression condition) => _random.Next(3) == 0 ? Expression.Not(condition) : condition;
+
+    private MethodCallExpression List()
+    {
+        var (property, values) = Any(_queried);
+        var (type, member) = (property.PropertyType, Expression.Property(s_offer, property));
+        var array = Array.CreateInstance(type, _random.Next(4));
+        for (var i = 0; i < array.Length; i++)
+            array.SetValue(Any(values), i);
+        return Any([null, typeof(List<>), typeof(HashSet<>)])?.MakeGenericType(type) is { } collection
+            ? Expression.Call(Expression.Constant(Activator.CreateInstance(collection, array as object)), "Contains", [], member)
+            : Expression.Call(typeof(Enumerable), nameof(Enumerable.Contains), [type], Expression.Constant(array), member);
+    }
+
+    private MethodCallExpression Start() => Expression.Call(s_title, nameof(string.StartsWith), [], _random.Next(4) == 0
+        ? [Expression.Constant(Any(['a', 'e', '%', '\uFFFD']))]
+        : [Expression.Constant(Any(s_starts)), Expression.Constant(Any(s_startComparisons))]);
 
     /// <summary>As in C#, enums, characters and small numbers become integers first.</summary>
     private Type[] CastsOf(Type declared)

@@ -91,3 +91,33 @@ internal sealed class OfferProjection : IDocumentProjection<Offer>
 
     public Offer? Apply(string key, Offer? document, ProjectedEvent projected) => projected.Body as Offer;
 }
+
+/// <summary>The same, with indexes of every kind of value, in both directions and on several properties.</summary>
+[Projection("indexed_offers")]
+internal sealed class IndexedOfferProjection : IDocumentProjection<Offer>, IIndexedProjection<Offer>
+{
+    private readonly OfferProjection _offers = new();
+
+    public static string[] Properties { get; } =
+    [
+        nameof(Offer.Title), nameof(Offer.Price), nameof(Offer.Rank), nameof(Offer.At), nameof(Offer.IsNew), nameof(Offer.State),
+        nameof(Offer.Clock), nameof(Offer.Weight), nameof(Offer.Score),
+    ];
+
+    public void DeclareIndexes(DocumentIndexes<Offer> indexes)
+    {
+        indexes.By(o => o.Title);
+        indexes.ByDescending(o => o.Price).ThenBy(o => o.Rank);
+        indexes.ByDescending(o => o.At);
+        indexes.By(o => o.Rank).ThenByDescending(o => o.At);
+        indexes.By(o => o.State).ThenByDescending(o => o.At);
+        indexes.By(o => o.IsNew).ThenByDescending(o => o.Title).ThenBy(o => o.Price);
+        indexes.By(o => o.Clock);
+        indexes.By(o => o.Weight);
+        indexes.ByDescending(o => o.Score);
+    }
+
+    public IEnumerable<string> KeysOf(ProjectedEvent projected) => _offers.KeysOf(projected);
+
+    public Offer? Apply(string key, Offer? document, ProjectedEvent projected) => _offers.Apply(key, document, projected);
+}

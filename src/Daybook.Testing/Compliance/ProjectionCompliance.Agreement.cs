@@ -7,6 +7,10 @@ namespace Daybook.Testing.Compliance;
 
 public abstract partial class ProjectionCompliance
 {
+    private static readonly Comparer<object?> s_sortOrder = Comparer<object?>.Create((x, y) =>
+        x is null || y is null ? (x is null).CompareTo(y is null)
+        : x is string text ? CodePointOrder.Instance.Compare(text, (string)y) : Comparer<object>.Default.Compare(x, y));
+
     /// <summary>A generated condition selects the documents that it selects in C#, or is rejected.</summary>
     public async Task Query_with_generated_conditions_agrees_with_CSharp()
     {
@@ -23,8 +27,7 @@ public abstract partial class ProjectionCompliance
     {
         var generator = new OfferGenerator(seed: 2);
         static Func<Offer, object?> Run(Expression<Func<Offer, object?>> key) => key.Compile(preferInterpretation: true);
-        var order = Comparer<object?>.Create((x, y) => x is null || y is null ? (x is null).CompareTo(y is null)
-            : x is string text ? CodePointOrder.Instance.Compare(text, (string)y) : Comparer<object>.Default.Compare(x, y));
+        var order = s_sortOrder;
         await ExpectAgreementAsync(generator, queries: 120, (query, offers) =>
         {
             var (first, second) = (generator.SortKey(), generator.SortKey());
@@ -57,9 +60,13 @@ public abstract partial class ProjectionCompliance
 
     private async Task ExpectAgreementAsync(OfferGenerator generator, int queries,
         Func<DocumentQuery<Offer>, List<Offer>, (DocumentQuery<Offer> Query, IEnumerable<Offer> Expected, string What)> next,
+        [CallerMemberName] string statement = "") =>
+        await ExpectAgreementAsync((await OffersAsync(generator.Offers(13))).Model, queries, next, statement);
+
+    private static async Task ExpectAgreementAsync(IReadModel<Offer> model, int queries,
+        Func<DocumentQuery<Offer>, List<Offer>, (DocumentQuery<Offer> Query, IEnumerable<Offer> Expected, string What)> next,
         [CallerMemberName] string statement = "")
     {
-        var (model, _) = await OffersAsync(generator.Offers(13));
         Offer.Par.Value = 2;
         var (offers, answered) = (await model.QueryAsync().Select(pair => pair.Value).ToListAsync(), 0);
         for (var i = 0; i < queries; i++)
@@ -99,9 +106,9 @@ public abstract partial class ProjectionCompliance
         {
             return null;
         }
-        var keys = page.Items.Select(item => item.Key).ToList();
+        var keys = page.Items.Select(item => item.Value.Id).ToList();
         while (page.Next is not null && keys.Count < 100)
-            keys.AddRange((page = await query.PageAsync(5, page.Next)).Items.Select(item => item.Key));
+            keys.AddRange((page = await query.PageAsync(5, page.Next)).Items.Select(item => item.Value.Id));
         return keys;
     }
 }

@@ -5,6 +5,8 @@ using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Testing.Projections;
 
+#pragma warning disable DAYBOOK900 // it looks at what a sink gets
+
 namespace Daybook.Core.Tests.Projections;
 
 /// <summary>Which conditions the sink gets, and can serve from an index. All of them give the result of C#.</summary>
@@ -30,12 +32,17 @@ public sealed class QueryTranslationTests
     public Task Sink_gets_what_the_stored_JSON_can_answer() => ExpectAsync(isInSink: true,
         o => o.Id == new ItemId(1), o => o.Sku != new Sku("x"), o => o.Sku == null, o => o.Total > 5, o => o.Gross >= 18m,
         o => ((INamed)o).Name == "b", o => o.Ratio > 0.1, o => o.Ratio <= 0.1, o => o.Serial > 1.5, o => o.Count.HasValue,
-        o => o.Part != null, o => o.Part!.Kind == "nut");
+        o => o.Part != null, o => o.Part!.Kind == "nut", o => o.Count == 3 || o.Name == "c",
+        o => new[] { new ItemId(1), new ItemId(7) }.Contains(o.Id), o => new HashSet<long> { 0, 1 }.Contains(o.Serial),
+        o => !new List<Sku?> { new("x"), null }.Contains(o.Sku), o => o.Name.StartsWith("ab", StringComparison.Ordinal));
 
     [Fact]
     public Task Everything_else_runs_on_the_documents() => ExpectAsync(isInSink: false,
         o => o.IsOver, o => !o.IsOver, o => o.IsLate, o => o.Mail == new Mail("AL"), o => o.Mail == null, o => ((INamed)o).Count == 7,
-        o => o.Link == new Uri("http://example.test/"), o => o.Serial == (double)(1L << 53), o => o.Ratio != 0.1, o => o.Part!.Size == 2);
+        o => o.Link == new Uri("http://example.test/"), o => o.Serial == (double)(1L << 53), o => o.Ratio != 0.1, o => o.Part!.Size == 2,
+        o => o.IsOver || o.Name == "a", o => new[] { new Mail("AL") }.Contains(o.Mail),
+        o => new HashSet<string>(StringComparer.OrdinalIgnoreCase) { "A" }.Contains(o.Name),
+        o => o.Name.StartsWith("a", StringComparison.CurrentCulture));
 
     private static async Task ExpectAsync(bool isInSink, params Expression<Func<Item, bool>>[] conditions)
     {
@@ -53,7 +60,7 @@ public sealed class QueryTranslationTests
             var filters = 0;
             var model = new PlanChanger<Item>(sink, plan =>
             {
-                filters = plan.Filters.Count;
+                filters = plan.Filters.Count + plan.Choices.Count;
                 return plan;
             });
             var found = (await model.Query().Where(condition).PageAsync(10)).Items.Select(item => item.Key);

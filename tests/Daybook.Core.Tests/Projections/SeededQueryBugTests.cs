@@ -5,6 +5,8 @@ using Daybook.Projections.Memory;
 using Daybook.Projections.Queries;
 using Daybook.Testing.Compliance;
 
+#pragma warning disable DAYBOOK900 // it stands for a sink
+
 namespace Daybook.Core.Tests.Projections;
 
 /// <summary>The generated queries of the compliance suite find a sink that runs a plan slightly wrong.</summary>
@@ -19,6 +21,8 @@ public sealed class SeededQueryBugTests : ProjectionCompliance
         ["NaN is greater than numbers"] = plan => Filtered(plan, f => f.Value == "NaN" ? [] : [f]),
         ["offsets are ignored"] = plan =>
             Filtered(plan, f => [f with { Property = Taken(f.Property, QueryValueKind.Instant, QueryValueKind.ClockTime) }]),
+        ["an alternative is dropped"] = plan =>
+            plan with { Choices = [.. plan.Choices.Select(c => new QueryChoice([.. c.Alternatives.Take(2)]))] },
         ["numbers sort as text"] = plan => plan with
         {
             Order = [.. plan.Order.Select(s => s with { Property = Taken(s.Property, QueryValueKind.Number, QueryValueKind.Text) })],
@@ -36,6 +40,7 @@ public sealed class SeededQueryBugTests : ProjectionCompliance
 
         var found = await Assert.ThrowsAsync<ComplianceException>(bug.Contains("sort", StringComparison.Ordinal)
             ? Query_with_generated_sort_keys_agrees_with_CSharp
+            : bug.Contains("alternative", StringComparison.Ordinal) ? Query_with_generated_alternatives_agrees_with_CSharp
             : Query_with_generated_conditions_agrees_with_CSharp);
 
         Assert.Contains("o => ", found.Message, StringComparison.Ordinal);
@@ -66,6 +71,8 @@ internal sealed class PlanChanger<T>(IQueryableReadModel<T> inner, Func<QueryPla
     where T : class
 {
     public JsonSerializerOptions Json => inner.Json;
+
+    public bool SupportsChoices => true;
 
     public ValueTask<T?> GetAsync(string key, CancellationToken cancellationToken = default) => inner.GetAsync(key, cancellationToken);
 

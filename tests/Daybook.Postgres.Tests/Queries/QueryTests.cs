@@ -120,9 +120,6 @@ public sealed class QueryTests(SharedPostgres postgres) : IAsyncLifetime
             StringComparison.Ordinal);
         Assert.Contains("not in PostgreSQL", Refused(() => new MemoryProjections().ReadModel(new Orders()).InPostgres()),
             StringComparison.Ordinal);
-
-        var time = Assert.Throws<DaybookException>(() => _sinks.Open(_database).Writer(new ByTime()));
-        Assert.Contains("cannot be indexed", time.Message, StringComparison.Ordinal);
     }
 
     [SkippableFact(typeof(MissingToolException))]
@@ -242,15 +239,5 @@ public sealed class QueryTests(SharedPostgres postgres) : IAsyncLifetime
         public IEnumerable<string> KeysOf(ProjectedEvent projected) => [((Call)projected.Body).Id];
 
         public Call? Apply(string key, Call? document, ProjectedEvent projected) => (Call)projected.Body;
-    }
-
-    [Projection("by_time")]
-    private sealed class ByTime : IDocumentProjection<Order>, IIndexedDocuments<Order>
-    {
-        public IEnumerable<Expression<Func<Order, object?>>> Indexed => [o => o.At];
-
-        public IEnumerable<string> KeysOf(ProjectedEvent projected) => [];
-
-        public Order? Apply(string key, Order? document, ProjectedEvent projected) => document;
     }
 }

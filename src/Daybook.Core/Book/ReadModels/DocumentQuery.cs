@@ -32,8 +32,8 @@ public sealed class DocumentQuery<TDocument>
         (_model, _keyPrefix, _conditions, _order) = (model, keyPrefix, conditions, order);
 
     /// <summary>Keeps the documents that meet a condition, in addition to the earlier ones.</summary>
-    /// <param name="condition">Comparisons of a property with a value, joined by <c>&amp;&amp;</c>. <c>||</c> is allowed if its left side
-    /// does not use the document: <c>o => city == null || o.Address.City == city</c>.</param>
+    /// <param name="condition">Comparisons of a property with a value, <c>values.Contains(o.State)</c> and
+    /// <c>o.Name.StartsWith(text, StringComparison.Ordinal)</c>, joined by <c>&amp;&amp;</c> and <c>||</c>.</param>
     public DocumentQuery<TDocument> Where(Expression<Func<TDocument, bool>> condition)
     {
         ArgumentNullException.ThrowIfNull(condition);
@@ -91,6 +91,41 @@ public sealed class DocumentQuery<TDocument>
     {
         var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
         return await Prepare(model).CountAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Adds up a property of the documents that meet the conditions. Nulls are skipped, and no documents give 0.</summary>
+    /// <exception cref="DaybookException">As for <see cref="CountAsync"/>.</exception>
+    /// <exception cref="ArgumentException">A lambda is not supported.</exception>
+    /// <exception cref="OverflowException">The sum is too large for its type.</exception>
+    public async ValueTask<decimal> SumAsync(Expression<Func<TDocument, decimal?>> property, CancellationToken cancellationToken = default)
+    {
+        var (query, sum) = await PrepareSumAsync(property, cancellationToken).ConfigureAwait(false);
+        return await query.SumAsync(sum, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="SumAsync(Expression{Func{TDocument, decimal?}}, CancellationToken)"/>
+    public async ValueTask<long> SumAsync(Expression<Func<TDocument, long?>> property, CancellationToken cancellationToken = default)
+    {
+        var (query, sum) = await PrepareSumAsync(property, cancellationToken).ConfigureAwait(false);
+        return (long)await query.SumAsync(sum, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Adds up a floating-point property. The result depends on the order, so the documents are read, in key order.</summary>
+    /// <exception cref="DaybookException">As for <see cref="CountAsync"/>.</exception>
+    /// <exception cref="ArgumentException">A lambda is not supported.</exception>
+    public async ValueTask<double> SumAsync(Expression<Func<TDocument, double?>> property, CancellationToken cancellationToken = default)
+    {
+        var (query, sum) = await PrepareSumAsync(property, cancellationToken).ConfigureAwait(false);
+        return await query.AddAsync(sum, value => (double)value, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<(PreparedQuery<TDocument> Query, TranslatedSum Sum)> PrepareSumAsync(
+        LambdaExpression property, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(property);
+        var model = await ModelAsync(cancellationToken).ConfigureAwait(false);
+        var unsorted = new DocumentQuery<TDocument>(_model, _keyPrefix, _conditions, []);
+        return (unsorted.Prepare(model), new QueryLambda(property, model.Json).ToSum());
     }
 
     private DocumentQuery<TDocument> Sorted(

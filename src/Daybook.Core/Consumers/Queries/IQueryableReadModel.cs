@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 
 namespace Daybook.Projections.Queries;
@@ -13,6 +14,10 @@ public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
     /// <summary>The options that the documents are serialized with. They must be read-only.</summary>
     JsonSerializerOptions Json { get; }
 
+    /// <summary>Whether its methods check <see cref="QueryPlan.Choices"/>. Otherwise the caller checks them on each document.</summary>
+    [Experimental("DAYBOOK900")]
+    bool SupportsChoices => false;
+
     /// <summary>Returns the first matching documents that come after a position, in the plan's order.</summary>
     /// <param name="plan">The query.</param>
     /// <param name="after">The position, excluded; null to start at the beginning. No document needs to be there.</param>
@@ -25,4 +30,9 @@ public interface IQueryableReadModel<TDocument> : IReadModel<TDocument>
     /// <summary>Counts the matching documents.</summary>
     ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         new QueryScan<TDocument>(this, Json, plan).CountAsync(cancellationToken);
+
+    /// <summary>Adds up a number of the matching documents, and skips nulls.</summary>
+    /// <returns>Null to let the caller add them up. That is required if <see cref="decimal"/> could round a partial sum.</returns>
+    [Experimental("DAYBOOK900")]
+    ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default) => default;
 }

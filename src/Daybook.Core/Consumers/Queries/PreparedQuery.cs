@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
 
 namespace Daybook.Projections.Queries;
@@ -19,9 +20,14 @@ internal sealed class PreparedQuery<TDocument>
     public PreparedQuery(IQueryableReadModel<TDocument> model, string? keyPrefix, TranslatedFilter[] filters, TranslatedSort[] order)
     {
         _model = model;
-        Declared = new(keyPrefix, [.. filters.Select(filter => filter.Declared)], [.. order.Select(sort => sort.Sort)]);
-        _stored = Declared with { Filters = [.. filters.SelectMany(filter => filter.Stored)] };
-        _tests = [.. filters.Select(filter => filter.Test).OfType<Func<object, bool>>()];
+        Declared = new(keyPrefix, [.. filters.SelectMany(filter => filter.Declared)], [.. order.Select(sort => sort.Sort)]);
+        var bySink = filters.ToLookup(filter => filter.Stored.Count == 1 || model.SupportsChoices);
+        _stored = Declared with
+        {
+            Filters = [.. bySink[true].Where(filter => filter.Stored.Count == 1).SelectMany(filter => filter.Stored[0])],
+            Choices = [.. bySink[true].Where(filter => filter.Stored.Count != 1).Select(filter => new QueryChoice(filter.Stored))],
+        };
+        _tests = [.. bySink[true].Where(filter => !filter.IsExact).Concat(bySink[false]).Select(filter => filter.Test)];
         _readers = [.. order.Select(sort => sort.Read)];
     }
 
@@ -45,6 +51,26 @@ internal sealed class PreparedQuery<TDocument>
             return await _model.CountAsync(_stored with { Order = [] }, cancellationToken).ConfigureAwait(false);
         var scan = await NarrowedScanAsync(null, cancellationToken).ConfigureAwait(false);
         return await scan.CountAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The sum that C# gives for the documents in key order. The query has no sort keys.</summary>
+    public async ValueTask<decimal> SumAsync(TranslatedSum sum, CancellationToken cancellationToken) =>
+        _tests.Length == 0 && sum.Stored is { } property
+        && await _model.SumAsync(_stored, property, cancellationToken).ConfigureAwait(false) is { } stored
+            ? stored
+            : await AddAsync(sum, value => value is long whole ? whole : (decimal)value, cancellationToken).ConfigureAwait(false);
+
+    /// <summary>Adds up in this process, in key order, which makes rounding repeatable.</summary>
+    public async ValueTask<T> AddAsync<T>(TranslatedSum sum, Func<object, T> number, CancellationToken cancellationToken)
+        where T : INumberBase<T>
+    {
+        var (scan, total) = (await NarrowedScanAsync(null, cancellationToken).ConfigureAwait(false), T.Zero);
+        await foreach (var document in scan.DocumentsAsync(cancellationToken).ConfigureAwait(false))
+        {
+            if (sum.Read(document) is { } value)
+                total += number(value);
+        }
+        return total;
     }
 
     /// <summary>Returns null unless the document exists and matches, so that a forged cursor learns nothing about others.</summary>
@@ -71,7 +97,7 @@ internal sealed class PreparedQuery<TDocument>
     /// <summary>Lets the sink's conditions and indexes narrow the scan. Either way, the result comes from one read.</summary>
     private async ValueTask<QueryScan<TDocument>> NarrowedScanAsync(QueryPosition? afterKey, CancellationToken cancellationToken)
     {
-        if (_stored.Filters.Count == 0)
+        if (_stored.Filters.Count + _stored.Choices.Count == 0)
             return Scan(null);
         var rows = await _model.FindAsync(_stored with { Order = [] }, afterKey, MaxCandidates + 1, cancellationToken)
             .ConfigureAwait(false);

@@ -33,12 +33,19 @@ internal sealed class PropertyForm
         KeepsOrder = HasOrder && (IsBuiltIn || SortsSamples());
         KeepsNull = (Type == property.PropertyType && Type.IsValueType) || QueryValue.TextOf(TryWrite(null)) is null;
         AllowsNaN = PropertySamples.NaN(Type) is { } notANumber && QueryValue.TextOf(TryWrite(notANumber)) == "NaN";
+        IndexKind = sample is null && !IsBuiltIn && Type != typeof(string) && WritesOnlyNumbers() ? QueryValueKind.Number : Kind;
     }
 
     /// <summary>The property's type, without <see cref="Nullable{T}"/>.</summary>
     public Type Type { get; }
 
     public QueryValueKind Kind { get; }
+
+    /// <summary>How an index compares the values. A typed id that is written as a number is compared as one, but has no order.</summary>
+    public QueryValueKind IndexKind { get; }
+
+    /// <summary>False for objects and collections.</summary>
+    public bool IsSingleValue => _info.Kind == JsonTypeInfoKind.None;
 
     /// <summary>Whether no converter of the application is involved.</summary>
     public bool IsBuiltIn { get; }
@@ -103,6 +110,14 @@ internal sealed class PropertyForm
         {
             return default; // its converter does not accept every value
         }
+    }
+
+    /// <summary>No value of an application's type is known, so its converter is asked to read some.</summary>
+    private bool WritesOnlyNumbers()
+    {
+        var kinds = Enumerable.Range(0, 19).Select(zeros => "1" + new string('0', zeros)).Append("\"a\"")
+            .Select(json => TryRead(JsonElement.Parse(json))).OfType<object>().Select(value => TryWrite(value).ValueKind).ToList();
+        return kinds.Contains(JsonValueKind.Number) && !kinds.Contains(JsonValueKind.String);
     }
 
     /// <summary>Compares the order of written samples with the order of the values that are read from them.</summary>

@@ -48,7 +48,7 @@ internal sealed class QueryComparison(QueryMember member, ExpressionType compari
     {
         var isPlain = !HasOwnOperator || Form.Type.IsValueType || test.Method!.IsDefined(typeof(CompilerGeneratedAttribute), false)
             || (TypeReflection.IsSupported && PlainEquality.Of(test.Method!).IsPlain);
-        return member.IsStored && isPlain ? InSink(filter, filter) : InProcess(filter);
+        return member.IsStored && isPlain ? InSink(filter, Filter(null, Form.IndexKind)) : InProcess(filter);
     }
 
     /// <param name="nearest">The value, or the closest one of the property's type.</param>
@@ -67,7 +67,7 @@ internal sealed class QueryComparison(QueryMember member, ExpressionType compari
             : Form.IsBuiltIn && ReferenceEquals(nearest, value) ? comparison : ExactOperator(written);
         return exact is { } stored
             ? InSink(filter, filter with { Operator = stored })
-            : InProcess(filter) with { Stored = comparison == ExpressionType.Equal ? [filter] : [] };
+            : InProcess(filter) with { Stored = comparison == ExpressionType.Equal ? [[filter]] : [[]] };
     }
 
     /// <summary>Casts and converters may round the value. C# tells whether a document with the rounded value matches.</summary>
@@ -97,13 +97,17 @@ internal sealed class QueryComparison(QueryMember member, ExpressionType compari
         return IsEquality && (stored is null && value is null) == (comparison == ExpressionType.Equal);
     }
 
-    private TranslatedFilter InProcess(QueryFilter declared) => new(declared, [], document => Matches(member.ValueIn(document)));
+    private TranslatedFilter InProcess(QueryFilter declared) =>
+        TranslatedFilter.InProcess(declared, document => Matches(member.ValueIn(document)));
 
     /// <summary>Sinks order NaN as the greatest number, but in C# it is not greater than any.</summary>
-    private TranslatedFilter InSink(QueryFilter declared, QueryFilter stored) =>
-        Form.AllowsNaN && comparison is ExpressionType.GreaterThan or ExpressionType.GreaterThanOrEqual
-            ? new(declared, [stored, stored with { Operator = ExpressionType.NotEqual, Value = "NaN" }], null)
-            : new(declared, [stored], null);
+    private TranslatedFilter InSink(QueryFilter declared, QueryFilter stored) => InProcess(declared) with
+    {
+        Stored = Form.AllowsNaN && comparison is ExpressionType.GreaterThan or ExpressionType.GreaterThanOrEqual
+            ? [[stored, stored with { Operator = ExpressionType.NotEqual, Value = "NaN" }]]
+            : [[stored]],
+        IsExact = true,
+    };
 
     private QueryFilter Filter(string? text, QueryValueKind kind) =>
         text?.Contains('\0') != true && QueryValue.Parse(text, kind) is not null
@@ -128,6 +132,6 @@ internal sealed class QueryComparison(QueryMember member, ExpressionType compari
     }
 
     /// <summary>The error for a value, which may come from a client.</summary>
-    private static DaybookException Invalid(string why, Exception? error = null) =>
+    public static DaybookException Invalid(string why, Exception? error = null) =>
         new(ErrorCode.InvalidArgument, $"Documents cannot be queried: {why}.", error);
 }

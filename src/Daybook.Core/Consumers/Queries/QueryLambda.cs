@@ -4,16 +4,15 @@ using System.Text.Json;
 
 namespace Daybook.Projections.Queries;
 
-/// <summary>A comparison of a query.</summary>
-/// <param name="Declared">As it was written. It identifies the query in cursors.</param>
-/// <param name="Stored">What the sink checks in the stored JSON.</param>
-/// <param name="Test">What is checked on each document in this process; null if the sink's checks suffice.</param>
-internal sealed record TranslatedFilter(QueryFilter Declared, IReadOnlyList<QueryFilter> Stored, Func<object, bool>? Test);
-
 /// <summary>A sort key of a query.</summary>
 /// <param name="Sort">The key.</param>
 /// <param name="Read">Computes its value from a document; null if the stored JSON has it.</param>
 internal sealed record TranslatedSort(QuerySort Sort, Func<object, string?>? Read);
+
+/// <summary>The number that a query adds up.</summary>
+/// <param name="Stored">The property; null unless the stored JSON has exactly that number.</param>
+/// <param name="Read">Computes the number from a document.</param>
+internal sealed record TranslatedSum(QueryProperty? Stored, Func<object, object?> Read);
 
 /// <summary>Translates a lambda of a query. What it rejects is rejected for every sink.</summary>
 internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions json)
@@ -38,6 +37,25 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
         return new(Sort(plain), document => member.ValueIn(document) is { } value ? PlainText.Of(cast(value)!, plain) : null);
     }
 
+    public TranslatedSum ToSum()
+    {
+        var member = new QueryMember(lambda.Body, lambda, json);
+        var isStored = member.IsStored && member.Form is { IsBuiltIn: true, Kind: QueryValueKind.Number }
+            && double.IsInfinity(member.ExactBelow);
+        var cast = member.Compile(lambda.Body);
+        return new(isStored ? new QueryProperty(member.Path, QueryValueKind.Number) : null,
+            document => member.ValueIn(document) is { } value ? cast(value) : null);
+    }
+
+    public QueryProperty ToIndexed()
+    {
+        var member = new QueryMember(lambda.Body, lambda, json);
+        if (!member.Form.IsSingleValue)
+            throw member.Unsupported($"a {member.Form.Type.Name} is not a single JSON value. Index one of its properties");
+        return member.IsStored ? new QueryProperty(member.Path, member.Form.IndexKind) : throw member.Unsupported(
+            "the stored JSON is not known to hold its present value. Index the properties that it is computed from");
+    }
+
     /// <summary>The error for a mistake in the code, which an HTTP client must neither see nor be blamed for.</summary>
     public static ArgumentException Unsupported(LambdaExpression query, string why) =>
         new($"Documents cannot be queried by '{query}': {why}.");
@@ -46,19 +64,52 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
     {
         switch (condition)
         {
+            case var constant when !UsesDocument(constant):
+                return ValueOf(constant) is true ? [] : [TranslatedFilter.Never];
             case BinaryExpression { NodeType: ExpressionType.AndAlso } both:
-                return [.. FiltersOf(both.Left), .. FiltersOf(both.Right)];
-            case BinaryExpression { NodeType: ExpressionType.OrElse } optional when !UsesDocument(optional.Left):
-                return ValueOf(optional.Left) is true ? [] : FiltersOf(optional.Right);
+                var first = FiltersOf(both.Left);
+                return IsNever(first) ? first : [.. first, .. FiltersOf(both.Right)];
+            case BinaryExpression { NodeType: ExpressionType.OrElse } either:
+                return Either(either);
+            case MethodCallExpression call when Call(call, isWanted: true) is { } filter:
+                return [filter];
+            case UnaryExpression { NodeType: ExpressionType.Not, Method: null, Operand: MethodCallExpression call }
+                when Call(call, isWanted: false) is { } filter:
+                return [filter];
             case BinaryExpression test when Mirrored(test.NodeType) is not null && UsesDocument(test.Left) != UsesDocument(test.Right):
                 return [Filter(test)];
             case UnaryExpression { NodeType: ExpressionType.Not, Method: null, Operand: MemberExpression negated }:
                 return [Flag(negated, false)];
-            case MemberExpression flag when UsesDocument(flag):
+            case MemberExpression flag:
                 return [Flag(flag, true)];
             default:
-                throw Unsupported(lambda, $"'{condition}' is not supported. Compare a property with a value, and join comparisons with &&");
+                throw Unsupported(lambda, $"'{condition}' is not supported. Compare a property with a value, call StartsWith on it, " +
+                    "or look for it in a list with Contains. Join conditions with && and ||");
         }
+    }
+
+    /// <summary>As in C#, the right side is not evaluated if the left one decides: <c>range == null || o.Price > range.Min</c>.</summary>
+    private TranslatedFilter[] Either(BinaryExpression either)
+    {
+        var left = FiltersOf(either.Left);
+        var right = left.Length == 0 ? left : FiltersOf(either.Right);
+        return IsNever(left) || right.Length == 0 ? right : IsNever(right) ? left : [TranslatedFilter.Either(left, right)];
+    }
+
+    private static bool IsNever(TranslatedFilter[] filters) => Array.Exists(filters, each => ReferenceEquals(each, TranslatedFilter.Never));
+
+    private TranslatedFilter? Call(MethodCallExpression call, bool isWanted)
+    {
+        if (call is { Method.Name: nameof(string.StartsWith), Object: { } text } && text.Type == typeof(string)
+            && !call.Arguments.Any(UsesDocument))
+        {
+            var known = call.Update(text, [.. call.Arguments.Select(argument => Expression.Constant(ValueOf(argument), argument.Type))]);
+            return QueryStart.Translate(new QueryMember(text, lambda, json), known, isWanted);
+        }
+        if (QueryList.Of(call) is not { } list || UsesDocument(list.Source) || (list.Comparer is not null && UsesDocument(list.Comparer)))
+            return null;
+        var comparer = list.Comparer is null ? null : ValueOf(list.Comparer);
+        return list.Translate(new QueryMember(list.Item, lambda, json), ValueOf(list.Source), comparer, isWanted);
     }
 
     private TranslatedFilter Flag(MemberExpression flag, bool isSet) =>
@@ -88,25 +139,30 @@ internal sealed class QueryLambda(LambdaExpression lambda, JsonSerializerOptions
         _ => null,
     };
 
+    /// <summary>The interpreter cannot handle spans, which the compiler uses for <c>Contains</c> on an array.</summary>
     private static object? ValueOf(Expression value) => value is ConstantExpression constant
         ? constant.Value
-        : Expression.Lambda<Func<object?>>(Expression.Convert(value, typeof(object))).Compile(preferInterpretation: true)();
+        : Expression.Lambda<Func<object?>>(Expression.Convert(value, typeof(object)))
+            .Compile(preferInterpretation: !NodeSearch.Finds(value, node => node.Type.IsByRefLike))();
 
-    private bool UsesDocument(Expression expression)
+    private bool UsesDocument(Expression expression) => NodeSearch.Finds(expression, node => node == lambda.Parameters[0]);
+
+    private sealed class NodeSearch(Predicate<Expression> isWanted) : ExpressionVisitor
     {
-        var search = new ParameterSearch(lambda.Parameters[0]);
-        search.Visit(expression);
-        return search.IsFound;
-    }
+        private bool _isFound;
 
-    private sealed class ParameterSearch(ParameterExpression parameter) : ExpressionVisitor
-    {
-        public bool IsFound { get; private set; }
-
-        protected override Expression VisitParameter(ParameterExpression node)
+        public static bool Finds(Expression root, Predicate<Expression> isWanted)
         {
-            IsFound |= node == parameter;
-            return node;
+            var search = new NodeSearch(isWanted);
+            search.Visit(root);
+            return search._isFound;
+        }
+
+        [return: NotNullIfNotNull(nameof(node))]
+        public override Expression? Visit(Expression? node)
+        {
+            _isFound |= node is not null && isWanted(node);
+            return _isFound ? node : base.Visit(node);
         }
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 
 namespace Daybook.Projections.Queries;
@@ -6,12 +7,26 @@ namespace Daybook.Projections.Queries;
 /// <param name="KeyPrefix">Limits pages and counts to the keys that start with it, compared ordinally; null for all keys.</param>
 /// <param name="Filters">The conditions, which must all hold.</param>
 /// <param name="Order">The sort keys. The document's key is the last one, ascending by code point, and is not listed.</param>
-public sealed record QueryPlan(string? KeyPrefix, IReadOnlyList<QueryFilter> Filters, IReadOnlyList<QuerySort> Order);
+public sealed record QueryPlan(string? KeyPrefix, IReadOnlyList<QueryFilter> Filters, IReadOnlyList<QuerySort> Order)
+{
+    /// <summary>Further conditions, which must all hold. Empty unless the read model
+    /// <see cref="IQueryableReadModel{TDocument}.SupportsChoices"/>.</summary>
+    [Experimental("DAYBOOK900")]
+    public IReadOnlyList<QueryChoice> Choices { get; init; } = [];
+}
+
+/// <summary>A condition with <c>||</c>, or a list of values.</summary>
+/// <param name="Alternatives">It holds if all filters of at least one alternative do. With no alternatives, it never holds.</param>
+[Experimental("DAYBOOK900")]
+public sealed record QueryChoice(IReadOnlyList<IReadOnlyList<QueryFilter>> Alternatives);
 
 /// <summary>A property in the JSON of a document. If it is missing, its value is null.</summary>
 /// <param name="Path">The JSON names that lead to it.</param>
 /// <param name="Kind">How its values are compared.</param>
-public sealed record QueryProperty(IReadOnlyList<string> Path, QueryValueKind Kind);
+public sealed record QueryProperty(IReadOnlyList<string> Path, QueryValueKind Kind)
+{
+    internal bool IsSame(QueryProperty other) => Kind == other.Kind && Path.SequenceEqual(other.Path);
+}
 
 /// <summary>Compares a property with a value. As in C#, null equals only null, and is neither less nor greater than anything.</summary>
 /// <param name="Property">The left side.</param>

@@ -13,6 +13,8 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
 
     public JsonSerializerOptions Json => Queried.Json;
 
+    public bool SupportsChoices => Queried.SupportsChoices;
+
     /// <summary>The read model in the caller's scope.</summary>
     public IReadModel<TDocument> Current => TenantReadModel<TDocument>.Of(all, ambient.Scope, acceptsStoredKeys: true);
 
@@ -34,4 +36,7 @@ internal sealed class AmbientReadModel<TDocument>(IReadModel<TDocument> all, Amb
 
     public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         Queried.CountAsync(plan, cancellationToken);
+
+    public ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default) =>
+        Queried.SumAsync(plan, property, cancellationToken);
 }

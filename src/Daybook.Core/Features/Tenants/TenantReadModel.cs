@@ -21,6 +21,8 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
 
     public JsonSerializerOptions Json => _queried.Json;
 
+    public bool SupportsChoices => _queried.SupportsChoices;
+
     /// <summary>A read model as a scope sees it.</summary>
     public static IReadModel<TDocument> Of(IReadModel<TDocument> all, TenantScope scope, bool acceptsStoredKeys) =>
         scope.IsNone ? all : new TenantReadModel<TDocument>(all, scope, acceptsStoredKeys);
@@ -60,6 +62,9 @@ internal sealed class TenantReadModel<TDocument>(IReadModel<TDocument> all, Tena
 
     public ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default) =>
         _queried.CountAsync(Limited(plan), cancellationToken);
+
+    public ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default) =>
+        _queried.SumAsync(Limited(plan), property, cancellationToken);
 
     private QueryPlan Limited(QueryPlan plan) => plan with { KeyPrefix = Stored(plan.KeyPrefix ?? "") };
 

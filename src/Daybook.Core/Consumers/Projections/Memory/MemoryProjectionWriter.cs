@@ -28,6 +28,7 @@ public sealed partial class MemoryProjectionWriter<TDocument> : IAtomicWriter, I
     {
         ArgumentNullException.ThrowIfNull(projection);
         _form = new(DocumentJson.Own(json ?? DocumentJson.Default));
+        _ = QueryIndex.Of(projection, _form.Json); // rejects what the other sinks cannot index
         Projection = ProjectionId.Of(projection.GetType());
         IsAtomic = ProjectionAttribute.IsAtomic(projection.GetType());
         _fold = new DocumentFold<TDocument>(Projection, projection, _form);

@@ -1,0 +1,91 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using System.Text.Json;
+using Daybook.Projections.Queries;
+
+namespace Daybook.Projections;
+
+/// <summary>Collects the indexes of a projection. List first what a query compares with <c>==</c>, then its sort keys.</summary>
+/// <typeparam name="TDocument">The document type.</typeparam>
+public sealed class DocumentIndexes<TDocument>
+    where TDocument : class
+{
+    private readonly JsonSerializerOptions _json;
+    private readonly List<DocumentIndex<TDocument>> _indexes = [];
+
+    internal DocumentIndexes(JsonSerializerOptions json) => _json = json;
+
+    internal IEnumerable<QueryIndex> Declared => _indexes.Select(index => new QueryIndex([.. index.Columns]));
+
+    /// <summary>Adds an index that starts with a property.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
+    public DocumentIndex<TDocument> By<TValue>(Expression<Func<TDocument, TValue>> property) =>
+        Add(new DocumentIndex<TDocument>(_json).ThenBy(property));
+
+    /// <summary>Adds an index that starts with a property in descending order, as for "newest first".</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
+    public DocumentIndex<TDocument> ByDescending<TValue>(Expression<Func<TDocument, TValue>> property) =>
+        Add(new DocumentIndex<TDocument>(_json).ThenByDescending(property));
+
+    /// <summary>Adds an index on a property if queries can use one. It is descending for a time, and otherwise ascending.</summary>
+    [Experimental("DAYBOOK900")]
+    public void ByIfUsable(Expression<Func<TDocument, object?>> property)
+    {
+        try
+        {
+            var columns = By(property).Columns;
+            columns[0] = columns[0] with { IsDescending = columns[0].Property.Kind is QueryValueKind.Instant or QueryValueKind.ClockTime };
+        }
+        catch (DaybookException unusable) when (unusable.Code == ErrorCode.InvalidArgument)
+        {
+            // A sink may index it in its own way.
+        }
+    }
+
+    private DocumentIndex<TDocument> Add(DocumentIndex<TDocument> index)
+    {
+        _indexes.Add(index);
+        return index;
+    }
+}
+
+/// <summary>An index that is being declared.</summary>
+/// <typeparam name="TDocument">The document type.</typeparam>
+public sealed class DocumentIndex<TDocument>
+    where TDocument : class
+{
+    private const int MaxColumns = 16;
+
+    private readonly JsonSerializerOptions _json;
+
+    internal DocumentIndex(JsonSerializerOptions json) => _json = json;
+
+    internal List<QuerySort> Columns { get; } = [];
+
+    /// <summary>Adds a property to the index. An index has at most 16.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
+    public DocumentIndex<TDocument> ThenBy<TValue>(Expression<Func<TDocument, TValue>> property) => Then(property, false);
+
+    /// <summary>Adds a property in descending order.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: the property cannot be indexed.</exception>
+    public DocumentIndex<TDocument> ThenByDescending<TValue>(Expression<Func<TDocument, TValue>> property) => Then(property, true);
+
+    private DocumentIndex<TDocument> Then(LambdaExpression property, bool isDescending)
+    {
+        ArgumentNullException.ThrowIfNull(property);
+        if (Columns.Count == MaxColumns)
+            throw Invalid(property, $"An index has at most {MaxColumns} properties.", null);
+        try
+        {
+            Columns.Add(new QuerySort(new QueryLambda(property, _json).ToIndexed(), isDescending));
+            return this;
+        }
+        catch (ArgumentException unsupported)
+        {
+            throw Invalid(property, unsupported.Message, unsupported);
+        }
+    }
+
+    private static DaybookException Invalid(LambdaExpression property, string why, Exception? error) =>
+        new(ErrorCode.InvalidArgument, $"'{property}' of {typeof(TDocument).Name} cannot be indexed. {why}", error);
+}

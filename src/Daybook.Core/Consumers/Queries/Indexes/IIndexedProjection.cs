@@ -1,0 +1,13 @@
+namespace Daybook.Projections;
+
+/// <summary>
+/// Implemented by a document projection to give its read model indexes, in SQLite and PostgreSQL. An index that is added later is built
+/// in the background, without a new version of the projection.
+/// </summary>
+/// <typeparam name="TDocument">The document type.</typeparam>
+public interface IIndexedProjection<TDocument>
+    where TDocument : class
+{
+    /// <summary>Declares the indexes: <c>indexes.By(o => o.City).ThenByDescending(o => o.ListedAt)</c>. Pure.</summary>
+    void DeclareIndexes(DocumentIndexes<TDocument> indexes);
+}

@@ -1,0 +1,87 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+
+namespace Daybook.Projections.Queries;
+
+/// <summary>The entries of an index that a query reads. Entries are those of <see cref="QueryIndex.EntryOf"/>.</summary>
+[Experimental("DAYBOOK900")]
+public sealed class IndexRange
+{
+    /// <summary>Appended to the start of entries, it sorts after all of them.</summary>
+    private const byte Beyond = 255;
+
+    private readonly IndexUse _use;
+    private readonly byte[] _equal;
+    private byte[] _from = [1];
+    private byte[] _to = [Beyond];
+
+    internal IndexRange(IndexUse use, QueryPosition? after)
+    {
+        _use = use;
+        _equal = [.. Index.Columns.Take(use.Equal).SelectMany(column => Encode(use.EqualityOn(column.Property)!.Value, column))];
+        Limit(_equal, isLower: true, isInclusive: true);
+        Limit(_equal, isLower: false, isInclusive: true);
+        foreach (var bound in use.Bounds)
+            Limit(bound, Index.Columns[use.Equal]);
+        if (after is not null && use.Sorts)
+            StartAfter(after);
+    }
+
+    /// <summary>The index.</summary>
+    public QueryIndex Index => _use.Index;
+
+    /// <summary>Documents whose keys do not start with it may be left out.</summary>
+    public string? KeyPrefix => _use.Plan.KeyPrefix;
+
+    /// <summary>The least entry; never empty.</summary>
+    public ReadOnlySpan<byte> From => _from;
+
+    /// <summary>Of the documents whose entry is <see cref="From"/>, only those with a greater key are in the range.</summary>
+    public string AfterKey { get; private set; } = "";
+
+    /// <summary>The entry at which the range ends, excluded; never empty.</summary>
+    public ReadOnlySpan<byte> To => _to;
+
+    /// <summary>Whether the greatest entry comes first.</summary>
+    public bool IsReversed => _use.IsReversed;
+
+    private static byte[] Encode(string? text, QuerySort column) => QueryIndex.Encode(JsonConditions.Parse(text, column.Property), column);
+
+    private void Limit(QueryFilter bound, QuerySort column)
+    {
+        Limit([.. _equal, .. Encode(null, column)], isLower: column.IsDescending, isInclusive: false); // null meets no bound
+        if (bound.Value is null)
+            return;
+        var isGreater = bound.Operator is ExpressionType.GreaterThan or ExpressionType.GreaterThanOrEqual;
+        Limit([.. _equal, .. Encode(bound.Value, column)], isLower: isGreater != column.IsDescending,
+            isInclusive: bound.Operator is ExpressionType.GreaterThanOrEqual or ExpressionType.LessThanOrEqual);
+    }
+
+    /// <summary>Narrows the range to begin or end with the entries that have this start.</summary>
+    private void Limit(byte[] start, bool isLower, bool isInclusive)
+    {
+        byte[] edge = isLower == isInclusive ? start : [.. start, Beyond];
+        if (isLower && edge.AsSpan().SequenceCompareTo(_from) > 0)
+            _from = edge;
+        else if (!isLower && edge.AsSpan().SequenceCompareTo(_to) < 0)
+            _to = edge.Length == 0 ? [1] : edge;
+    }
+
+    private void StartAfter(QueryPosition after)
+    {
+        var (start, column, order) = (_equal, _use.Equal, 0);
+        for (var i = 0; i < after.Values.Count && order == 0; i++)
+        {
+            var sort = _use.Plan.Order[i];
+            if (_use.EqualityOn(sort.Property) is { } only) // an alternative of a choice can have another value than the cursor
+                order = Encode(only.Value, sort).AsSpan().SequenceCompareTo(Encode(after.Values[i], sort));
+            else if (column < _use.Equal + _use.Ordered)
+                start = [.. start, .. Encode(after.Values[i], Index.Columns[column++])];
+            else
+                break;
+        }
+        Limit(start, isLower: !IsReversed, isInclusive: order >= 0);
+        if (order == 0 && _use.IsExact && start.AsSpan().SequenceEqual(_from))
+            AfterKey = after.Key;
+    }
+}

@@ -1,0 +1,81 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+
+namespace Daybook.Projections.Queries;
+
+/// <summary>What an index does for a plan.</summary>
+[Experimental("DAYBOOK900")]
+public sealed class IndexUse
+{
+    private IndexUse(QueryPlan plan, QueryIndex index)
+    {
+        (Plan, Index) = (plan, index);
+        Equal = index.Columns.TakeWhile(column => EqualityOn(column.Property) is not null).Count();
+        QuerySort[] rest = [.. index.Columns.Skip(Equal)], order = [.. plan.Order.Where(sort => EqualityOn(sort.Property) is null)];
+        var isOpposite = order.Length > 0 && rest.Length > 0 && order[0].IsDescending != rest[0].IsDescending;
+        Ordered = order.Zip(rest).TakeWhile(pair =>
+            pair.First.Property.IsSame(pair.Second.Property) && pair.First.IsDescending != pair.Second.IsDescending == isOpposite).Count();
+        IsReversed = isOpposite && Ordered > 0;
+        IsExact = !IsReversed && Ordered == order.Length && Ordered == rest.Length;
+        Bounds = rest.Length == 0 ? [] : [.. plan.Filters.Where(filter => IsBound(filter) && filter.Property.IsSame(rest[0].Property))];
+    }
+
+    /// <summary>The plan.</summary>
+    public QueryPlan Plan { get; }
+
+    /// <summary>The index.</summary>
+    public QueryIndex Index { get; }
+
+    /// <summary>How many of the first columns the plan compares for equality.</summary>
+    public int Equal { get; }
+
+    /// <summary>Whether the index is read backward.</summary>
+    public bool IsReversed { get; }
+
+    /// <summary>Whether a page needs only a part of the matching entries, because they come in the plan's order, except for ties.</summary>
+    public bool Sorts => IsExact || Ordered > 0;
+
+    /// <summary>Whether conditions limit the entries to read.</summary>
+    public bool Narrows => Narrowing > 0;
+
+    /// <summary>How many of the columns after the equal ones are the plan's first sort keys.</summary>
+    internal int Ordered { get; }
+
+    /// <summary>Whether ties come in the plan's order too.</summary>
+    internal bool IsExact { get; }
+
+    /// <summary>The conditions that limit the first column after the equal ones.</summary>
+    internal QueryFilter[] Bounds { get; }
+
+    private int Narrowing => (2 * Equal) + Math.Min(Bounds.Length, 1);
+
+    /// <summary>The indexes that help a plan, the best first.</summary>
+    public static IReadOnlyList<IndexUse> Ranked(QueryPlan plan, IEnumerable<QueryIndex> indexes) =>
+    [
+        .. indexes.Select(index => new IndexUse(plan, index)).Where(use => use.Narrows || use.Sorts)
+            .OrderByDescending(use => (use.Equal, use.IsExact, use.Ordered, use.Narrowing)),
+    ];
+
+    /// <summary>One plan for each alternative of a choice, if indexes narrow each more than the whole. Otherwise the plan itself. A
+    /// document can match several.</summary>
+    public static IReadOnlyList<QueryPlan> Split(QueryPlan plan, IReadOnlyList<QueryIndex> indexes)
+    {
+        ArgumentNullException.ThrowIfNull(plan);
+        int NarrowingOf(QueryPlan part) => indexes.Select(index => new IndexUse(part, index).Narrowing).DefaultIfEmpty().Max();
+        var whole = NarrowingOf(plan);
+        foreach (var choice in plan.Choices.Where(choice => choice.Alternatives.Count > 0).OrderBy(choice => choice.Alternatives.Count))
+        {
+            var rest = plan with { Choices = [.. plan.Choices.Where(other => !ReferenceEquals(other, choice))] };
+            QueryPlan[] parts = [.. choice.Alternatives.Select(filters => rest with { Filters = [.. filters, .. plan.Filters] })];
+            if (Array.TrueForAll(parts, part => NarrowingOf(part) > whole))
+                return parts;
+        }
+        return [plan];
+    }
+
+    internal QueryFilter? EqualityOn(QueryProperty property) =>
+        Plan.Filters.FirstOrDefault(filter => filter.Operator == ExpressionType.Equal && filter.Property.IsSame(property));
+
+    private static bool IsBound(QueryFilter filter) =>
+        filter.Operator != ExpressionType.Equal && filter.Operator == ExpressionType.NotEqual == (filter.Value is null);
+}

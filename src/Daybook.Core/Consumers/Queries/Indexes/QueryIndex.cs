@@ -1,0 +1,71 @@
+using System.Buffers.Binary;
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using System.Text.Json;
+using Daybook.Core.Model;
+
+namespace Daybook.Projections.Queries;
+
+/// <summary>A declared index, as a sink receives it. It orders documents by its columns, and then by ascending key.</summary>
+/// <param name="columns">At least one.</param>
+[Experimental("DAYBOOK900")]
+public sealed class QueryIndex(IReadOnlyList<QuerySort> columns)
+{
+    /// <summary>The indexed properties, with their directions.</summary>
+    public IReadOnlyList<QuerySort> Columns => columns;
+
+    /// <summary>The indexes that a projection declares, each once.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>: a property cannot be indexed.</exception>
+    public static IReadOnlyList<QueryIndex> Of<TDocument>(IDocumentProjection<TDocument> projection, JsonSerializerOptions json)
+        where TDocument : class
+    {
+        var indexes = new DocumentIndexes<TDocument>(json);
+        (projection as IIndexedProjection<TDocument>)?.DeclareIndexes(indexes);
+        return [.. indexes.Declared.DistinctBy(index => index.ToString())];
+    }
+
+    /// <summary>The part of a key or key prefix that names a tenant, up to and without its slash; null if it names none.</summary>
+    public static string? TenantOf(string? key) =>
+        TenantScope.IsMarked(key) && key!.IndexOf('/', StringComparison.Ordinal) is var end and > 0 ? key[..end] : null;
+
+    /// <summary>
+    /// Bytes that sort as the index sorts a document; null if a value is not of its column's kind. The first byte is never 0. Sinks store
+    /// these bytes, so a change needs a new <see cref="ToString"/>.
+    /// </summary>
+    public byte[]? EntryOf(JsonElement document)
+    {
+        var entry = new List<byte>();
+        foreach (var column in columns)
+        {
+            if (QueryValue.Parse(JsonConditions.TextAt(document, column.Property), column.Property.Kind) is not { } value)
+                return null;
+            entry.AddRange(Encode(value, column));
+        }
+        return [.. entry];
+    }
+
+    /// <summary>The definition as text, which is equal for equal indexes.</summary>
+    public override string ToString() => string.Join(", ", columns.Select(column =>
+        $"{string.Concat(column.Property.Path.Select(name => $"[{JsonEncodedText.Encode(name)}]"))} {column.Property.Kind}" +
+        (column.IsDescending ? " descending" : "")));
+
+    /// <summary>The sign, the magnitude unless it is a text, and the text with a terminator. No result is the start of another, and none
+    /// starts with 0 or 255.</summary>
+    internal static byte[] Encode(QueryValue value, QuerySort column)
+    {
+        var start = column.Property.Kind == QueryValueKind.Text ? 1 : 9;
+        var bytes = new byte[start + Encoding.UTF8.GetByteCount(value.Text) + 1];
+        bytes[0] = (byte)(value.Sign + 2);
+        if (start > 1)
+            BinaryPrimitives.WriteInt64BigEndian(bytes.AsSpan(1), value.Magnitude ^ long.MinValue);
+        Encoding.UTF8.GetBytes(value.Text, bytes.AsSpan(start));
+        for (var i = start; i < bytes.Length - 1; i++)
+            bytes[i]++; // U+0000 must sort after the terminator
+        for (var i = 0; i < bytes.Length; i++)
+        {
+            if (column.IsDescending != (i > 0 && value.Sign < 0))
+                bytes[i] = (byte)~bytes[i];
+        }
+        return bytes;
+    }
+}

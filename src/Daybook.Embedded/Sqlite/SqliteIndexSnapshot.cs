@@ -1,0 +1,64 @@
+using Daybook.Projections.Queries;
+
+namespace Daybook.Embedded.Sqlite;
+
+/// <summary>Reads indexes and documents in the open transaction of a reading connection.</summary>
+internal sealed class SqliteIndexSnapshot<TDocument> : IIndexSnapshot<TDocument>
+    where TDocument : class
+{
+    private readonly SqliteSession _session;
+    private readonly SqliteDocuments<TDocument> _documents;
+
+    internal SqliteIndexSnapshot(SqliteSession session, SqliteDocuments<TDocument> documents)
+    {
+        (_session, _documents) = (session, documents);
+        var live = SqliteIndexCatalog.Live(session, documents.Table);
+        var isFull = documents.Indexes.Where(index => live.Contains(index.Name))
+            .ToLookup(index => SqliteIndexCatalog.FilledTo(session, index) is null && index.Pending(session, 1).Count == 0);
+        IsBehind = isFull[false].Any();
+        Complete = [.. isFull[true].Where(index => !index.HasUnusable(session)).Select(index => index.Definition)];
+    }
+
+    public IReadOnlyList<QueryIndex> Complete { get; }
+
+    /// <summary>Whether an index lacks entries.</summary>
+    internal bool IsBehind { get; }
+
+    public IEnumerable<KeyValuePair<string, TDocument>> Read(IndexRange range)
+    {
+        var order = range.IsReversed ? "entry DESC, key DESC" : "entry, key";
+        var keys = Bound(_session[$"SELECT key {From(range)} ORDER BY {order}"], range);
+        try
+        {
+            while (keys.Step())
+            {
+                if (keys.Text(0) is var key && key.StartsWith(range.KeyPrefix ?? "", StringComparison.Ordinal))
+                    yield return new(key, _documents.Read(_session, key) ?? throw _documents.Lost(key));
+            }
+        }
+        finally
+        {
+            keys.Reset();
+        }
+    }
+
+    public bool HasAtMost(IndexRange range, int count) =>
+        Bound(_session[$"SELECT key {From(range)} LIMIT 1 OFFSET ?5"], range).Bind(5, count).Texts().Count == 0;
+
+    public bool HasAtMost(string keyPrefix, int count) =>
+        _session[$"SELECT key FROM {_documents.Table} WHERE key >= ?1 ORDER BY key LIMIT 1 OFFSET ?2"].Bind(1, keyPrefix).Bind(2, count)
+            .Texts() is not [var key] || !key.StartsWith(keyPrefix, StringComparison.Ordinal);
+
+    private string From(IndexRange range)
+    {
+        var name = _documents.Indexes.First(index => index.Definition == range.Index).Name;
+        var start = QueryIndex.TenantOf(range.KeyPrefix) is null ? "all WHERE" : "tenant WHERE tenant = ?4 AND";
+        return $"FROM {name} INDEXED BY {name}_{start} (entry, key) > (?1, ?2) AND entry < ?3";
+    }
+
+    private static SqliteStatement Bound(SqliteStatement statement, IndexRange range)
+    {
+        statement.BindBlob(1, range.From).Bind(2, range.AfterKey).BindBlob(3, range.To);
+        return QueryIndex.TenantOf(range.KeyPrefix) is { } tenant ? statement.Bind(4, tenant) : statement;
+    }
+}

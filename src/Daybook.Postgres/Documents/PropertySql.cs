@@ -1,0 +1,42 @@
+using Daybook.Projections.Queries;
+
+namespace Daybook.Postgres.Documents;
+
+/// <summary>The expressions that queries and indexes share. They use only immutable built-in functions, so any release can write to an
+/// indexed table. A changed expression is another index.</summary>
+internal static class PropertySql
+{
+    /// <summary>The part of a key that <see cref="QueryIndex.TenantOf"/> returns.</summary>
+    internal const string Tenant = "split_part(key, '/', 1)";
+
+    internal const string HasTenant = "key >= '@tenant:' and key < '@tenant;'";
+
+    /// <summary>The value to compare and sort by. A time is its ticks since 1970.</summary>
+    internal static string Value(QueryProperty property)
+    {
+        var path = DocumentProperty.PathOf(property.Path);
+        var text = $"(document #>> {path})";
+        return property.Kind switch
+        {
+            QueryValueKind.Text => DocumentProperty.TextAt(path),
+            QueryValueKind.Number => DocumentProperty.CastAt(path, "numeric"),
+            QueryValueKind.Instant => $"(({Seconds(text)} - {Offset(text)}) * 10000000 + {Fraction(text)})",
+            _ => $"(({Seconds(text)}) * 10000000 + {Fraction(text)})",
+        };
+    }
+
+    internal static string Sorted(QuerySort sort) => $"{Value(sort.Property)} {(sort.IsDescending ? "desc" : "asc")}";
+
+    /// <summary>A cast to a timestamp depends on the session and rounds to microseconds, so the digits are read by position.</summary>
+    private static string Seconds(string text)
+    {
+        string At(int start, int length = 2) => FormattableString.Invariant($"substr({text}, {start}, {length})::int");
+        return $"date_part('epoch', make_timestamp({At(1, 4)}, {At(6)}, {At(9)}, {At(12)}, {At(15)}, {At(18)}))::bigint";
+    }
+
+    private static string Offset(string text) => $"case when left(right({text}, 6), 1) in ('+', '-') then " +
+        $"left(right({text}, 6), 3)::int * 3600 + overlay(right({text}, 6) placing '' from 2 for 3)::int * 60 else 0 end";
+
+    private static string Fraction(string text) =>
+        $"rpad(substr(split_part(translate(substr({text}, 20), '-Z', '++'), '+', 1), 2), 7, '0')::bigint";
+}
