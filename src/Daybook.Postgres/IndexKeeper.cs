@@ -87,14 +87,14 @@ internal sealed class IndexKeeper(PostgresProjections sink, TimeProvider time, I
 
     private async Task DropAsync(TableIndexes table, BuildKey build, Dictionary<string, bool> found, CancellationToken stop)
     {
-        var undeclared = _undeclared[build.Projection];
+        var (undeclared, owner) = (_undeclared[build.Projection], build.ToString());
         foreach (var name in time.GetElapsedTime(_started) < Grace ? [] : found.Keys.Where(undeclared.Contains))
         {
             if (await table.IsBusyAsync(stop).ConfigureAwait(false))
                 return;
             await table.DropAsync(name, stop).ConfigureAwait(false);
             undeclared.Remove(name);
-            logger.IndexDropped(name, build.ToString());
+            logger.IndexDropped(name, owner);
         }
     }
 
@@ -130,6 +130,7 @@ internal sealed class IndexKeeper(PostgresProjections sink, TimeProvider time, I
         }
         await table.CreateAsync(index, stop).ConfigureAwait(false);
         await table.AnalyzeAsync(stop).ConfigureAwait(false);
-        logger.IndexBuilt(build.ToString(), name, index.Declared?.ToString() ?? index.Definition);
+        var (owner, columns) = (build.ToString(), index.Declared?.ToString() ?? index.Definition);
+        logger.IndexBuilt(owner, name, columns);
     }
 }

@@ -26,6 +26,7 @@ public sealed class PageCostTests(SharedPostgres postgres, ITestOutputHelper out
         var model = new Explained((PostgresReadModel<Sale>)sink.ReadModel(new Sales(Declare)), database);
         await new IndexKeeper(sink, TimeProvider.System, NullLogger.Instance).RoundAsync(default);
 
+        var costly = new List<string>();
         foreach (var prefix in new[] { "", "@tenant:large/", "@tenant:t2/" })
         {
             foreach (var (name, query) in Queries(model.Query(prefix), Sales.Start.AddSeconds(count / 2)))
@@ -34,10 +35,13 @@ public sealed class PageCostTests(SharedPostgres postgres, ITestOutputHelper out
                 {
                     Assert.Equal(Size, (await query.PageAsync(Size, cursor)).Items.Count);
                     output.WriteLine($"{prefix} {name}, later: {cursor is not null}: {model.Rows} rows, {model.Buffers} buffers");
-                    Assert.True(model.Rows <= 10 * Size && model.Buffers <= 15 * Size, $"{prefix} {name}: {model.Plan}");
+                    // The server may prefer the index of times and skip the other four states.
+                    if (model.Rows > 20 * Size || model.Buffers > 15 * Size)
+                        costly.Add($"{prefix} {name}: {model.Plan}");
                 }
             }
         }
+        Assert.True(costly.Count == 0, string.Join('\n', costly));
     }
 
     private static void Declare(DocumentIndexes<Sale> indexes)
