@@ -42,7 +42,7 @@ internal sealed class BuildSupervisor : IAsyncDisposable
         _limits = new ShadowLimits(Scheduler);
         (_unsupervised, _notShown) = (new ConditionLog(time), new ConditionLog<string>(time));
         _pace = new ProjectionPace(_database.Options.RebuildShare, time);
-        _board = new RunBoard(_database.Schema,
+        _board = new RunBoard(_database,
             string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}/{Environment.ProcessId}"), time);
         _orders = new OrderDesk(_database.Schema, host, _database.Pool.Watch);
     }

@@ -25,6 +25,7 @@ public sealed class PostgresProjections
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<BuildKey, PostgresProjectionWriter> _builds = new();
     private readonly ConcurrentDictionary<ProjectionId, (Type Projection, Type Stored)> _codes = new();
+    private readonly SharedWrites _shared;
 
     /// <summary>Names the database; the first call that needs it connects, and creates or migrates the schema.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.InvalidArgument"/>; the message names the option.</exception>
@@ -33,6 +34,7 @@ public sealed class PostgresProjections
         ArgumentNullException.ThrowIfNull(options);
         options.Validate();
         Database = new PostgresDatabase(options with { Json = DocumentJson.Own(options.Json) });
+        _shared = new SharedWrites(Database);
     }
 
     internal PostgresDatabase Database { get; }
@@ -156,7 +158,7 @@ public sealed class PostgresProjections
     /// <summary>The writing side of a build of a requested projection.</summary>
     internal PostgresProjectionWriter BuildOf(PostgresProjectionWriter first, BuildKey build) =>
         build == first.Target.Build ? first
-        : _builds.GetOrAdd(build, key => new PostgresProjectionWriter(Database, first.Target.Of(key), first.IsAtomic));
+        : _builds.GetOrAdd(build, key => new PostgresProjectionWriter(Database, _shared, first.Target.Of(key), first.IsAtomic));
 
     private PostgresProjectionWriter Of<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class => Of(projection, typeof(TDocument),
@@ -168,7 +170,7 @@ public sealed class PostgresProjections
         var (type, id) = (projection.GetType(), ProjectionId.Of(projection.GetType()));
         foreach (var other in _writers.Keys)
             BuildKey.RequireApart(id, other);
-        var writer = _writers.GetOrAdd(id, key => new PostgresProjectionWriter(Database, target(key), ProjectionAttribute.IsAtomic(type)));
+        var writer = _writers.GetOrAdd(id, key => new(Database, _shared, target(key), ProjectionAttribute.IsAtomic(type)));
         var code = _codes.GetOrAdd(id, (type, stored));
         return code == (type, stored) ? writer : throw new DaybookException(ErrorCode.InvalidArgument,
             $"The class {type.Name}, which stores {stored.Name}, and the class {code.Projection.Name}, which stores {code.Stored.Name}, " +

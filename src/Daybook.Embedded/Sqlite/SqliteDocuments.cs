@@ -5,9 +5,9 @@ using Daybook.Projections.Queries;
 
 namespace Daybook.Embedded.Sqlite;
 
-/// <summary>The documents of one version of a projection: loaded as batches need them, folded in memory,
-/// written once a transaction.</summary>
-internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
+/// <summary>The documents of one version of a projection: planned, loaded, folded in memory and written, by one caller at a time.
+/// Only planning and folding run the projection's code.</summary>
+internal sealed class SqliteDocuments<TDocument>
     where TDocument : class
 {
     private static readonly JsonDocumentOptions s_anyDepth = new() { MaxDepth = int.MaxValue };
@@ -16,7 +16,8 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
     private readonly DocumentForm<TDocument> _form;
     private readonly DocumentFold<TDocument> _fold;
     private readonly ArrayBufferWriter<byte> _buffer = new();
-    private readonly Dictionary<string, long> _stored = new(StringComparer.Ordinal); // the checksums of documents that are there
+    private readonly Dictionary<string, (byte[] Json, long Checksum)> _stored = new(StringComparer.Ordinal);
+    private readonly List<(string Key, byte[]? Json)> _folded = [];
     private readonly string _table;
     private readonly string _select;
     private readonly string _upsert;
@@ -46,49 +47,67 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
 
     internal bool Concerns(ProjectedEvent projected) => _fold.Concerns(projected);
 
-    /// <summary>Folds the events of a batch from the checkpoint on.</summary>
-    internal void Fold(SqliteSession session, ProjectionBatch batch, JournalOffset checkpoint)
+    /// <summary>Finds the documents that events change.</summary>
+    internal void Plan(ProjectionBatch batch)
     {
-        var select = session[_select];
-        foreach (var slot in _fold.Plan(batch, checkpoint))
-        {
-            if (select.Bind(1, slot.Key).Step())
-            {
-                _stored[slot.Key] = select.Int64(1);
-                slot.Load(Parse(select.Utf8(0), select.Int64(1), slot.Key));
-            }
-            select.Reset();
-        }
-        _fold.Apply();
+        Clear();
+        _fold.Plan(batch, checkpoint: default);
     }
 
-    public void Write(SqliteSession session)
+    /// <summary>Reads the planned documents as they are stored.</summary>
+    internal void Load(SqliteSession session)
+    {
+        _stored.Clear();
+        var select = session[_select];
+        foreach (var slot in _fold.Slots)
+        {
+            if (select.Bind(1, slot.Key).Step())
+                _stored.Add(slot.Key, (select.Utf8(0).ToArray(), select.Int64(1)));
+            select.Reset();
+        }
+    }
+
+    /// <summary>Applies the planned events to the loaded documents.</summary>
+    internal void Fold()
+    {
+        foreach (var slot in _fold.Slots)
+        {
+            if (_stored.TryGetValue(slot.Key, out var stored))
+                slot.Load(Parse(stored.Json, stored.Checksum, slot.Key));
+        }
+        _fold.Apply();
+        foreach (var slot in _fold.Slots.OrderBy(s => s.Key, StringComparer.Ordinal)) // neighbours in the tree follow each other
+            _folded.Add((slot.Key, slot.Document is null ? null : Json(slot).ToArray()));
+    }
+
+    internal void Write(SqliteSession session)
     {
         var (documents, sum) = (0L, 0L);
         var indexes = LiveIndexes(session);
-        foreach (var slot in _fold.Slots.OrderBy(s => s.Key, StringComparer.Ordinal)) // neighbours in the tree follow each other
+        foreach (var (key, json) in _folded)
         {
-            if (slot.Existed)
-                (documents, sum) = (documents - 1, sum - _stored[slot.Key]);
-            if (slot.Document is not null)
+            var existed = _stored.TryGetValue(key, out var stored);
+            if (existed)
+                (documents, sum) = (documents - 1, sum - stored.Checksum);
+            if (json is not null)
             {
-                var json = Json(slot);
-                var checksum = SqliteChecksum.Of(slot.Key, json);
-                session[_upsert].Bind(1, slot.Key).Bind(2, json).Bind(3, checksum).Run();
+                var checksum = SqliteChecksum.Of(key, json);
+                session[_upsert].Bind(1, key).Bind(2, json).Bind(3, checksum).Run();
                 if (indexes.Length > 0)
-                    Index(session, slot.Key, indexes);
+                    Index(session, key, json, indexes);
                 (documents, sum) = (documents + 1, sum + checksum);
             }
-            else if (slot.Existed)
-                session[_delete].Bind(1, slot.Key).Run();
+            else if (existed)
+                session[_delete].Bind(1, key).Run();
         }
         SqliteContents.Add(session, _table, documents, sum);
     }
 
-    public void Clear()
+    internal void Clear()
     {
         _fold.Clear();
         _stored.Clear();
+        _folded.Clear();
     }
 
     /// <summary>Reads a stored document.</summary>
@@ -138,10 +157,10 @@ internal sealed class SqliteDocuments<TDocument> : ISqliteDocuments
             ? Array.FindAll(Indexes, index => live.Contains(index.Name))
             : [];
 
-    /// <summary>Stores the entries of the document that is in the buffer.</summary>
-    private void Index(SqliteSession session, string key, SqliteIndex[] indexes)
+    /// <summary>Stores the entries of a document.</summary>
+    private static void Index(SqliteSession session, string key, byte[] document, SqliteIndex[] indexes)
     {
-        using var json = JsonDocument.Parse(_buffer.WrittenMemory, s_anyDepth);
+        using var json = JsonDocument.Parse(document, s_anyDepth);
         foreach (var index in indexes)
             index.Put(session, key, json);
     }

@@ -4,14 +4,22 @@ using Daybook.Scheduling;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>One version of a projection in SQLite.</summary>
-internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database, IDocumentProjection<TDocument> projection,
-    SqliteProjectionOptions options)
-    : SqliteWriter(database, ProjectionId.Of(projection.GetType()), ProjectionAttribute.IsAtomic(projection.GetType()))
+internal sealed class SqliteProjectionWriter<TDocument> : SqliteWriter
     where TDocument : class
 {
-    private readonly Scheduler _scheduler = options.Scheduler;
+    private readonly Scheduler _scheduler;
 
-    internal SqliteDocuments<TDocument> Documents { get; } = new(ProjectionId.Of(projection.GetType()), projection, options);
+    /// <summary>The batches of all partitions, which are folded together because they may change the same documents.</summary>
+    private readonly SqliteGroups<Pending> _batches;
+
+    internal SqliteProjectionWriter(SqliteDatabase database, IDocumentProjection<TDocument> projection, SqliteProjectionOptions options)
+        : base(database, ProjectionId.Of(projection.GetType()), ProjectionAttribute.IsAtomic(projection.GetType()))
+    {
+        Documents = new(Projection, projection, options);
+        (_scheduler, _batches) = (options.Scheduler, new(WriteTogetherAsync, options.MaxGroup, options.Scheduler));
+    }
+
+    internal SqliteDocuments<TDocument> Documents { get; }
 
     internal SqliteIndexer<TDocument> Indexer => field ??= new(Database, Documents, _scheduler);
 
@@ -32,9 +40,12 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
         return next;
     }
 
-    protected override async ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken)
+    public override bool Ignores(ProjectedEvent projected) => !Documents.Concerns(projected);
+
+    protected override async ValueTask WriteAsync(
+        ProjectionBatch batch, AtomicBatch? atomic, Task gathered, CancellationToken cancellationToken)
     {
-        await Database.Writes.RunAsync(scope => Apply(scope, batch, atomic), cancellationToken).ConfigureAwait(false);
+        await _batches.RunAsync(new Pending(batch, atomic, !gathered.IsCompleted), gathered, cancellationToken).ConfigureAwait(false);
         await ScrubAsync(batch, Documents.Concerns).ConfigureAwait(false);
     }
 
@@ -66,13 +77,59 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
         Documents.Shapes.Check(session);
     }
 
-    private void Apply(SqliteTransactionScope scope, ProjectionBatch batch, AtomicBatch? atomic)
+    /// <summary>The projection's code runs between transactions, so that it holds up no other projection. If another connection changes
+    /// the file meanwhile, the batches are folded again inside one transaction.</summary>
+    private async ValueTask WriteTogetherAsync(List<Pending> batches, CancellationToken cancellationToken)
     {
-        if (!IsNew(scope.Session, batch, atomic, out var next))
-            return;
-        scope.WriteLater(Documents);
-        Documents.Fold(scope.Session, batch, next);
-        Advance(scope.Session, batch, atomic, next);
+        try
+        {
+            var stamp = await Database.Writes.RunAsync(scope => Select(scope, batches), cancellationToken).ConfigureAwait(false);
+            Plan(batches);
+            if (await Database.Writes.RunAsync(scope => TryLoad(scope, stamp), cancellationToken).ConfigureAwait(false))
+                Documents.Fold();
+            var others = batches.Exists(each => each.IsGathered) ? _scheduler.YieldUntilIdleAsync().AsTask() : Task.CompletedTask;
+            await Database.Writes.RunWithOthersAsync(scope => Store(scope, batches, stamp), others, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        finally
+        {
+            Documents.Clear();
+        }
+    }
+
+    /// <summary>Finds where each batch continues.</summary>
+    private (SqliteSession, long) Select(SqliteTransactionScope scope, List<Pending> batches)
+    {
+        foreach (var each in batches)
+            each.From = IsNew(scope.Session, each.Batch, each.Atomic, out var next) ? next : null;
+        return scope.Stamp;
+    }
+
+    private void Plan(List<Pending> batches) => Documents.Plan(batches[0].Batch with
+    {
+        Events = [.. batches.SelectMany(each => each.From is { } from ? each.Batch.From(from).Events : [])],
+    });
+
+    private bool TryLoad(SqliteTransactionScope scope, (SqliteSession, long) stamp)
+    {
+        if (scope.Stamp != stamp)
+            return false;
+        Documents.Load(scope.Session);
+        return true;
+    }
+
+    private void Store(SqliteTransactionScope scope, List<Pending> batches, (SqliteSession, long) stamp)
+    {
+        if (scope.Stamp != stamp)
+        {
+            Select(scope, batches);
+            Plan(batches);
+            Documents.Load(scope.Session);
+            Documents.Fold();
+        }
+        foreach (var each in batches.Where(each => each.From is not null))
+            Advance(scope.Session, each.Batch, each.Atomic, each.From!.Value);
+        Documents.Write(scope.Session);
     }
 
     private int DropOutdated(SqliteSession session)
@@ -88,5 +145,11 @@ internal sealed class SqliteProjectionWriter<TDocument>(SqliteDatabase database,
             Positions.Remove(session, version);
         }
         return versions.Count;
+    }
+
+    private sealed record Pending(ProjectionBatch Batch, AtomicBatch? Atomic, bool IsGathered)
+    {
+        /// <summary>The checkpoint that it continues from; null if it was applied already.</summary>
+        public JournalOffset? From { get; set; }
     }
 }

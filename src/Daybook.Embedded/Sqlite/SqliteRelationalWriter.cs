@@ -24,7 +24,8 @@ internal sealed class SqliteRelationalWriter(SqliteDatabase database, Projection
         code.Check(closed);
     }
 
-    protected override async ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken)
+    protected override async ValueTask WriteAsync(
+        ProjectionBatch batch, AtomicBatch? atomic, Task gathered, CancellationToken cancellationToken)
     {
         await Database.Writes.RunAloneAsync(
             async session =>

@@ -3,58 +3,46 @@ using Microsoft.Data.Sqlite;
 
 namespace Daybook.Embedded.Sqlite;
 
-/// <summary>
-/// SQLite has one writer: the first caller does the work of all that wait, in one transaction. When anything in it fails, the
-/// transaction is rolled back and each piece of work is run by itself, so that it succeeds or fails on its own.
-/// </summary>
-internal sealed class SqliteWriteQueue(SqliteDatabase database, int maxGroup, Scheduler scheduler)
+/// <summary>SQLite has one writer, so work that waits for it shares one transaction. Work may be run again after a rollback.</summary>
+internal sealed class SqliteWriteQueue
 {
-    private readonly Queue<SqliteWork> _waiting = new();
-    private readonly AsyncLock _turn = new(scheduler);
+    private readonly SqliteDatabase _database;
+    private readonly SqliteGroups<Action<SqliteTransactionScope>> _groups;
+
+    internal SqliteWriteQueue(SqliteDatabase database, int maxGroup, Scheduler scheduler) =>
+        (_database, _groups) = (database, new(RunGroup, maxGroup, scheduler));
 
     internal async ValueTask<TResult> RunAsync<TResult>(Func<SqliteTransactionScope, TResult> execute, CancellationToken cancellationToken)
     {
-        var work = new SqliteWork<TResult>(execute, scheduler);
-        lock (_waiting)
-            _waiting.Enqueue(work);
-        try
-        {
-            using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
-            while (!work.IsDone)
-                RunGroup(Take());
-        }
-        catch (OperationCanceledException) when (!work.TryCancel())
-        {
-            // Another caller has taken the work, and does it.
-        }
-        return await work.Completion.ConfigureAwait(false);
+        TResult result = default!;
+        await _groups.RunAsync(scope => result = execute(scope), Task.CompletedTask, cancellationToken).ConfigureAwait(false);
+        return result;
     }
 
-    internal async ValueTask RunAsync(Action<SqliteTransactionScope> execute, CancellationToken cancellationToken) => await RunAsync(
-        scope =>
-        {
-            execute(scope);
-            return true;
-        },
-        cancellationToken).ConfigureAwait(false);
+    internal ValueTask RunAsync(Action<SqliteTransactionScope> execute, CancellationToken cancellationToken) =>
+        _groups.RunAsync(execute, Task.CompletedTask, cancellationToken);
+
+    /// <summary>Does work together with what is queued until <paramref name="gathered"/> completes.</summary>
+    internal ValueTask RunWithOthersAsync(Action<SqliteTransactionScope> execute, Task gathered, CancellationToken cancellationToken) =>
+        _groups.RunAsync(execute, gathered, cancellationToken);
 
     /// <summary>Does work that may wait inside of its transaction, and so shares it with no other.</summary>
     internal async ValueTask<TResult> RunAloneAsync<TResult>(Func<SqliteSession, ValueTask<TResult>> execute,
         CancellationToken cancellationToken)
     {
-        using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
+        using var turn = await _groups.Turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            var session = database.Begin().Session;
+            var session = _database.Begin().Session;
             var result = await execute(session).ConfigureAwait(false);
-            database.Commit();
+            _database.Commit();
             return result;
         }
         catch (Exception error)
         {
-            database.Rollback();
+            _database.Rollback();
             if (SqliteErrors.Within(error) is { } sqlite)
-                throw SqliteErrors.From(sqlite, database.Path);
+                throw SqliteErrors.From(sqlite, _database.Path);
             throw;
         }
     }
@@ -62,54 +50,23 @@ internal sealed class SqliteWriteQueue(SqliteDatabase database, int maxGroup, Sc
     /// <summary>Acts when no transaction is open.</summary>
     internal async ValueTask WhenIdleAsync(Action act)
     {
-        using var turn = await _turn.EnterAsync().ConfigureAwait(false);
+        using var turn = await _groups.Turn.EnterAsync().ConfigureAwait(false);
         act();
     }
 
-    private List<SqliteWork> Take()
+    private ValueTask RunGroup(List<Action<SqliteTransactionScope>> group, CancellationToken cancellationToken)
     {
-        var group = new List<SqliteWork>();
-        lock (_waiting)
-        {
-            while (group.Count < maxGroup && _waiting.TryDequeue(out var work))
-            {
-                if (work.TryTake())
-                    group.Add(work);
-            }
-        }
-        return group;
-    }
-
-    private void RunGroup(List<SqliteWork> group)
-    {
-        if (TryRun(group) is not { } error)
-            group.ForEach(w => w.Succeed());
-        else if (group.Count == 1)
-            group[0].Fail(error);
-        else
-            group.ForEach(w => RunGroup([w]));
-    }
-
-    private Exception? TryRun(List<SqliteWork> group)
-    {
-        SqliteTransactionScope? scope = null;
         try
         {
-            scope = database.Begin();
-            foreach (var work in group)
-                work.Execute(scope);
-            scope.WriteChanged();
-            database.Commit();
-            return null;
+            var scope = _database.Begin();
+            group.ForEach(execute => execute(scope));
+            _database.Commit();
+            return ValueTask.CompletedTask;
         }
         catch (Exception error)
         {
-            database.Rollback();
-            return error is SqliteException sqlite ? SqliteErrors.From(sqlite, database.Path) : error;
-        }
-        finally
-        {
-            scope?.Clear();
+            _database.Rollback();
+            return ValueTask.FromException(error is SqliteException sqlite ? SqliteErrors.From(sqlite, _database.Path) : error);
         }
     }
 }

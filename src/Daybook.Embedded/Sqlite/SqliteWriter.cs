@@ -3,7 +3,8 @@ using Daybook.Projections;
 namespace Daybook.Embedded.Sqlite;
 
 /// <summary>What writers of documents and of other tables have in common: their checkpoints.</summary>
-internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId projection, bool isAtomic) : IAtomicWriter, ICheckedWriter
+internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId projection, bool isAtomic)
+    : IAtomicWriter, ICheckedWriter, IGroupedWriter
 {
     public ProjectionId Projection => projection;
 
@@ -21,14 +22,20 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
     {
         ArgumentNullException.ThrowIfNull(batch);
         ArgumentNullException.ThrowIfNull(batch.Events, nameof(batch));
-        await WriteAsync(batch, null, cancellationToken).ConfigureAwait(false);
+        await WriteAsync(batch, null, Task.CompletedTask, cancellationToken).ConfigureAwait(false);
     }
 
     public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(batch);
-        return WriteAsync(batch.Whole, batch, cancellationToken);
+        return WriteAsync(batch.Whole, batch, Task.CompletedTask, cancellationToken);
     }
+
+    public virtual bool Ignores(ProjectedEvent projected) => false;
+
+    public ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken) => batch.Events.Count > 0
+        ? WriteAsync(batch, null, gathered, cancellationToken)
+        : MoveAsync(batch, gathered, cancellationToken);
 
     public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) => database.Writes.RunAsync(
         scope => (SqlitePositions.HasTable(scope.Session) ? Positions.Read(scope.Session) : null) ?? "", cancellationToken);
@@ -58,8 +65,9 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
     /// <summary>Writes a batch in one transaction, between <see cref="IsNew"/> and <see cref="Advance"/>.</summary>
     /// <param name="batch">The events.</param>
     /// <param name="atomic">What an atomic projection stores with them; null for any other.</param>
+    /// <param name="gathered">Completes when the batches that may share its transaction are queued.</param>
     /// <param name="cancellationToken">Stops waiting for the batch's turn.</param>
-    protected abstract ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken);
+    protected abstract ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, Task gathered, CancellationToken cancellationToken);
 
     /// <inheritdoc cref="SqliteCheckpoints.Claim"/>
     protected JournalOffset Claim(SqliteSession session, PartitionId partition, Epoch epoch)
@@ -104,6 +112,19 @@ internal abstract class SqliteWriter(SqliteDatabase database, ProjectionId proje
             .RunAsync(scope => Checkpoints.Claimed(scope.Session, batch.Partition, batch.Epoch).CaughtUp, CancellationToken.None)
             .ConfigureAwait(false);
         await database.ScrubAsync(hasForgotten, rewrites: isLive).ConfigureAwait(false);
+    }
+
+    /// <summary>Stores the checkpoint of a batch without events.</summary>
+    private async ValueTask MoveAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken)
+    {
+        await database.Writes.RunWithOthersAsync(
+            scope =>
+            {
+                if (Checkpoints.IsNew(scope.Session, batch, out var next))
+                    Checkpoints.Advance(scope.Session, batch, next);
+            },
+            gathered, cancellationToken).ConfigureAwait(false);
+        await database.ScrubAsync(isNeeded: false, rewrites: false).ConfigureAwait(false);
     }
 
     private DaybookException? FindChange(SqliteSession session)

@@ -68,8 +68,13 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
         }
     }
 
-    public IPartitionFold NewFold() => new DocumentPartitionFold<TDocument>(this, new DocumentFold<TDocument>(
-        Build.Projection, Build.Sample is { } percent and < 100 ? new SampledProjection<TDocument>(_code, percent) : _code, _form));
+    public bool IsPure => true;
+
+    private DocumentFold<TDocument> Keys => field ??= Fold();
+
+    public bool Ignores(ProjectedEvent projected) => !Keys.Concerns(projected);
+
+    public IPartitionFold NewFold() => new DocumentPartitionFold<TDocument>(this, Fold());
 
     public IProjectionTarget Of(BuildKey other) => new DocumentTarget<TDocument>(_database, other, _code);
 
@@ -100,6 +105,9 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
         options.MakeReadOnly(populateMissingResolver: true);
         return options;
     }
+
+    private DocumentFold<TDocument> Fold() =>
+        new(Build.Projection, Build.Sample is { } percent and < 100 ? new SampledProjection<TDocument>(_code, percent) : _code, _form);
 
     private DaybookException BadDocument(string key, Exception? error) =>
         PostgresErrors.BadDocument(_database, Table, key, typeof(TDocument), error);

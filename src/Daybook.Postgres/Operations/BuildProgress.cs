@@ -1,4 +1,5 @@
 using System.Globalization;
+using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Npgsql;
 
@@ -44,8 +45,8 @@ internal sealed record BuildProgress(long Done, long Head, double Rate, double H
             from partitions p
             left join heads h using (partition)
             left join {schema}.checkpoints c on c.projection = $1 and c.version = $2 and c.build = $3 and c.partition = p.partition
-            left join {schema}.runs r on r.projection = $1 and r.version = $2 and r.build = $3 and r.partition = p.partition
-                and r.seen_at > now() - interval '10 seconds'
+            left join {RunBoard.Rows(schema)} r on r.projection = $1 and r.version = $2 and r.build = $3 and r.partition = p.partition
+                and r.heard_at > now() - interval '10 seconds'
             """,
             build.Projection.Name, build.Projection.Version, build.Number);
         await using var row = await command.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using Daybook.Postgres.Builds;
 using Daybook.Postgres.Schema;
 using Daybook.Projections;
 using Npgsql;
@@ -41,8 +42,8 @@ internal sealed record RunRow(
                 (select count(*) from {schema}.skips s
                     where s.projection = c.projection and s.version = c.version and s.build = c.build
                         and s.partition = c.partition)::integer,
-                r.node, coalesce(extract(epoch from now() - r.seen_at), 0)::double precision
-            from {schema}.checkpoints c left join {schema}.runs r using (projection, version, build, partition)
+                split_part(r.node, ' #', 1), coalesce(extract(epoch from now() - r.heard_at), 0)::double precision
+            from {schema}.checkpoints c left join {RunBoard.Rows(schema)} r using (projection, version, build, partition)
             where projection = $1 order by 1, 2, 3
             """,
             row => new RunRow(

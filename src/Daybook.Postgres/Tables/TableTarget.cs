@@ -1,5 +1,6 @@
 using Daybook.Postgres.Schema;
 using Daybook.Postgres.Writing;
+using Daybook.Projections;
 using Npgsql;
 
 namespace Daybook.Postgres.Tables;
@@ -58,6 +59,10 @@ internal sealed class TableTarget<TRow> : IProjectionTarget
     }
 
     public IProjectionTarget Of(BuildKey other) => new TableTarget<TRow>(_database, other, _code);
+
+    public bool IsPure => true;
+
+    public bool Ignores(ProjectedEvent projected) => !_code.ChangesOf(projected).Any();
 
     public IPartitionFold NewFold() => new TablePartitionFold<TRow>(this, _code);
 

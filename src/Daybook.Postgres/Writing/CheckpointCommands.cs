@@ -43,6 +43,27 @@ internal sealed class CheckpointCommands(BuildKey build, PostgresDatabase databa
     internal NpgsqlBatchCommand Advance(ProjectionBatch batch, JournalOffset from) =>
         At(_advance, batch.Partition, batch.Epoch.Value, from.Value, batch.Next.Value);
 
+    /// <summary>The same for many checkpoints, each from the start of its batch. They are locked in the order of their partitions, as a
+    /// switch of builds locks them.</summary>
+    internal static NpgsqlBatchCommand AdvanceAll(SchemaName schema, IEnumerable<(BuildKey Build, ProjectionBatch Batch)> batches)
+    {
+        var moves = batches.OrderBy(each => each.Batch.Partition.Value).ToArray();
+        return new(
+            $"select count({schema}.advance(name, version, part, epoch, first, next, build)) " +
+            "from unnest($1, $2, $3, $4, $5, $6, $7) as moved (name, version, part, epoch, first, next, build)")
+        {
+            Parameters =
+            {
+                Column(each => each.Build.Projection.Name), Column(each => each.Build.Projection.Version),
+                Column(each => each.Batch.Partition.Value), Column(each => each.Batch.Epoch.Value), Column(each => each.Batch.First.Value),
+                Column(each => each.Batch.Next.Value), Column(each => each.Build.Number),
+            },
+        };
+
+        NpgsqlParameter<T[]> Column<T>(Converter<(BuildKey Build, ProjectionBatch Batch), T> value) =>
+            new() { TypedValue = Array.ConvertAll(moves, value) };
+    }
+
     /// <summary>Lets every later claim find another book's checkpoint.</summary>
     internal async ValueTask DisownAsync(PartitionId partition, Epoch epoch, JournalOffset head, CancellationToken cancellationToken)
     {

@@ -70,6 +70,12 @@ internal interface IProjectionTarget
     /// <summary>Creates the table and its views, indexes and shadow table.</summary>
     ValueTask CreateAsync(NpgsqlConnection connection, CancellationToken cancellationToken);
 
+    /// <summary>Whether its code only computes rows, and never uses the connection. Only then can its events share a transaction.</summary>
+    bool IsPure => false;
+
+    /// <inheritdoc cref="IGroupedWriter.Ignores"/>
+    bool Ignores(ProjectedEvent projected) => false;
+
     /// <summary>A fold for one partition.</summary>
     IPartitionFold NewFold();
 

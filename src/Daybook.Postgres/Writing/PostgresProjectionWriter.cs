@@ -6,8 +6,11 @@ using Npgsql;
 namespace Daybook.Postgres.Writing;
 
 /// <summary>Writes one build of a projection of any kind: its claims, its batches, and its tables.</summary>
-internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter
+internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter, IGroupedWriter
 {
+    /// <summary>A larger batch gains nothing from sharing, and would delay the others.</summary>
+    private const int MostSharedEvents = 2048;
+
     private readonly PostgresDatabase _database;
     private readonly IProjectionTarget _target;
     private readonly CheckpointCommands _checkpoints;
@@ -15,10 +18,13 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter
     private readonly ProjectionVersions _versions;
     private readonly SkipCommands _skips;
     private readonly PositionCommands _positions;
+    private readonly SharedWrites _shared;
+    private readonly SharingBuild _sharing;
     private readonly ConcurrentDictionary<PartitionId, PartitionWork> _partitions = new();
 
-    internal PostgresProjectionWriter(PostgresDatabase database, IProjectionTarget target, bool isAtomic)
+    internal PostgresProjectionWriter(PostgresDatabase database, SharedWrites shared, IProjectionTarget target, bool isAtomic)
     {
+        (_shared, _sharing) = (shared, new SharingBuild(target));
         (_database, _target, IsAtomic) = (database, target, isAtomic);
         _positions = new PositionCommands(target.Build, database.Schema);
         _checkpoints = new CheckpointCommands(target.Build, database);
@@ -74,25 +80,36 @@ internal sealed class PostgresProjectionWriter : IAtomicWriter, ICheckedWriter
     {
         ArgumentNullException.ThrowIfNull(batch);
         ArgumentNullException.ThrowIfNull(batch.Events, nameof(batch));
-        await ApplyAsync(batch, null, cancellationToken).ConfigureAwait(false);
+        await WriteAsync(batch, null, null, cancellationToken).ConfigureAwait(false);
     }
 
     public ValueTask ApplyAsync(AtomicBatch batch, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(batch);
-        return ApplyAsync(batch.Whole, batch, cancellationToken);
+        return WriteAsync(batch.Whole, batch, null, cancellationToken);
+    }
+
+    public bool Ignores(ProjectedEvent projected) => _target.Ignores(projected);
+
+    public ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken)
+    {
+        var shares = batch.Skipped.Count == 0 && batch.Events.Count <= (_target.IsPure ? MostSharedEvents : 0) && _sharing.MayShare;
+        return WriteAsync(batch, null, shares ? gathered : null, cancellationToken);
     }
 
     public ValueTask<string> ReadPositionAsync(CancellationToken cancellationToken = default) =>
         InTransactionAsync(connection => _positions.ReadAsync(connection, cancellationToken), cancellationToken);
 
-    private async ValueTask ApplyAsync(ProjectionBatch batch, AtomicBatch? atomic, CancellationToken cancellationToken)
+    private async ValueTask WriteAsync(ProjectionBatch batch, AtomicBatch? atomic, Task? gathered, CancellationToken cancellationToken)
     {
         var work = Work(batch.Partition);
         using var turn = await work.Turn.EnterAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            await _transaction.ApplyAsync(batch, atomic, work, cancellationToken).ConfigureAwait(false);
+            if (gathered is not null && await _shared.TryApplyAsync(_sharing, batch, gathered, cancellationToken).ConfigureAwait(false))
+                work.Expected = batch.Next;
+            else
+                await _transaction.ApplyAsync(batch, atomic, work, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error)
         {

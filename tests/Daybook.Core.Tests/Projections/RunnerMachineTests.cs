@@ -24,13 +24,13 @@ public sealed class RunnerMachineTests
     {
         _machine.On(new RunnerInput.Failed(new IOException(), 1));
         _machine.On(new RunnerInput.Paused());
-        _machine.On(new RunnerInput.Started(default, new JournalOffset(4)));
+        _machine.On(Started(default, new JournalOffset(4)));
         Assert.Equal(ProjectionState.Retrying, _machine.State);
-        _machine.On(new RunnerInput.BatchRead(new JournalOffset(2), new JournalOffset(4), null));
+        _machine.On(BatchRead(new JournalOffset(2), new JournalOffset(4), null));
         Assert.Equal(TimeSpan.FromSeconds(2), _machine.On(new RunnerInput.Failed(new IOException(), 1)).Pause);
 
-        _machine.On(new RunnerInput.Started(default, new JournalOffset(4)));
-        _machine.On(new RunnerInput.BatchRead(new JournalOffset(2), new JournalOffset(4), null));
+        _machine.On(Started(default, new JournalOffset(4)));
+        _machine.On(BatchRead(new JournalOffset(2), new JournalOffset(4), null));
         _machine.On(new RunnerInput.Applied());
 
         Assert.Equal((ProjectionState.CatchingUp, null, 0), (_machine.State, _machine.Error, _machine.FailedAttempts));
@@ -40,34 +40,34 @@ public sealed class RunnerMachineTests
     [Fact]
     public void It_has_caught_up_when_a_read_reached_the_head_of_its_time()
     {
-        _machine.On(new RunnerInput.Started(default, new JournalOffset(4)));
-        _machine.On(new RunnerInput.BatchRead(new JournalOffset(3), new JournalOffset(4), null));
+        _machine.On(Started(default, new JournalOffset(4)));
+        _machine.On(BatchRead(new JournalOffset(3), new JournalOffset(4), null));
         Assert.Equal(RunnerAct.Read, _machine.On(new RunnerInput.Applied()).Act);
-        _machine.On(new RunnerInput.BatchRead(new JournalOffset(6), new JournalOffset(6), null));
+        _machine.On(BatchRead(new JournalOffset(6), new JournalOffset(6), null));
         Assert.Equal(RunnerAct.TellCaughtUp, _machine.On(new RunnerInput.Applied()).Act);
-        Assert.Equal(new RunnerStep(RunnerAct.Read, new JournalOffset(6)), _machine.On(new RunnerInput.CaughtUpTold()));
-        Assert.Equal(ProjectionState.Running, _machine.State);
+        Assert.Equal(new RunnerStep(RunnerAct.Read), _machine.On(new RunnerInput.CaughtUpTold()));
+        Assert.Equal((ProjectionState.Running, 6), (_machine.State, _machine.Checkpoint.Sum.Value));
     }
 
     [Fact]
     public void Poison_outside_the_batch_parks_rather_than_move_the_checkpoint_past_it()
     {
-        _machine.On(new RunnerInput.Started(default, new JournalOffset(4)));
-        _machine.On(new RunnerInput.BatchRead(new JournalOffset(3), new JournalOffset(4), null));
+        _machine.On(Started(default, new JournalOffset(4)));
+        _machine.On(BatchRead(new JournalOffset(3), new JournalOffset(4), null));
 
-        Assert.Equal(new RunnerStep(RunnerAct.Park, default), _machine.On(new RunnerInput.Failed(PoisonAt(3), 0)));
+        Assert.Equal(new RunnerStep(RunnerAct.Park), _machine.On(new RunnerInput.Failed(PoisonAt(3), 0)));
     }
 
     [Theory, InlineData(3, false), InlineData(4, true)]
     public void It_has_caught_up_at_its_start_only_if_the_checkpoint_is_the_head(long checkpoint, bool hasCaughtUp) =>
         Assert.Equal(hasCaughtUp ? RunnerAct.TellCaughtUp : RunnerAct.Read,
-            _machine.On(new RunnerInput.Started(new JournalOffset(checkpoint), new JournalOffset(4))).Act);
+            _machine.On(Started(new JournalOffset(checkpoint), new JournalOffset(4))).Act);
 
     [Fact]
     public void Failure_is_over_when_a_start_finds_nothing_left_to_do()
     {
         _machine.On(new RunnerInput.Failed(new IOException(), 1));
-        _machine.On(new RunnerInput.Started(default, default));
+        _machine.On(Started(default, default));
         _machine.On(new RunnerInput.CaughtUpTold());
 
         Assert.Equal((ProjectionState.Running, null, 0), (_machine.State, _machine.Error, _machine.FailedAttempts));
@@ -77,15 +77,15 @@ public sealed class RunnerMachineTests
     public void Skipped_event_counts_once_when_its_batch_was_applied_but_reported_as_failed()
     {
         var head = new JournalOffset(4);
-        _machine.On(new RunnerInput.Started(default, head));
-        _machine.On(new RunnerInput.BatchRead(head, head, PoisonAt(0)));
+        _machine.On(Started(default, head));
+        _machine.On(BatchRead(head, head, PoisonAt(0)));
         _machine.On(new RunnerInput.Resumed(true));
         Assert.Equal((null, 1), (_machine.Error, _machine.Skipped));
 
-        _machine.On(new RunnerInput.Started(default, head));
-        _machine.On(new RunnerInput.BatchRead(head, head, null));
+        _machine.On(Started(default, head));
+        _machine.On(BatchRead(head, head, null));
         _machine.On(new RunnerInput.Failed(new IOException(), 1));
-        _machine.On(new RunnerInput.Started(head, head, Skipped: 1));
+        _machine.On(Started(head, head, skipped: 1));
 
         Assert.Equal((1, false), (_machine.Skipped, _machine.SkipsAny));
     }
@@ -105,7 +105,7 @@ public sealed class RunnerMachineTests
         var poison = Enumerable.Range(0, (int)head).Where(_ => random.Next(8) == 0).Select(i => (long)i).ToHashSet();
         long checkpoint = 0, read = 0;
         var step = RunnerMachine.First;
-        for (var i = 0; i < 500 && !(step.Act == RunnerAct.Read && step.Offset.Value == head); i++)
+        for (var i = 0; i < 500 && !(step.Act == RunnerAct.Read && machine.Checkpoint.Sum.Value == head); i++)
         {
             if (step.Act != RunnerAct.Pause && step.Act != RunnerAct.Park && random.Next(6) == 0)
             {
@@ -115,23 +115,23 @@ public sealed class RunnerMachineTests
             switch (step.Act)
             {
                 case RunnerAct.Start:
-                    step = machine.On(new RunnerInput.Started(new JournalOffset(checkpoint), new JournalOffset(head)));
+                    step = machine.On(Started(new JournalOffset(checkpoint), new JournalOffset(head)));
                     break;
                 case RunnerAct.Read:
-                    Assert.Equal(checkpoint, step.Offset.Value);
+                    Assert.Equal(checkpoint, machine.Checkpoint.Sum.Value);
                     read = Math.Min(head, checkpoint + random.Next(1, 12));
                     var undecodable = random.Next(2) == 0 ? First(checkpoint, read) : null;
-                    step = machine.On(new RunnerInput.BatchRead(new JournalOffset(read), new JournalOffset(head),
+                    step = machine.On(BatchRead(new JournalOffset(read), new JournalOffset(head),
                         undecodable is { } u ? PoisonAt(u) : null));
                     break;
                 case RunnerAct.Apply:
-                    Assert.InRange(step.Offset.Value, checkpoint + 1, read);
-                    if (First(checkpoint, step.Offset.Value) is { } bad)
+                    Assert.InRange(step.Until!.Sum.Value, checkpoint + 1, read);
+                    if (First(checkpoint, step.Until!.Sum.Value) is { } bad)
                     {
                         step = machine.On(new RunnerInput.Failed(PoisonAt(bad), 0));
                         break;
                     }
-                    checkpoint = step.Offset.Value;
+                    checkpoint = step.Until!.Sum.Value;
                     step = machine.On(new RunnerInput.Applied());
                     break;
                 case RunnerAct.TellCaughtUp:
@@ -156,6 +156,12 @@ public sealed class RunnerMachineTests
             return bad.Count == 0 ? null : random.Next(2) == 0 ? bad.Min() : bad[random.Next(bad.Count)];
         }
     }
+
+    private static RunnerInput.Started Started(JournalOffset checkpoint, JournalOffset head, int skipped = 0) =>
+        new(new OffsetCheckpoint(checkpoint), checkpoint == head, skipped);
+
+    private static RunnerInput.BatchRead BatchRead(JournalOffset next, JournalOffset head, PoisonEventException? poison) =>
+        new(new OffsetCheckpoint(next), next >= head, poison, failed => new OffsetCheckpoint(failed.Position.Offset));
 
     private static PoisonEventException PoisonAt(long offset)
     {

@@ -43,9 +43,10 @@ internal sealed class AttachedPartition(IEventFeed feed, ProjectionRunnerContext
         var isWhole = build.Feed is null;
         var guard = isWhole ? GuardOf(build.Writer, build.IsAtomic ? Source!.Partitions : [Partition]) : null;
         var completeness = isWhole ? CompletenessOf(build.Writer) : null;
-        return build.IsAtomic
-            ? new AtomicRunner(build, (PartitionFeed)feed, Source!, context, random, guard, completeness)
-            : new ProjectionRunner(build, feed, isWhole ? _tail.Join() : null, context, random, guard, completeness);
+        var setup = new RunnerSetup(build, Partition, context, random) { Guard = guard, Completeness = completeness };
+        return new ProjectionRunner(build.IsAtomic
+            ? new AtomicBatches(setup, (PartitionFeed)feed, Source!)
+            : new PartitionBatches(setup, feed, isWhole ? _tail.Join() : null));
     }
 
     private CheckpointGuard? GuardOf(IProjectionWriter writer, IEnumerable<PartitionId> partitions) =>
@@ -98,8 +99,13 @@ internal sealed class AttachedBuild(ProjectionBuild build, IProjectionRunner run
     internal bool IsSame(AttachedBuild other) => ReferenceEquals(runner, other.Runner);
 
     /// <summary>The same runner, for a build that readers have begun or ceased to see.</summary>
-    internal AttachedBuild As(ProjectionBuild changed) => build == changed ? this
-        : new AttachedBuild(changed, runner, context) { _stop = _stop, _running = _running };
+    internal AttachedBuild As(ProjectionBuild changed)
+    {
+        if (build == changed)
+            return this;
+        runner.Follow(changed);
+        return new AttachedBuild(changed, runner, context) { _stop = _stop, _running = _running };
+    }
 
     internal void Start() => _running = runner.RunAsync(_stop.Token);
 

@@ -10,6 +10,16 @@ internal sealed class CheckpointWaiters(Scheduler scheduler)
     private JournalOffset _passed;
     private DaybookException? _halted;
 
+    /// <summary>Whether there is a wait that has not been passed, even if its caller has given up.</summary>
+    internal bool Any
+    {
+        get
+        {
+            lock (_lock)
+                return _waiting.Count > 0;
+        }
+    }
+
     /// <summary>Completes when the record at the offset has been applied; fails when it cannot be for now.</summary>
     internal Task WaitAsync(JournalOffset offset, CancellationToken cancellationToken)
     {

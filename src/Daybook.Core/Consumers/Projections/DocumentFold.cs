@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Daybook.Core.Log;
 using Daybook.Core.Model;
 
@@ -82,8 +83,10 @@ public sealed partial class DocumentFold<TDocument>(
         _touches.Clear();
     }
 
-    /// <summary>Whether an event changes any document.</summary>
-    internal bool Concerns(ProjectedEvent projected) => projection.KeysOf(TenantEvents.Open(projected).Local).Any();
+    /// <summary>Whether an event changes any document. Safe for many threads.</summary>
+    [Experimental("DAYBOOK900")]
+    public bool Concerns(ProjectedEvent projected) =>
+        projection.KeysOf(_separatesTenants ? TenantEvents.Open(projected).Local : projected).Any();
 
     /// <summary>A key from outside a scope must not name a tenant's document. It is escaped, since an error would park everyone.</summary>
     private static string? StoredKey(string? key, TenantScope scope, ReservedKeys reserved) =>

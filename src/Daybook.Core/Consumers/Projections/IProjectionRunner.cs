@@ -30,6 +30,11 @@ internal interface IProjectionRunner
     /// <inheritdoc cref="RunnerStatus.ResumeAfterTruncation"/>
     void ResumeAfterTruncation();
 
+    /// <summary>Readers have begun or ceased to see its build.</summary>
+    void Follow(ProjectionBuild build)
+    {
+    }
+
     /// <summary>Runs until a later owner takes over, the feed ends or the token is cancelled. Never throws.</summary>
     Task RunAsync(CancellationToken stop);
 }

@@ -13,6 +13,10 @@ public sealed record ProjectionOptions
     /// </summary>
     public int CatchUpRecords { get; init; } = 32_768;
 
+    /// <summary>How often read models in SQLite and PostgreSQL are written under load. A lone event, or one that somebody waits for, is
+    /// written at once. From 0, which gives each batch its own transaction, to 1 h. Default 50 ms.</summary>
+    public TimeSpan WriteInterval { get; init; } = TimeSpan.FromMilliseconds(50);
+
     /// <summary>The pause after the first failed attempt; doubles with each further one. Default 100 ms.</summary>
     public TimeSpan FirstRetryDelay { get; init; } = TimeSpan.FromMilliseconds(100);
 
@@ -41,6 +45,7 @@ public sealed record ProjectionOptions
     {
         Require(BatchRecords >= 1, nameof(BatchRecords), "must be at least 1");
         Require(CatchUpRecords >= 1, nameof(CatchUpRecords), "must be at least 1");
+        Require(WriteInterval >= TimeSpan.Zero && WriteInterval <= TimeSpan.FromHours(1), nameof(WriteInterval), "must be from 0 to 1 h");
         Require(FirstRetryDelay > TimeSpan.Zero, nameof(FirstRetryDelay), "must be greater than zero");
         Require(MaxRetryDelay >= FirstRetryDelay, nameof(MaxRetryDelay), $"must not be shorter than {nameof(FirstRetryDelay)}");
         Require(AttemptsBeforeParking >= 1, nameof(AttemptsBeforeParking), "must be at least 1");

@@ -12,6 +12,9 @@ internal sealed record ProjectionRunnerContext(
     /// <summary>Which events the projections get, by name. One that is not listed gets those of the application.</summary>
     internal IReadOnlyDictionary<string, EventAudience> Audiences { get; init; } = new Dictionary<string, EventAudience>();
 
+    /// <summary>Lets the runners write together; null if each writes at once.</summary>
+    internal WriteRounds? Rounds { get; } = Options.WriteInterval > TimeSpan.Zero ? new(Options.WriteInterval, Scheduler, Time) : null;
+
     /// <summary>Watches the sink for lost commits; null if it cannot lose any, or the host is not that of a book.</summary>
     internal SinkWatch? Watch { get; init; }
 

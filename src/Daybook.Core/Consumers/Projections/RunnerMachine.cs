@@ -4,26 +4,22 @@ using Daybook.Scheduling;
 namespace Daybook.Projections;
 
 /// <summary>
-/// What a projection does next on one partition, as a pure state machine: input in, one step out. Invariants:
+/// What the runner of a projection does next, as a pure state machine: input in, one step out. Invariants:
 /// the checkpoint never goes back but through <see cref="RunnerInput.Started"/>; a step never passes an event that failed, unless a
 /// person had that one event skipped; after a failure that may have been applied, the next step is a start.
 /// </summary>
 internal sealed class RunnerMachine(ProjectionId projection, PartitionId partition, ProjectionOptions options)
 {
-    private readonly HashSet<(StreamId Stream, StreamVersion Version, JournalOffset Offset)> _skip = [];
-    private JournalOffset _limit;
-    private JournalOffset _headAtRead;
+    private readonly HashSet<(StreamId Stream, StreamVersion Version, Position Position)> _skip = [];
+    private RunnerInput.BatchRead? _read;
     private PoisonEventException? _poison;
     private bool _reachedHead;
     private int _skippedBefore;
     private int _unknownFailures;
 
-    /// <summary>The offset up to which a batch can be applied without an event that failed.</summary>
-    internal Func<RecordedEvent, JournalOffset> Before { private get; init; } = static recorded => recorded.Position.Offset;
-
     internal ProjectionState State { get; private set; } = ProjectionState.Starting;
 
-    internal JournalOffset Checkpoint { get; private set; }
+    internal IProjectionCheckpoint Checkpoint { get; private set; } = new OffsetCheckpoint(default);
 
     internal Exception? Error { get; private set; }
 
@@ -42,11 +38,18 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
 
     internal bool Skips(RecordedEvent recorded) => _skip.Count > 0 && _skip.Contains(KeyOf(recorded));
 
+    /// <summary>The same as <see cref="Skips"/>, for a reader on another thread.</summary>
+    internal Func<RecordedEvent, bool> CopySkips()
+    {
+        var copy = _skip.ToHashSet();
+        return recorded => copy.Count > 0 && copy.Contains(KeyOf(recorded));
+    }
+
     internal RunnerStep On(RunnerInput input) => input switch
     {
         RunnerInput.Started started => OnStarted(started),
         RunnerInput.BatchRead read => OnBatchRead(read),
-        RunnerInput.Applied applied => OnApplied(applied),
+        RunnerInput.Applied => OnApplied(),
         RunnerInput.CaughtUpTold => OnCaughtUpTold(),
         RunnerInput.Paused => new RunnerStep(RunnerAct.Start),
         RunnerInput.Resumed resumed => OnResumed(resumed),
@@ -56,31 +59,32 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
 
     private RunnerStep OnStarted(RunnerInput.Started started)
     {
-        _skippedBefore = started.Skipped;
-        if (started.Checkpoint > (RetryingAt?.Position.Offset ?? Checkpoint))
+        (_skippedBefore, _read) = (started.Skipped, null);
+        if (started.Checkpoint.Sum > (RetryingAt?.Position.Offset ?? Checkpoint.Sum))
             Recovered(); // part of the batch that failed was done, so this is another failure, not the same once more
-        _reachedHead &= started.Checkpoint >= Checkpoint; // the sink may have lost commits
+        _reachedHead &= started.Checkpoint.Sum >= Checkpoint.Sum; // the sink may have lost commits
         Checkpoint = started.Checkpoint;
         DropPassedSkips();
-        if (Checkpoint > started.Head)
-            return Park(ProjectionErrors.BeyondHead(projection, partition, Checkpoint, started.Head));
-        return Checkpoint == started.Head ? TellCaughtUp() : Read();
+        if (started.LostFrom is { } head)
+            return Park(ProjectionErrors.BeyondHead(projection, partition, Checkpoint[partition], head));
+        return started.IsAtEnd ? TellCaughtUp() : Read();
     }
 
     private RunnerStep OnBatchRead(RunnerInput.BatchRead read)
     {
-        (_limit, _headAtRead, _poison) = (read.Next, read.Head, null);
-        return read.Poison is { } poison ? UpTo(poison) : new RunnerStep(RunnerAct.Apply, _limit);
+        (_read, _poison) = (read, null);
+        return read.Poison is { } poison ? UpTo(poison) : new RunnerStep(RunnerAct.Apply, read.Next);
     }
 
-    private RunnerStep OnApplied(RunnerInput.Applied applied)
+    private RunnerStep OnApplied()
     {
-        Checkpoint = _limit;
+        var isAtEnd = _read!.IsAtEnd;
+        (Checkpoint, _read) = (_read.Next, null);
         Recovered();
-        _skippedBefore += DropPassedSkips() + applied.Skipped;
+        _skippedBefore += DropPassedSkips();
         if (_poison is not null)
             return Park(_poison);
-        return Checkpoint >= _headAtRead && !_reachedHead ? TellCaughtUp() : Read();
+        return isAtEnd && !_reachedHead ? TellCaughtUp() : Read();
     }
 
     private RunnerStep OnCaughtUpTold()
@@ -119,11 +123,10 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
 
     private RunnerStep UpTo(PoisonEventException poison)
     {
-        var offset = Before(poison.Recorded);
-        if (offset <= Checkpoint || offset >= _limit)
+        if (_read?.Before(poison.Recorded) is not { } before || before.Sum <= Checkpoint.Sum || before.Sum >= _read.Next.Sum)
             return Park(poison);
-        (_limit, _poison) = (offset, poison);
-        return new RunnerStep(RunnerAct.Apply, offset);
+        (_read, _poison) = (_read with { Next = before }, poison);
+        return new RunnerStep(RunnerAct.Apply, before);
     }
 
     private RunnerStep PauseAfter(RunnerInput.Failed failed)
@@ -138,22 +141,22 @@ internal sealed class RunnerMachine(ProjectionId projection, PartitionId partiti
     private RunnerStep Park(Exception error)
     {
         (State, Error) = (ProjectionState.Parked, error);
-        return new RunnerStep(RunnerAct.Park, Checkpoint);
+        return new RunnerStep(RunnerAct.Park);
     }
 
     private RunnerStep Read()
     {
         if (FailedAttempts == 0)
             State = _reachedHead ? ProjectionState.Running : ProjectionState.CatchingUp;
-        return new RunnerStep(RunnerAct.Read, Checkpoint);
+        return new RunnerStep(RunnerAct.Read);
     }
 
-    private RunnerStep TellCaughtUp() => new(RunnerAct.TellCaughtUp, Checkpoint);
+    private static RunnerStep TellCaughtUp() => new(RunnerAct.TellCaughtUp);
 
-    private int DropPassedSkips() => _skip.Count == 0 ? 0 : _skip.RemoveWhere(skipped => skipped.Offset < Checkpoint);
+    private int DropPassedSkips() => _skip.Count == 0 ? 0 : _skip.RemoveWhere(skipped => Checkpoint.Covers(skipped.Position));
 
-    private static (StreamId, StreamVersion, JournalOffset) KeyOf(RecordedEvent recorded) =>
-        (recorded.Stream, recorded.Version, recorded.Position.Offset);
+    private static (StreamId, StreamVersion, Position) KeyOf(RecordedEvent recorded) =>
+        (recorded.Stream, recorded.Version, recorded.Position);
 
     private void Recovered() => (FailedAttempts, _unknownFailures, Error) = (0, 0, null);
 }

@@ -27,33 +27,31 @@ internal sealed class RunnerReader(
     /// <inheritdoc cref="IProjectionRunner.Completeness"/>
     internal Completeness? Completeness { get; init; }
 
-    /// <summary>The batch that was read last.</summary>
-    internal DecodedBatch Last { get; private set; } = DecodedBatch.Nothing;
-
     /// <summary>Discards what was read ahead, because the runner starts again.</summary>
     internal void Reset() => _ahead.Drop();
 
-    internal async ValueTask<RunnerInput> ReadAsync(JournalOffset from, CancellationToken stop)
+    /// <summary>Reads the batch at an offset. The tokens are those of <see cref="BatchSource.ReadAsync"/>.</summary>
+    /// <returns>Null if the runner must start again.</returns>
+    internal async ValueTask<DecodedBatch?> ReadAsync(JournalOffset from, CancellationToken wait, CancellationToken stop)
     {
         if (Guard is not null && feed.Head <= from)
         {
-            return await Guard.WaitAsync(async token => Last = await FetchAsync(from, machine.Skips, token).ConfigureAwait(false), stop)
-                .ConfigureAwait(false)
-                ? new RunnerInput.BatchRead(Last.Next, Last.Head, Last.Poison)
-                : new RunnerInput.Paused();
+            DecodedBatch? next = null;
+            await Guard.WaitAsync(async token => next = await FetchAsync(from, machine.Skips, token).ConfigureAwait(false), wait)
+                .ConfigureAwait(false);
+            return next;
         }
         if (writer is ISideEffectWriter effects && effects.LossIn(feed.Partition) is { CanBeCanceled: true } loss && feed.Head <= from)
             return await WaitAsync(from, loss, stop).ConfigureAwait(false);
         var pace = paceNow();
         var read = pace is not null && feed.Head > from
             ? await pace.RunAsync(() => FetchAsync(from, machine.Skips, stop), stop).ConfigureAwait(false)
-            : await (_ahead.Take(from) ?? FetchAsync(from, machine.Skips, stop)).ConfigureAwait(false);
-        Last = read;
+            : await (_ahead.Take(from) ?? FetchAsync(from, machine.Skips, feed.Head <= from ? wait : stop)).ConfigureAwait(false);
         // A batch after which a person wants an event skipped is decoded when its turn has come.
         if (pace is null && read.Poison is null && !machine.SkipsAny
             && feed.Head.Value - read.Next.Value >= context.Options.BatchRecords)
             _ahead.Start(read.Next, FetchAsync(read.Next, static _ => false, stop));
-        return new RunnerInput.BatchRead(read.Next, read.Head, read.Poison);
+        return read;
     }
 
     /// <summary>Waits until nothing is read any more, and leaves the shared tail.</summary>
@@ -64,17 +62,16 @@ internal sealed class RunnerReader(
     }
 
     /// <summary>Waits for the next batch, unless effects are lost first.</summary>
-    private async ValueTask<RunnerInput> WaitAsync(JournalOffset from, CancellationToken loss, CancellationToken stop)
+    private async ValueTask<DecodedBatch?> WaitAsync(JournalOffset from, CancellationToken loss, CancellationToken stop)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(loss, stop);
         try
         {
-            Last = await FetchAsync(from, machine.Skips, either.Token).ConfigureAwait(false);
-            return new RunnerInput.BatchRead(Last.Next, Last.Head, Last.Poison);
+            return await FetchAsync(from, machine.Skips, either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (loss.IsCancellationRequested && !stop.IsCancellationRequested)
         {
-            return new RunnerInput.Paused();
+            return null;
         }
     }
 

@@ -23,6 +23,8 @@ internal sealed class RunnerStatus
     private Task<bool> _resumed = Task.FromResult(false);
     private long _troubledSince;
     private ProjectionStatus _status;
+    private volatile IProjectionCheckpoint? _passed;
+    private volatile Action? _waitBegun;
 
     internal RunnerStatus(
         IProjectionWriter writer, IEventFeed feed, ProjectionRunnerContext context, RunnerMachine machine, ReactionWindow? window)
@@ -42,6 +44,24 @@ internal sealed class RunnerStatus
     /// <summary>What <see cref="PassedAsync"/> waits for instead of the checkpoint; null for the checkpoint.</summary>
     internal Func<JournalOffset>? Progress { get; init; }
 
+    /// <summary>Whether a caller waits for a position that is not stored yet.</summary>
+    internal bool IsWaitedFor => _waiters.Any;
+
+    /// <summary>Called when <see cref="IsWaitedFor"/> may have become true.</summary>
+    internal Action? WaitBegun
+    {
+        get => _waitBegun;
+        set => _waitBegun = value;
+    }
+
+    /// <summary>The end of records that change nothing, while the stored checkpoint lies before them. It is shown, but ends no wait.
+    /// </summary>
+    internal IProjectionCheckpoint? Passed
+    {
+        get => _passed;
+        set => _passed = value;
+    }
+
     /// <summary>The status as the runner last published it.</summary>
     internal ProjectionStatus Published => _status;
 
@@ -53,7 +73,7 @@ internal sealed class RunnerStatus
     {
         get
         {
-            var status = Volatile.Read(ref _status);
+            var (passed, status) = (_passed, Volatile.Read(ref _status));
             if (status.State == ProjectionState.Starting && OffAt is { } waiting)
                 return status with { Checkpoint = waiting, Head = _feed.Head, Error = SideEffectSwitch.Reason, IsOff = true };
             var overdue = IsTroubled(status.State)
@@ -64,8 +84,8 @@ internal sealed class RunnerStatus
                 status = status with { State = ProjectionState.Retrying, Error = trouble.Reason, Code = ErrorCode.Unavailable };
                 overdue = trouble.Lasting > _context.Options.OverdueAfter;
             }
-            var checkpoint = Guard?.Limit(status.Checkpoint) ?? status.Checkpoint;
-            status = status with { Checkpoint = checkpoint, Head = _feed.Head, IsOverdue = overdue };
+            var checkpoint = passed?.Sum > status.Checkpoint ? passed!.Sum : status.Checkpoint;
+            status = status with { Checkpoint = Guard?.Limit(checkpoint) ?? checkpoint, Head = _feed.Head, IsOverdue = overdue };
             return _window?.Show(status) ?? Completeness?.Describe(status) ?? status;
         }
     }
@@ -86,8 +106,13 @@ internal sealed class RunnerStatus
     }
 
     /// <inheritdoc cref="CheckpointWaiters.WaitAsync"/>
-    internal Task PassedAsync(JournalOffset offset, CancellationToken cancellationToken) =>
-        OffAt is null ? _waiters.WaitAsync(offset, cancellationToken) : Task.FromException(SideEffectSwitch.Refusal());
+    internal Task PassedAsync(JournalOffset offset, CancellationToken cancellationToken)
+    {
+        var wait = OffAt is null ? _waiters.WaitAsync(offset, cancellationToken) : Task.FromException(SideEffectSwitch.Refusal());
+        if (_waiters.Any)
+            WaitBegun?.Invoke();
+        return wait;
+    }
 
     /// <summary>Returns when the sink has the record at an offset, or the runner has gone back to the sink's checkpoint.</summary>
     internal async Task ConfirmAsync(JournalOffset offset, CancellationToken cancellationToken)
@@ -146,6 +171,8 @@ internal sealed class RunnerStatus
             if (_retried?.Is(status.RetryingAt) != true)
                 _retried = status.RetryingAt is { } recorded ? new FailingEvent(recorded, _context.Scheduler, _context.Time) : null;
             Volatile.Write(ref _status, status);
+            if (step.Act != RunnerAct.Apply)
+                _passed = null;
             ReleaseWaiters();
         }
         if (before != status.State || step.Act == RunnerAct.Pause)
@@ -203,7 +230,7 @@ internal sealed class RunnerStatus
         Partition = _feed.Partition,
         Epoch = _feed.Epoch,
         State = _machine.State,
-        Checkpoint = _machine.Checkpoint,
+        Checkpoint = _machine.Checkpoint.Sum,
         Head = _feed.Head,
         Error = _machine.Error is { } error
             ? _context.Decoder.Redact(_machine.ParkedAt ?? _machine.RetryingAt, ExceptionText.Of(error))

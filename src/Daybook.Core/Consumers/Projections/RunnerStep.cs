@@ -6,10 +6,10 @@ internal enum RunnerAct
     /// <summary>Claim the partition and read the checkpoint; answer <see cref="RunnerInput.Started"/>.</summary>
     Start,
 
-    /// <summary>Read the feed from the offset and decode; answer <see cref="RunnerInput.BatchRead"/>.</summary>
+    /// <summary>Read and decode the next batch; answer <see cref="RunnerInput.BatchRead"/>.</summary>
     Read,
 
-    /// <summary>Apply the batch that was read, up to before the offset; answer <see cref="RunnerInput.Applied"/>.</summary>
+    /// <summary>Apply the batch that was read, up to the checkpoint; answer <see cref="RunnerInput.Applied"/>.</summary>
     Apply,
 
     /// <summary>Notify the sink that the partition has caught up; answer <see cref="RunnerInput.CaughtUpTold"/>.</summary>
@@ -26,23 +26,29 @@ internal enum RunnerAct
 }
 
 /// <summary>An act with its operand.</summary>
-internal readonly record struct RunnerStep(RunnerAct Act, JournalOffset Offset = default, TimeSpan Pause = default);
+internal readonly record struct RunnerStep(RunnerAct Act, IProjectionCheckpoint? Until = null, TimeSpan Pause = default);
 
 /// <summary>What happened, as the driver reports it to the machine.</summary>
 internal abstract record RunnerInput
 {
-    /// <param name="Checkpoint">The offset of the first record not yet applied.</param>
-    /// <param name="Head">The end of the journal.</param>
+    /// <param name="Checkpoint">What the sink has stored.</param>
+    /// <param name="IsAtEnd">Whether nothing follows it.</param>
     /// <param name="Skipped">How many events the sink has recorded as skipped.</param>
-    internal sealed record Started(JournalOffset Checkpoint, JournalOffset Head, int Skipped = 0) : RunnerInput;
+    internal sealed record Started(IProjectionCheckpoint Checkpoint, bool IsAtEnd, int Skipped = 0) : RunnerInput
+    {
+        /// <summary>The end of the journal, if the checkpoint lies beyond it.</summary>
+        internal JournalOffset? LostFrom { get; init; }
+    }
 
-    /// <param name="Next">The offset after the batch.</param>
-    /// <param name="Head">The head as it was before the batch was asked for.</param>
+    /// <param name="Next">The checkpoint after the batch.</param>
+    /// <param name="IsAtEnd">Whether it has all that was there when it was asked for.</param>
     /// <param name="Poison">The first event that could not be decoded; null when all could.</param>
-    internal sealed record BatchRead(JournalOffset Next, JournalOffset Head, PoisonEventException? Poison) : RunnerInput;
+    /// <param name="Before">Ends the batch before an event that failed, and returns the checkpoint there; null if there is none.</param>
+    internal sealed record BatchRead(
+        IProjectionCheckpoint Next, bool IsAtEnd, PoisonEventException? Poison, Func<RecordedEvent, IProjectionCheckpoint?> Before)
+        : RunnerInput;
 
-    /// <param name="Skipped">How many events it has skipped that the machine does not know of.</param>
-    internal sealed record Applied(int Skipped = 0) : RunnerInput;
+    internal sealed record Applied : RunnerInput;
 
     internal sealed record CaughtUpTold : RunnerInput;
 

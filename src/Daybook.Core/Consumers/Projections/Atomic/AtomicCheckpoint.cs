@@ -1,7 +1,7 @@
 namespace Daybook.Projections;
 
 /// <summary>How far an atomic projection has come. Immutable.</summary>
-internal sealed class AtomicCheckpoint
+internal sealed class AtomicCheckpoint : IProjectionCheckpoint
 {
     private readonly JournalOffset[] _offsets;
     private string? _text;
@@ -28,10 +28,8 @@ internal sealed class AtomicCheckpoint
     /// <summary>The position as the sink stores it.</summary>
     public string Text => _text ??= Position!.ToString();
 
-    /// <summary>The sum of all offsets. It stands for the checkpoint wherever one number is needed.</summary>
     public JournalOffset Sum { get; }
 
-    /// <summary>The first record of a partition that was not passed.</summary>
     public JournalOffset this[PartitionId partition] => _offsets[partition.Value];
 
     /// <summary>Whether the read model has the whole transaction that a record commits.</summary>

@@ -6,11 +6,11 @@ namespace Daybook.Projections;
 /// <param name="merge">The merge, which it disposes.</param>
 /// <param name="projection">The name of the projection.</param>
 /// <param name="heads">The ends of the journals.</param>
-/// <param name="skips">The events that an operator has skipped.</param>
+/// <param name="skips">Whether an operator has skipped an event.</param>
 /// <param name="context">What it shares with other runners.</param>
 internal sealed class AtomicReader(
-    TransactionReader merge, string projection, AtomicHeads heads, HashSet<(StreamId, StreamVersion)> skips,
-    ProjectionRunnerContext context) : IAsyncDisposable
+    TransactionReader merge, string projection, AtomicHeads heads, Func<RecordedEvent, bool> skips, ProjectionRunnerContext context)
+    : IAsyncDisposable
 {
     /// <summary>How long a batch collects records that are known to exist.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(500);
@@ -88,7 +88,7 @@ internal sealed class AtomicReader(
         }
         await context.Decoder.PrepareAsync(events, end).ConfigureAwait(false);
         batch.Add(run, BatchDecoder.Decode(new FeedBatch(default, default, events), default, projection, context.Decoder,
-            recorded => skips.Count > 0 && skips.Contains((recorded.Stream, recorded.Version)), static _ => false));
+            skips, static _ => false));
         batch.Room -= (int)Math.Clamp(Math.Max(Math.Max(run.Units.Count, events.Count), bytes >> 10), 1, int.MaxValue);
         _read = new AtomicCheckpoint(run.After);
     }

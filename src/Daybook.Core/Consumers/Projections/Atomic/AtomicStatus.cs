@@ -34,7 +34,7 @@ internal sealed class AtomicStatus(RunnerStatus whole, AtomicSource source, Atom
     /// process may still own the others.</summary>
     public IEnumerable<ProjectionStatus> OfPartitions(MergeStall? stall)
     {
-        var (status, at) = (Stalled(whole.Current, stall), _checkpoint);
+        var (status, at) = (Stalled(whole.Current, stall), whole.Passed ?? _checkpoint);
         return (status.State == ProjectionState.Stopped ? [AtomicSource.Lead] : source.Partitions).Select(partition => status with
         {
             Partition = partition,

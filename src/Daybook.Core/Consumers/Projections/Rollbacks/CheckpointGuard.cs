@@ -70,7 +70,7 @@ internal sealed class CheckpointGuard(
             (_found, idle, _idle) = (found ?? _found, _idle, null);
         }
         if (idle is not null)
-            _ = InterruptAsync(idle);
+            _ = scheduler.InterruptAsync(idle);
         return answer;
     }
 
@@ -173,18 +173,6 @@ internal sealed class CheckpointGuard(
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
             return null; // the runner meets the same failure, and reports it
-        }
-    }
-
-    /// <summary>The wait may just have ended and disposed its source.</summary>
-    private async Task InterruptAsync(CancellationTokenSource idle)
-    {
-        try
-        {
-            await scheduler.CancelAsync(idle).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-        catch (ObjectDisposedException)
-        {
         }
     }
 }

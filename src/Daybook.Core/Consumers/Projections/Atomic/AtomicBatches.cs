@@ -1,0 +1,160 @@
+using System.Diagnostics.CodeAnalysis;
+using Daybook.Core.Common;
+using Daybook.Core.Partition;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// The batches of an atomic projection: all journals merged by transaction, as long as the lead partition is owned here. A batch ends only
+/// between transactions, and its checkpoint is an <see cref="AtomicCheckpoint"/>.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The runner ends it, which disposes what it holds.")]
+internal sealed class AtomicBatches : BatchSource
+{
+    private readonly IAtomicWriter _writer;
+    private readonly PartitionFeed _lead;
+    private readonly AtomicSource _source;
+    private readonly ProjectionRunnerContext _context;
+    private readonly BuildLimit? _limit;
+    private readonly AtomicHeads _heads;
+    private readonly AtomicStatus _status;
+    private CancellationTokenSource? _owning;
+    private Task _watching = Task.CompletedTask;
+    private volatile AtomicReader? _reader;
+    private volatile MergedBatch? _batch;
+
+    internal AtomicBatches(RunnerSetup setup, PartitionFeed lead, AtomicSource source)
+        : base(setup)
+    {
+        (_writer, _lead, _source, _context) = ((IAtomicWriter)setup.Writer, lead, source, setup.Context);
+        _limit = setup.Build.Feed is { } bound ? new BuildLimit(bound, source.Partitions, lead.Epoch) : null;
+        _heads = new AtomicHeads(source, _limit);
+        Status = new RunnerStatus(_writer, lead, _context, setup.Machine, null)
+        {
+            Guard = setup.Guard, Completeness = setup.Completeness, Progress = () => _status!.Changes,
+        };
+        _status = new AtomicStatus(Status, source, _heads, _context);
+    }
+
+    public override RunnerStatus Status { get; }
+
+    public override Epoch Epoch => _lead.Epoch;
+
+    public override IEnumerable<PartitionId> Partitions => _source.Partitions;
+
+    public override long Behind => _heads.Behind(_batch?.Next ?? _status.Checkpoint);
+
+    public override IReadOnlyList<ProjectedEvent>? Passable =>
+        _batch is { LacksEvents: false, Decoded: { Skipped.Count: 0 } decoded } ? decoded.Events : null;
+
+    public override IEnumerable<ProjectionStatus> Statuses => _status.OfPartitions(_limit is null ? _reader?.Stall : null);
+
+    public override Task WaitForAsync(Position position, CancellationToken cancellationToken) =>
+        _status.WaitAsync(at => at.Covers(position), cancellationToken);
+
+    public override Task WaitUntilReleasedAsync(Position position, CancellationToken cancellationToken) =>
+        _status.WaitAsync(at => at.Releases(position), cancellationToken);
+
+    public override void Resume(Position? skip) => _status.Resume(skip);
+
+    public override Exception CauseOf(Exception error) => _lead.Stopped ?? error;
+
+    public override CancellationToken Begin(CancellationToken stop)
+    {
+        _owning = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        _watching = WatchAsync(_owning);
+        return _owning.Token;
+    }
+
+    public override async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
+    {
+        await CloseReaderAsync().ConfigureAwait(false);
+        var claim = new AtomicClaim(_writer, _lead, _source, _heads);
+        var (at, skipped) = await claim.ClaimAsync(stop).ConfigureAwait(false);
+        _status.Checkpoint = at;
+        var ranges = EventAudience.In(_context, _writer.Projection.Name).Ranges;
+        var merge = await claim.OpenAsync(at, _limit, ranges, Setup.Completeness, stop).ConfigureAwait(false);
+        _reader = new AtomicReader(merge, _writer.Projection.Name, _heads, Setup.Machine.CopySkips(), _context);
+        return new RunnerInput.Started(at, _heads.AreReachedBy(at), skipped);
+    }
+
+    public override async ValueTask<RunnerInput> ReadAsync(CancellationToken wait, CancellationToken stop)
+    {
+        if (Setup.Guard is not { } guard)
+            await TakeAsync(wait).ConfigureAwait(false);
+        else if (!await guard.WaitAsync(TakeAsync, wait).ConfigureAwait(false))
+            return new RunnerInput.Paused();
+        var (_, decoded, next) = _batch!;
+        // Records of a later owner must not get into the read model before that owner has checked the checkpoint.
+        if (next[_lead.Partition] > _lead.Head)
+            await _lead.WaitForRecordAsync(next[_lead.Partition].Plus(-1), stop).ConfigureAwait(false);
+        if (_lead.Stopped is { } stopped)
+            throw stopped;
+        return new RunnerInput.BatchRead(
+            next, await IsAtEndAsync(next, stop).ConfigureAwait(false), decoded.Poison, failed => (_batch = _batch?.Before(failed))?.Next);
+    }
+
+    public override void PassOver() => _batch = new MergedBatch([], DecodedBatch.Nothing, _batch!.Next);
+
+    public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
+    {
+        member?.Withdraw(); // one batch has all partitions already
+        var merged = _batch!;
+        if (merged.LacksEvents)
+            await AllowPartsAsync(merged, stop).ConfigureAwait(false);
+        var batch = _status.Checkpoint.To(merged.Next, _lead.Epoch, merged.Decoded.Events, merged.Decoded.Skipped);
+        using var activity = BookTelemetry.Project(_writer.Projection, batch.Whole);
+        await _writer.ApplyAsync(batch, stop).ConfigureAwait(false);
+        (_status.Checkpoint, _batch) = (merged.Next, null);
+        return new RunnerInput.Applied();
+    }
+
+    public override async ValueTask EndAsync()
+    {
+        await _context.Scheduler.CancelAsync(_owning!).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await CloseReaderAsync().ConfigureAwait(false);
+        _owning!.Dispose();
+    }
+
+    /// <summary>The merge follows the journals from owner to owner, so it would not notice that the lead partition has left.</summary>
+    private async Task WatchAsync(CancellationTokenSource owning)
+    {
+        await _lead.StoppedAsync(owning.Token).ConfigureAwait(false);
+        await _context.Scheduler.CancelAsync(owning).ConfigureAwait(false);
+    }
+
+    private async Task TakeAsync(CancellationToken wait) => _batch = await _reader!.ReadAsync(wait).ConfigureAwait(false);
+
+    /// <summary>The journals may have grown much during a long catch-up.</summary>
+    private async ValueTask<bool> IsAtEndAsync(AtomicCheckpoint next, CancellationToken stop)
+    {
+        if (Setup.Machine.State == ProjectionState.Running)
+            return true;
+        if (!_heads.AreReachedBy(next))
+            return false;
+        await _heads.MeasureAsync(stop).ConfigureAwait(false);
+        return _heads.Behind(next) < _context.Options.BatchRecords;
+    }
+
+    /// <summary>Expired events are passed over, as by any projection. A transaction that is split needs an operator's consent.</summary>
+    private async ValueTask AllowPartsAsync(MergedBatch batch, CancellationToken stop)
+    {
+        var completeness = Setup.Completeness;
+        if (batch.HasSplit && (completeness is null || !await completeness.IsAcceptedAsync(stop).ConfigureAwait(false)))
+            throw new DaybookException(ErrorCode.Truncated,
+                "A transaction can be applied only in parts, because re-partitioning placed its records too far apart. No event is lost, " +
+                $"but totals would be off until its last part. To allow that, run 'daybook projections accept {_writer.Projection.Name}' " +
+                "or call IProjections.AcceptIncompleteAsync.");
+        if (completeness is not null)
+            await completeness.NoteLossAsync(stop).ConfigureAwait(false);
+    }
+
+    private async ValueTask CloseReaderAsync()
+    {
+        var reader = _reader;
+        (_reader, _batch) = (null, null);
+        if (reader is not null)
+            await reader.DisposeAsync().ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,114 @@
+using Daybook.Core.Common;
+using Daybook.Core.Partition;
+using Daybook.Reactions;
+
+namespace Daybook.Projections;
+
+/// <summary>The batches of one partition's feed. Their checkpoint is an offset.</summary>
+internal sealed class PartitionBatches : BatchSource
+{
+    private readonly IProjectionWriter _writer;
+    private readonly IEventFeed _feed;
+    private readonly CheckpointBounds? _bounds;
+    private readonly ReactionWindow? _window;
+    private readonly RunnerReader _reader;
+    private DecodedBatch _last = DecodedBatch.Nothing;
+    private JournalOffset _applied;
+    private long _next;
+
+    /// <param name="setup">What is run.</param>
+    /// <param name="feed">The feed of the partition, which it reads unless the build replaces it.</param>
+    /// <param name="tail">Its place in what others read of the same feed; null when it reads alone.</param>
+    internal PartitionBatches(RunnerSetup setup, IEventFeed feed, TailReader? tail)
+        : base(setup)
+    {
+        var (context, machine, guard, completeness) = (setup.Context, setup.Machine, setup.Guard, setup.Completeness);
+        if (setup.Writer is ISideEffectWriter effects)
+            context = context with { Options = context.Options.InBatchesOf(effects.BatchRecords) };
+        (_writer, _bounds, _feed) = (setup.Writer, CheckpointBounds.On(feed), setup.Build.Feed?.Invoke(feed) ?? feed);
+        _window = (_writer as ReactionWriter)?.WindowOn(_feed, context, setup.Random, ReleaseWaiters);
+        _reader = new RunnerReader(_writer, _feed, tail, context, machine, () => setup.Pace) { Guard = guard, Completeness = completeness };
+        Status = new RunnerStatus(_writer, _feed, context, machine, _window) { Guard = guard, Completeness = completeness };
+    }
+
+    public override RunnerStatus Status { get; }
+
+    public override Epoch Epoch => _feed.Epoch;
+
+    public override IEnumerable<PartitionId> Partitions => field ??= [_feed.Partition];
+
+    public override long Behind => _feed.Head.Value - Next.Value;
+
+    public override bool HasBatch => Behind > 0;
+
+    public override IReadOnlyList<ProjectedEvent>? Passable => _last.Skipped.Count == 0 ? _last.Events : null;
+
+    /// <summary>The first record that was neither applied nor passed over.</summary>
+    private JournalOffset Next
+    {
+        get => new(Volatile.Read(ref _next));
+        set => Volatile.Write(ref _next, value.Value);
+    }
+
+    public override async ValueTask<RunnerInput> StartAsync(CancellationToken stop)
+    {
+        _reader.Reset();
+        _applied = await ClaimAsync(stop).ConfigureAwait(false);
+        var lostFrom = _bounds is null ? null : await _bounds.CheckAsync(_writer, _applied, stop).ConfigureAwait(false);
+        if (lostFrom is null && _feed is PartitionFeed { Recover: { } recover })
+            _applied = await recover(_writer, _applied, stop).ConfigureAwait(false);
+        Next = _applied;
+        var head = lostFrom ?? _feed.Head;
+        if (_applied > head)
+            await _writer.DisownAsync(_feed.Partition, _feed.Epoch, head, stop).ConfigureAwait(false);
+        if (Setup.Completeness is { } completeness)
+            await completeness.LoadAsync(_applied, stop).ConfigureAwait(false);
+        var skipped = await _writer.SkippedAsync(_feed.Partition, stop).ConfigureAwait(false);
+        return new RunnerInput.Started(new OffsetCheckpoint(_applied), _applied == head, skipped)
+        {
+            LostFrom = _applied > head ? head : null,
+        };
+    }
+
+    public override async ValueTask<RunnerInput> ReadAsync(CancellationToken wait, CancellationToken stop)
+    {
+        if (await _reader.ReadAsync(Next, wait, stop).ConfigureAwait(false) is not { } read)
+            return new RunnerInput.Paused();
+        _last = read;
+        return new RunnerInput.BatchRead(
+            new OffsetCheckpoint(read.Next), read.Next >= read.Head, read.Poison,
+            static failed => new OffsetCheckpoint(failed.Position.Offset));
+    }
+
+    public override void PassOver() => (Next, _last) = (_last.Next, DecodedBatch.Nothing);
+
+    public override async Task<RunnerInput> ApplyAsync(IProjectionCheckpoint until, RoundMember? member, CancellationToken stop)
+    {
+        var limit = until[_feed.Partition];
+        var batch = new ProjectionBatch(_feed.Partition, _feed.Epoch, _applied, limit, BatchDecoder.Before(_last.Events, limit));
+        if (_last.Skipped.Count > 0)
+            batch = batch with { Skipped = _last.Skipped.FindAll(e => e.Position.Offset < limit) };
+        using var activity = _writer is ISideEffectWriter ? null : BookTelemetry.Project(_writer.Projection, batch);
+        if (_window is not null)
+            await _window.AddAsync(batch, stop).ConfigureAwait(false);
+        else
+            await (member?.ApplyAsync(batch, stop) ?? _writer.ApplyAsync(batch, stop)).ConfigureAwait(false);
+        Next = _applied = limit;
+        return new RunnerInput.Applied();
+    }
+
+    public override async ValueTask EndAsync()
+    {
+        if (_window is not null)
+            await _window.DisposeAsync().ConfigureAwait(false);
+        await _reader.EndAsync().ConfigureAwait(false);
+        if (_writer is ISideEffectWriter effects)
+            await effects.EndAsync(_feed.Partition, _feed.Epoch).ConfigureAwait(false);
+    }
+
+    private ValueTask<JournalOffset> ClaimAsync(CancellationToken stop) => _writer is ISideEffectWriter effects
+        ? _window?.StartAsync(stop) ?? effects.StartAsync(_feed, stop)
+        : _writer.StartAsync(_feed.Partition, _feed.Epoch, stop);
+
+    private void ReleaseWaiters() => Status.ReleaseWaiters();
+}

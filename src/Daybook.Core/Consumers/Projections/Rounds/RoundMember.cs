@@ -1,0 +1,154 @@
+using Daybook.Scheduling;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// Times the reads and writes of a runner that has caught up. While the journals are busy, it reads once per tick. It passes over batches
+/// that change nothing, and stores their checkpoint with the next one that does, or at the next flush. A waiting caller ends both delays.
+/// </summary>
+internal sealed class RoundMember(WriteRounds rounds, BatchSource source, IGroupedWriter writer) : IDisposable
+{
+    /// <summary>A runner without records reads after this many ticks anyway, to learn whether its feed has ended.</summary>
+    private const int MostTicks = 4;
+
+    private readonly Scheduler _scheduler = source.Setup.Context.Scheduler;
+    private readonly Signal _woken = new(source.Setup.Context.Scheduler);
+    private CancellationTokenSource? _waiting;
+    private volatile bool _isReading;
+    private volatile bool _isEntering;
+    private long _tick;
+    private long _flush;
+
+    /// <summary>Whether a caller is waiting for the runner.</summary>
+    public bool IsWanted => source.Status.IsWaitedFor;
+
+    /// <summary>Whether it is about to bring a batch, or to find that it has none.</summary>
+    public bool IsExpected =>
+        _isEntering || (_isReading && (IsFlushDue || (rounds.Reads.HasTicked(Volatile.Read(ref _tick)) && source.HasBatch)));
+
+    private bool IsFlushDue => Volatile.Read(ref _flush) is > 0 and var flush && rounds.Flushes.HasTicked(flush);
+
+    private bool IsUrgent => IsFlushDue || IsWanted;
+
+    /// <summary>Readers are switched to another build only when its stored checkpoints are level, so those must not lag.</summary>
+    private bool MustStore => IsUrgent || source.Setup.Build is not { IsCurrent: true, Pace: null };
+
+    /// <returns>Null for a runner that writes each batch at once.</returns>
+    public static RoundMember? Of(BatchSource source)
+    {
+        if (source.Setup is not { Context.Rounds: { } rounds, Writer: IGroupedWriter writer, Build.Feed: null })
+            return null;
+        var member = new RoundMember(rounds, source, writer);
+        source.Status.WaitBegun = member.Wake;
+        rounds.Add(member);
+        return member;
+    }
+
+    /// <summary>Reads until there is something to write.</summary>
+    public async ValueTask<RunnerInput> ReadAsync(CancellationToken stop)
+    {
+        _isReading = true;
+        for (RunnerInput.BatchRead? passed = null; ;)
+        {
+            await PauseAsync(stop).ConfigureAwait(false);
+            var input = passed is null
+                ? await source.ReadAsync(stop, stop).ConfigureAwait(false)
+                : await ReadUnlessDueAsync(stop).ConfigureAwait(false) ?? passed;
+            if (input is not RunnerInput.BatchRead read)
+                return input;
+            foreach (var partition in source.Partitions)
+                rounds.Load.Count(partition, (passed?.Next ?? source.Setup.Machine.Checkpoint)[partition], read.Next[partition]);
+            if (ReferenceEquals(read, passed) || MustStore || read.Poison is not null || !ChangesNothing())
+                return read;
+            if (passed is null)
+                Volatile.Write(ref _flush, rounds.Flushes.Request());
+            source.PassOver();
+            (passed, source.Status.Passed) = (read, read.Next);
+            rounds.Changed();
+        }
+    }
+
+    /// <summary>Writes a batch with the others of its round.</summary>
+    public ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken stop)
+    {
+        _isEntering = true;
+        try
+        {
+            return writer.ApplyAsync(batch, rounds.EnterAsync(this, batch, stop), stop);
+        }
+        finally
+        {
+            Withdraw();
+        }
+    }
+
+    /// <summary>No round needs to wait for it until it reads again.</summary>
+    public void Withdraw()
+    {
+        (_isReading, _isEntering) = (false, false);
+        Volatile.Write(ref _flush, 0);
+        rounds.Changed();
+    }
+
+    /// <summary>Makes it check whether it may still delay its read or write.</summary>
+    public void Wake()
+    {
+        _woken.Raise();
+        rounds.Changed();
+        InterruptIfDue();
+    }
+
+    public void Dispose() => rounds.Remove(this);
+
+    private async ValueTask PauseAsync(CancellationToken stop)
+    {
+        for (var ticks = 0; ticks < MostTicks && rounds.Load.IsBusy && !IsUrgent; ticks++)
+        {
+            if (source.Behind >= (ticks == 0 ? source.Setup.Context.Options.BatchRecords : 1))
+                break;
+            var tick = rounds.Reads.Request();
+            Volatile.Write(ref _tick, tick);
+            rounds.Changed();
+            await _woken.WaitForAsync(() => rounds.Reads.HasTicked(tick) || IsUrgent, stop).ConfigureAwait(false);
+        }
+        Volatile.Write(ref _tick, 0);
+    }
+
+    /// <returns>Null if the checkpoint must be stored before further records come.</returns>
+    private async ValueTask<RunnerInput?> ReadUnlessDueAsync(CancellationToken stop)
+    {
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Interlocked.Exchange(ref _waiting, waiting);
+        InterruptIfDue();
+        try
+        {
+            return await source.ReadAsync(waiting.Token, stop).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (waiting.IsCancellationRequested && !stop.IsCancellationRequested)
+        {
+            return null;
+        }
+        finally
+        {
+            Volatile.Write(ref _waiting, null);
+        }
+    }
+
+    private void InterruptIfDue()
+    {
+        if (Volatile.Read(ref _waiting) is { } waiting && MustStore && !source.HasBatch)
+            _ = _scheduler.InterruptAsync(waiting);
+    }
+
+    private bool ChangesNothing()
+    {
+        try
+        {
+            return source.Passable?.All(writer.Ignores) == true;
+        }
+        catch (Exception)
+        {
+            return false; // the write meets the same failure, and finds the event at fault
+        }
+    }
+}

@@ -1,0 +1,43 @@
+namespace Daybook.Projections;
+
+/// <summary>What a <see cref="ProjectionRunner"/> and its <see cref="BatchSource"/> share.</summary>
+/// <param name="build">What they run.</param>
+/// <param name="partition">The partition whose owner runs it.</param>
+/// <param name="context">What they share with other runners.</param>
+/// <param name="random">Spreads the pauses.</param>
+internal sealed class RunnerSetup(ProjectionBuild build, PartitionId partition, ProjectionRunnerContext context, Random random)
+{
+    private volatile ProjectionBuild _build = build;
+    private volatile bool _hasCaughtUp;
+
+    /// <summary>The writer stays the same; the rest changes when readers are switched.</summary>
+    public ProjectionBuild Build
+    {
+        get => _build;
+        set => _build = value;
+    }
+
+    public IProjectionWriter Writer => _build.Writer;
+
+    public ProjectionRunnerContext Context => context;
+
+    public Random Random => random;
+
+    public RunnerMachine Machine { get; } = new(build.Writer.Projection, partition, context.Options);
+
+    /// <inheritdoc cref="IProjectionRunner.Guard"/>
+    public CheckpointGuard? Guard { get; init; }
+
+    /// <inheritdoc cref="IProjectionRunner.Completeness"/>
+    public Completeness? Completeness { get; init; }
+
+    /// <inheritdoc cref="IProjectionRunner.HasCaughtUp"/>
+    public bool HasCaughtUp
+    {
+        get => _hasCaughtUp;
+        set => _hasCaughtUp = value;
+    }
+
+    /// <summary>What slows the runner down at the moment; null for nothing.</summary>
+    public ProjectionPace? Pace => _hasCaughtUp ? null : _build.Pace;
+}

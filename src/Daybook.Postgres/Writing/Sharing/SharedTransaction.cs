@@ -1,0 +1,124 @@
+using System.Data;
+using System.Globalization;
+using Daybook.Postgres.Watching;
+using Npgsql;
+
+namespace Daybook.Postgres.Writing;
+
+/// <summary>
+/// One transaction for batches of several partitions and builds, in the two round trips of a <see cref="BatchTransaction"/>. It handles
+/// only success: if a checkpoint is not where its batch starts, or anything fails or is slow, it gives up, and each batch is written alone.
+/// </summary>
+internal sealed class SharedTransaction(PostgresDatabase database, List<SharedPart> parts)
+{
+    private const string Settings = "select set_config('statement_timeout', $1, true), set_config('lock_timeout', '20', true)";
+
+    private readonly List<SharedPart> _folding = parts.FindAll(part => part.Events > 0);
+    private SharedPart? _current;
+
+    /// <summary>How long one step of a build may take. It is short if other builds with events would wait.</summary>
+    private int PatienceMilliseconds => _folding.Count > 1 ? 100 : 500;
+
+    /// <returns>False if it gave up.</returns>
+    /// <exception cref="Exception">The database cannot be reached, so writing alone would only fail again.</exception>
+    internal async Task<bool> TryRunAsync()
+    {
+        using var any = CancellationTokenSource.CreateLinkedTokenSource(
+            [.. parts.SelectMany(part => part.Batches).Select(batch => batch.Token)]);
+        try
+        {
+            if (!await TryEachAsync(static part => part.PlanAsync()).ConfigureAwait(false)
+                || !await TryWriteAsync(any.Token).ConfigureAwait(false))
+                return false;
+            _folding.ForEach(part => part.Build.Succeeded());
+            return true;
+        }
+        catch (Exception) when (any.IsCancellationRequested)
+        {
+            return false;
+        }
+        catch (PostgresException refused)
+        {
+            (_current ?? _folding.Find(part => part.Has(refused.BatchCommand)))?.Build.Exclude();
+            return false;
+        }
+        catch (Exception error) when (_current is not null && error is not NpgsqlException)
+        {
+            _current.Build.Exclude(); // one of its documents cannot be read
+            return false;
+        }
+    }
+
+    private async Task<bool> TryWriteAsync(CancellationToken cancellationToken)
+    {
+        await using var connection = await database.OpenAsync(cancellationToken).ConfigureAwait(false);
+        var check = await database.HistoryCheckAsync(connection, cancellationToken).ConfigureAwait(false);
+        // sent with the next command
+        await using var transaction = await connection.BeginTransactionAsync(IsolationLevel.RepeatableRead, cancellationToken)
+            .ConfigureAwait(false);
+        await LoadAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (!await TryEachAsync(part => part.FoldAsync(transaction)).ConfigureAwait(false))
+            return false;
+        await using var commit = new NpgsqlBatch(connection);
+        if (check.Length > 0)
+            commit.BatchCommands.Add(new(check));
+        commit.BatchCommands.Add(CheckpointCommands.AdvanceAll(
+            database.Schema, parts.SelectMany(part => part.Batches).Select(each => (each.Build.Target.Build, each.Batch))));
+        foreach (var write in _folding.SelectMany(part => part.Writes))
+            commit.BatchCommands.Add(write);
+        commit.BatchCommands.Add(new("commit"));
+        await commit.ExecuteNonQueryAsync(CancellationToken.None).ConfigureAwait(false);
+        return true;
+    }
+
+    private async Task LoadAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        var settings = database.Options.SynchronousCommit ? Settings : Settings + ", set_config('synchronous_commit', 'off', true)";
+        var patience = new NpgsqlParameter<string> { TypedValue = PatienceMilliseconds.ToString(CultureInfo.InvariantCulture) };
+        await using var begin = new NpgsqlBatch(connection)
+        {
+            BatchCommands = { connection.Mark(), new NpgsqlBatchCommand(settings) { Parameters = { patience } } },
+        };
+        var loading = _folding.FindAll(part => part.Load is not null);
+        loading.ForEach(part => begin.BatchCommands.Add(part.Load!));
+        await using var reader = await begin.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+        await reader.NextResultAsync(cancellationToken).ConfigureAwait(false); // past the mark
+        foreach (var part in loading)
+        {
+            await reader.NextResultAsync(cancellationToken).ConfigureAwait(false);
+            await (_current = part).LoadedAsync(reader, cancellationToken).ConfigureAwait(false);
+            _current = null;
+        }
+    }
+
+    /// <summary>Runs the projections' code as separate work, so that code that does not return can be left behind.</summary>
+    private async Task<bool> TryEachAsync(Func<SharedPart, ValueTask> step)
+    {
+        foreach (var part in _folding)
+        {
+            var running = TryAsync(part, step);
+            await ((Task)running.WaitAsync(TimeSpan.FromMilliseconds(PatienceMilliseconds), TimeProvider.System))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!running.IsCompleted || !await running.ConfigureAwait(false))
+            {
+                part.Build.Exclude();
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private async Task<bool> TryAsync(SharedPart part, Func<SharedPart, ValueTask> step)
+    {
+        await database.Options.Scheduler.YieldAsync().ConfigureAwait(false);
+        try
+        {
+            await step(part).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception)
+        {
+            return false; // its batches fail again when they are written alone, and report it
+        }
+    }
+}

@@ -1,0 +1,171 @@
+using System.Collections.Concurrent;
+using Daybook.Projections;
+using Daybook.Projections.Memory;
+using Daybook.Scheduling;
+using Daybook.Testing.Compliance;
+using Daybook.Testing.Projections;
+using Daybook.Testing.Time;
+
+namespace Daybook.Core.Tests.Projections;
+
+/// <summary>When a runner that has caught up reads and writes. The clock stands still, so whatever happens does not wait for it.</summary>
+public sealed class WriteRoundTests : IAsyncLifetime
+{
+    private static readonly TimeSpan s_tick = new ProjectionOptions().WriteInterval + TimeSpan.FromMilliseconds(1);
+
+    private readonly MemoryEventFeed[] _feeds = [.. Enumerable.Range(0, 3).Select(i => new MemoryEventFeed(new PartitionId(i)))];
+    private readonly ManualTime _time = new();
+    private readonly GroupedWriter _writer = new();
+    private readonly ProjectionHost _host;
+
+    public WriteRoundTests() =>
+        _host = new ProjectionHost([_writer], MemoryEventFeed.Decoder, null, _time, new Random(1), null, new OwnScheduler());
+
+    public async Task InitializeAsync()
+    {
+        foreach (var feed in _feeds)
+            await _host.AttachAsync(feed);
+        await Wait.UntilAsync(() => _host.Status.All(s => s.State == ProjectionState.Running), "the projection was running");
+    }
+
+    public Task DisposeAsync() => _host.DisposeAsync().AsTask();
+
+    [Fact]
+    public async Task Lone_event_is_written_at_once()
+    {
+        _feeds[0].Append("s", new Added(1, "a"));
+
+        await WrittenAsync("0:0-1");
+    }
+
+    [Fact]
+    public async Task Ignored_records_show_as_done_and_are_stored_with_the_next_event()
+    {
+        _feeds[0].Append("s", "ignored");
+        _feeds[0].Append("s");
+        await LevelAsync();
+        Assert.Empty(_writer.Written);
+
+        _feeds[0].Append("s", new Added(1, "a"));
+
+        await WrittenAsync("0:0-3");
+    }
+
+    [Fact]
+    public async Task Ignored_records_are_stored_within_five_seconds()
+    {
+        foreach (var feed in _feeds)
+            feed.Append("s", "ignored");
+        await LevelAsync();
+
+        _time.Advance(TimeSpan.FromSeconds(5.001));
+
+        await WrittenAsync("0:0-1", "1:0-1", "2:0-1");
+    }
+
+    [Fact]
+    public async Task Wait_for_an_ignored_record_returns_only_when_its_checkpoint_is_stored()
+    {
+        var position = _feeds[1].Append("s", "ignored");
+        await LevelAsync();
+
+        await _host.WaitForAsync("tally", position, Runs.Limit);
+
+        Assert.Equal(["1:0-1"], _writer.Written);
+    }
+
+    [Fact]
+    public async Task Build_that_readers_may_be_switched_to_stores_every_checkpoint()
+    {
+        _feeds[0].Append("s", "ignored");
+        await LevelAsync();
+
+        await _host.RunAsync(_writer.Projection, [new ProjectionBuild(_writer) { IsCurrent = false }]);
+
+        await WrittenAsync("0:0-1");
+    }
+
+    [Fact]
+    public async Task Under_load_a_partition_writes_once_per_tick_unless_somebody_waits()
+    {
+        await MakeBusyAsync();
+        for (var i = 0; i < 20; i++)
+            _feeds[0].Append("s", new Added(1, "a"));
+        _time.Advance(s_tick);
+        await WrittenAsync("0:9-29");
+        await LevelAsync();
+
+        await _host.WaitForAsync("tally", _feeds[0].Append("s", new Added(1, "a")), Runs.Limit);
+
+        Assert.Equal(["0:29-30", "0:9-29"], _writer.Written.Order(StringComparer.Ordinal));
+        Assert.Equal(22, (await _writer.Model.GetAsync("a"))!.Count);
+    }
+
+    [Fact]
+    public async Task J8_event_that_fails_after_ignored_ones_parks_at_its_own_offset()
+    {
+        _feeds[0].Append("s", "ignored");
+        await LevelAsync();
+
+        var broken = _feeds[0].Append("s", new Broken());
+
+        await Wait.UntilAsync(() => _host.Status[0].State == ProjectionState.Parked, "it parked");
+        Assert.Equal((broken, broken.Offset), (_host.Status[0].ParkedAt?.Position, _host.Status[0].Checkpoint));
+    }
+
+    /// <summary>Leaves the runner of partition 0 waiting for a tick, at offset 9.</summary>
+    private async Task MakeBusyAsync()
+    {
+        for (var i = 0; i < 8; i++)
+            _feeds[0].Append("s");
+        await LevelAsync();
+        _feeds[0].Append("s", new Added(1, "a"));
+        await WrittenAsync("0:0-9");
+        _writer.Written.Clear();
+        await Wait.UntilAsync(async () => await _time.NextTimerAsync(Runs.Limit) == s_tick, "the runner waited for a tick");
+    }
+
+    private Task LevelAsync() => Wait.UntilAsync(() => _host.Status.All(s => s.Lag == 0), "there was no lag");
+
+    private async Task WrittenAsync(params string[] batches)
+    {
+        await Wait.UntilAsync(() => _writer.Written.Count >= batches.Length, "the batches were written");
+        Assert.Equal(batches, _writer.Written.Order(StringComparer.Ordinal));
+    }
+
+    /// <summary>With any scheduler but the default one, rounds go by the injected clock.</summary>
+    private sealed class OwnScheduler : Scheduler
+    {
+        public override void Queue(IThreadPoolWorkItem work, bool preferLocal = false) => ThreadPool.Queue(work, preferLocal);
+    }
+
+    private sealed class GroupedWriter : IGroupedWriter
+    {
+        internal MemoryProjectionWriter<Tally> Model { get; } = new(new CountingProjection());
+
+        internal ConcurrentQueue<string> Written { get; } = [];
+
+        public ProjectionId Projection => Model.Projection;
+
+        public bool Ignores(ProjectedEvent projected) => !new CountingProjection().KeysOf(projected).Any();
+
+        public async ValueTask ApplyAsync(ProjectionBatch batch, Task gathered, CancellationToken cancellationToken)
+        {
+            await gathered;
+            await ApplyAsync(batch, cancellationToken);
+        }
+
+        public async ValueTask ApplyAsync(ProjectionBatch batch, CancellationToken cancellationToken = default)
+        {
+            await Model.ApplyAsync(batch, cancellationToken);
+            Written.Enqueue($"{batch.Partition}:{batch.First}-{batch.Next}");
+        }
+
+        public ValueTask<JournalOffset> StartAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) =>
+            Model.StartAsync(partition, epoch, cancellationToken);
+
+        public ValueTask CaughtUpAsync(PartitionId partition, Epoch epoch, CancellationToken cancellationToken = default) => default;
+
+        public ValueTask FlushAsync(CancellationToken cancellationToken = default) => default;
+    }
+}
