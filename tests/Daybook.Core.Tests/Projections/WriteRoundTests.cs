@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Daybook.Projections;
 using Daybook.Projections.Memory;
 using Daybook.Scheduling;
+using Daybook.Servers;
 using Daybook.Testing.Compliance;
 using Daybook.Testing.Projections;
 using Daybook.Testing.Time;
@@ -71,7 +72,7 @@ public sealed class WriteRoundTests : IAsyncLifetime
 
         await _host.WaitForAsync("tally", position, Runs.Limit);
 
-        Assert.Equal(["1:0-1"], _writer.Written);
+        Assert.Equal("1:0-1", Assert.Single(_writer.Written));
     }
 
     [Fact]

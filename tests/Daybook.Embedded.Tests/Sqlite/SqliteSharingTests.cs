@@ -61,7 +61,8 @@ public sealed class SqliteSharingTests
         gated.Open();
 
         var isOvertaken = partition == 0;
-        Assert.Equal(isOvertaken ? ErrorCode.StaleEpoch : null, (await Record.ExceptionAsync(() => late) as DaybookException)?.Code);
+        var failure = await Record.ExceptionAsync(() => late);
+        Assert.Equal(isOvertaken, failure is DaybookException { Code: ErrorCode.StaleEpoch });
         Assert.Equal(new Tally(0, isOvertaken ? 2 : 3), await other.ReadModel(open).GetAsync("all"));
     }
 

@@ -100,8 +100,9 @@ public sealed class WriteCountTests(ITestOutputHelper output) : IAsyncLifetime
         var type = AssemblyBuilder.DefineDynamicAssembly(new AssemblyName(name), AssemblyBuilderAccess.Run).DefineDynamicModule(name)
             .DefineType(name, TypeAttributes.Public, typeof(Ignoring));
         type.SetCustomAttribute(new CustomAttributeBuilder(typeof(ProjectionAttribute).GetConstructors()[0], [name]));
-        return (DaybookBuilder)typeof(DaybookBuilder).GetMethod(nameof(DaybookBuilder.AddProjection), 2, [])!
-            .MakeGenericMethod(type.CreateType(), typeof(JarLevel)).Invoke(builder, null)!;
+        Func<IProjectionSink, Ignoring, IProjectionWriter> open = (sink, projection) => sink.Writer(projection);
+        return (DaybookBuilder)typeof(DaybookBuilder).GetMethod(nameof(DaybookBuilder.AddProjectionWriter))!
+            .MakeGenericMethod(type.CreateType()).Invoke(builder, [open])!;
     }
 
     private static Task LevelAsync(Book book) => Wait.UntilAsync(
