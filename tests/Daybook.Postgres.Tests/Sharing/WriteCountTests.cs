@@ -76,7 +76,7 @@ public sealed class WriteCountTests(ITestOutputHelper output) : IAsyncLifetime
         await StoredAsync(book);
 
         var start = Stopwatch.GetTimestamp();
-        await _admin.QueryAsync("select pg_stat_statements_reset()");
+        await _admin.QueryAsync("select 1 from pg_stat_statements_reset()");
         using var seconds = new PeriodicTimer(TimeSpan.FromSeconds(1));
         for (var i = 0; i < 10 && await seconds.WaitForNextTickAsync(); i++)
             await book.PourAsync(i, i + 1, 1);
@@ -86,7 +86,7 @@ public sealed class WriteCountTests(ITestOutputHelper output) : IAsyncLifetime
         await StoredAsync(book);
         await PublishedAsync(3);
         start = Stopwatch.GetTimestamp();
-        await _admin.QueryAsync("select pg_stat_statements_reset()");
+        await _admin.QueryAsync("select 1 from pg_stat_statements_reset()");
         await PublishedAsync(4);
         await AssertRateAsync(
             "bytes of WAL", await NumberAsync($"select sum(wal_bytes) from pg_stat_statements where not ({Others})"), 400, start);
