@@ -4,14 +4,20 @@ namespace Daybook.Hosting;
 
 /// <summary>
 /// Whether this node can serve commands: red while a partition is not owned here or makes no progress (J9). Projections and reactions do
-/// not count, since they would fail on every node alike. The data name every partition that is not well, and the process that owns the
-/// book where that is known.
+/// not count, since they would fail on every node alike, except while a new node builds its read models next to the running release. The
+/// data name every partition that is not well, and the process that owns the book where that is known.
 /// </summary>
 internal sealed class DaybookHealthCheck(IBookHost host) : BookHealthCheck(host)
 {
     private static readonly TimeSpan s_stalled = TimeSpan.FromSeconds(10);
 
-    protected override Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken) => Task.FromResult(Check(book));
+    protected override Task<HealthCheckResult> CheckAsync(Book book, CancellationToken cancellationToken) =>
+        CheckReadsAsync(Check(book), book, cancellationToken);
+
+    private static async Task<HealthCheckResult> CheckReadsAsync(HealthCheckResult commands, Book book, CancellationToken token) =>
+        commands.Status == HealthStatus.Healthy && await ProgressWatch.WhyReadsWaitAsync(book, token).ConfigureAwait(false) is { } building
+            ? HealthCheckResult.Unhealthy(building)
+            : commands;
 
     private static HealthCheckResult Check(Book book)
     {

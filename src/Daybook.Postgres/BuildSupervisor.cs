@@ -30,9 +30,11 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     private readonly OrderDesk _orders;
     private readonly ShadowLimits _limits;
     private readonly ConditionLog _unsupervised;
-    private readonly ConditionLog<string> _notShown;
+    private readonly AutomaticSwitches _switches;
     private readonly CancellationTokenSource _stop = new();
+    private readonly Dictionary<ProjectionId, ProjectionPace> _fullPaces = [];
     private List<BuildRow> _builds = [];
+    private List<string> _contested = [];
     private string? _mark;
     private Task _running = Task.CompletedTask;
 
@@ -40,7 +42,7 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     {
         (_sink, _database, _host, _time, _logger) = (sink, sink.Database, host, time, logger);
         _limits = new ShadowLimits(Scheduler);
-        (_unsupervised, _notShown) = (new ConditionLog(time), new ConditionLog<string>(time));
+        (_unsupervised, _switches) = (new ConditionLog(time), new AutomaticSwitches(_database, host, time, logger));
         _pace = new ProjectionPace(_database.Options.RebuildShare, time);
         _board = new RunBoard(_database,
             string.Create(CultureInfo.InvariantCulture, $"{Environment.MachineName}/{Environment.ProcessId}"), time);
@@ -163,6 +165,10 @@ internal sealed class BuildSupervisor : IAsyncDisposable
     {
         await _limits.ReadAsync(connection, _database.Schema, cancellationToken).ConfigureAwait(false);
         _builds = await BuildRow.ReadAsync(connection, _database.Schema, cancellationToken).ConfigureAwait(false);
+        _contested = _builds.Exists(row => row.Key.Projection.Version > 1)
+            ? await connection.QueryAsync(StoredVersions.Contested(_database.Schema), row => row.GetString(0), cancellationToken)
+                .ConfigureAwait(false)
+            : [];
     }
 
     private async Task RunBuildsAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
@@ -172,38 +178,25 @@ internal sealed class BuildSupervisor : IAsyncDisposable
             var mine = _builds.FindAll(r => r.Key.Projection == writer.Projection);
             if (mine.Count > 0)
                 await _host.RunAsync(writer.Projection, mine.ConvertAll(r => BuildOf(writer, r)), cancellationToken).ConfigureAwait(false);
-            foreach (var row in mine.Where(r => r is { State: BuildState.Filling, SwitchesAlone: true }))
-                await SwitchAsync(connection, row, cancellationToken).ConfigureAwait(false);
         }
+        await _switches.RunAsync(connection, _builds, _sink.Writers.Select(w => w.Projection), cancellationToken).ConfigureAwait(false);
     }
 
     private ProjectionBuild BuildOf(Writing.PostgresProjectionWriter writer, BuildRow row) => new(_sink.BuildOf(writer, row.Key))
     {
         IsCurrent = row.IsCurrent,
-        Pace = row.State == BuildState.Live ? null : _pace,
+        Pace = row switch
+        {
+            { State: BuildState.Filling, IsCurrent: true } when !writer.Target.ServesPrevious => FullPaceOf(writer.Projection),
+            { State: BuildState.Live, IsCurrent: true } when _contested.Contains(writer.Projection.Name) => FullPaceOf(writer.Projection),
+            { State: BuildState.Live } => null,
+            _ => _pace,
+        },
         Feed = row.State == BuildState.Shadow ? _limits.FeedOf(row.Key) : null,
     };
 
-    private async Task SwitchAsync(NpgsqlConnection connection, BuildRow row, CancellationToken cancellationToken)
-    {
-        // Checked without locks first, since a build is usually not caught up yet.
-        var filling = await connection.ScalarAsync(
-            $"select count(*) filter (where not caught_up) > 0 or count(*) = 0 from {_database.Schema}.checkpoints where projection = $1 " +
-            "and version = $2 and build = $3",
-            cancellationToken, row.Key.Projection.Name, row.Key.Projection.Version, row.Key.Number).ConfigureAwait(false);
-        if (filling is true)
-            return;
-        var why = await new BuildSwitch(_database, _time).TryAsync(connection, row.Key, alone: true, behind: false,
-            cancellationToken).ConfigureAwait(false);
-        var build = row.Key.ToString();
-        if (why is null)
-        {
-            _notShown.End(build, out _);
-            _logger.Switched(build);
-        }
-        else if (_notShown.Observe(build, out _))
-        {
-            _logger.NotSwitched(build, why);
-        }
-    }
+    /// <summary>A pace without pauses, for a build that readers wait for. Unlike a build without a pace, it stores every checkpoint, which
+    /// the readers of all processes compare with those of other versions.</summary>
+    private ProjectionPace FullPaceOf(ProjectionId projection) =>
+        _fullPaces.TryGetValue(projection, out var pace) ? pace : _fullPaces[projection] = new ProjectionPace(1, _time);
 }

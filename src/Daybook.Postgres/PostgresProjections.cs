@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Daybook.Postgres.Builds;
 using Daybook.Postgres.Documents;
 using Daybook.Postgres.Operations;
 using Daybook.Postgres.Raw;
@@ -20,7 +21,8 @@ namespace Daybook.Postgres;
 /// Versions are kept until an operator drops them. Many nodes can use one schema concurrently.
 /// </summary>
 public sealed class PostgresProjections
-    : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ILevelAwareSink, IAsyncDisposable
+    : IProjectionSink, IRelationalSink, ICheckpointSink, ISupervisedSink, IRollbackAwareSink, ILevelAwareSink, IVersionedSink,
+        IAsyncDisposable
 {
     private readonly ConcurrentDictionary<ProjectionId, PostgresProjectionWriter> _writers = new();
     private readonly ConcurrentDictionary<BuildKey, PostgresProjectionWriter> _builds = new();
@@ -107,6 +109,10 @@ public sealed class PostgresProjections
         ArgumentNullException.ThrowIfNull(keys);
         return StoredCheckpoints.ReadAsync(Database, keys, cancellationToken);
     }
+
+    ValueTask<IReadOnlyList<VersionCheckpoint>> IVersionedSink.ReadVersionsAsync(
+        IReadOnlyList<ProjectionId> projections, CancellationToken cancellationToken) =>
+        StoredVersions.ReadAsync(Database, projections, cancellationToken);
 
     /// <summary>The view of the current build of a projection that is not raw, qualified and quoted, for use in your own
     /// statements.</summary>

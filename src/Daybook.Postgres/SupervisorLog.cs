@@ -16,6 +16,9 @@ internal static partial class SupervisorLog
     [LoggerMessage(4004, LogLevel.Warning, "The projection builds in {Database} cannot be supervised; running builds continue: {Reason}")]
     internal static partial void Unsupervised(this ILogger logger, string? database, string reason);
 
+    [LoggerMessage(4017, LogLevel.Warning, "Projection {Build} cannot be shown, because its columns differ: {Reason}")]
+    internal static partial void Blocked(this ILogger logger, string build, string reason);
+
     [LoggerMessage(4023, LogLevel.Information, "Projection {Build} has a new index, {Index}: {Columns}")]
     internal static partial void IndexBuilt(this ILogger logger, string build, string index, string columns);
 

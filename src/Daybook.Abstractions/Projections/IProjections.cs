@@ -7,7 +7,8 @@ public interface IProjections
     /// those that <see cref="Status"/> shows.</summary>
     IReadOnlyList<ProjectionId> Registered => [.. Status.Select(s => s.Projection).Distinct()];
 
-    /// <summary>Every projection on every partition owned here, ordered by name, partition and build, as of now.</summary>
+    /// <summary>Every projection on every partition owned here, ordered by name, partition and build, as of now. During a deploy, it also
+    /// has those that run here because the owner lacks their version.</summary>
     IReadOnlyList<ProjectionStatus> Status { get; }
 
     /// <summary>Waits until a projection has applied the record at a position: afterwards its read model shows it.</summary>
@@ -26,6 +27,14 @@ public interface IProjections
         foreach (var position in positions)
             await WaitForAsync(projection, position, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Makes the check that <see cref="IReadModel{TDocument}"/> makes before each read: the read model has been built, and shows
+    /// no less than another version has shown. Call it before you query a projection's tables yourself. It waits for a few seconds at
+    /// most, and usually costs no query.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up yet.
+    /// <see cref="ErrorCode.UnknownType"/>: this process has no projection of that name.</exception>
+    ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default) =>
+        throw OlderImplementation.Lacks(this);
 
     /// <summary>Sets a parked projection, every build that is, going again at the event it is parked at;
     /// it parks again if nothing has changed.</summary>

@@ -2,7 +2,7 @@ namespace Daybook.Projections;
 
 /// <summary>
 /// Reads the documents of one version of a projection: the fold of a prefix of every partition. A query sees one moment; two calls may
-/// see two.
+/// see two. In a book, a read fails with <see cref="ErrorCode.Unavailable"/> until the version has caught up.
 /// </summary>
 /// <typeparam name="TDocument">The document type.</typeparam>
 public interface IReadModel<TDocument>

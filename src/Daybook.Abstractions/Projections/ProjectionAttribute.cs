@@ -23,6 +23,14 @@ public sealed class ProjectionAttribute(string name) : Attribute
     /// </summary>
     public string[]? Types { get; init; }
 
+    /// <summary>Whether queries return the documents of the previous version until this one replaces it, instead of failing as transient.
+    /// Set it only if the document type can read those. It applies to documents in PostgreSQL, and is read when the version is first
+    /// started. Default false.</summary>
+    public bool ServePreviousVersion { get; init; }
+
+    internal static bool ServesPrevious(Type projection) =>
+        GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute { ServePreviousVersion: true };
+
     internal static bool IsAtomic(Type projection) => GetCustomAttribute(projection, typeof(ProjectionAttribute)) is ProjectionAttribute
         { Atomic: true };
 }

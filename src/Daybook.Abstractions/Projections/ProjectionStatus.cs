@@ -69,6 +69,9 @@ public sealed record ProjectionStatus
 
     /// <summary>Whether it waits for an operator to turn the book's side effects on. It is then behind, but not stuck.</summary>
     internal bool IsOff { get; init; }
+
+    /// <summary>Whether it runs here only because the partition's owner does not have this version.</summary>
+    internal bool IsStandIn { get; init; }
 }
 
 /// <summary>What a projection does on one partition.</summary>

@@ -157,6 +157,9 @@ public sealed partial class Book : IDaybook, IBookStatus, IReactingBook, IBookHo
     /// <summary>Its projections, to which others can be added.</summary>
     internal BookProjections Running => _engine.Projections;
 
+    /// <summary>Builds its read models while another release owns it.</summary>
+    internal DeployWatch Deploys => _engine.Deploys;
+
     /// <summary>Makes projections to be added.</summary>
     internal ProjectionSet NewProjections(ReadModelPlan plan) => _engine.NewProjections(plan);
 

@@ -11,7 +11,8 @@ namespace Daybook.Embedded.Sqlite;
 /// (invariants F2, F8). After a power loss the last transactions may be gone as a whole; the projection then does them again. A higher
 /// version of a projection fills tables of its own from the first event, and the lower one's are dropped when it has caught up.
 /// </summary>
-public sealed class SqliteProjections : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IAsyncDisposable
+public sealed class SqliteProjections
+    : IProjectionSink, IRelationalSink, ICheckpointSink, IRollbackAwareSink, IVersionedSink, IAsyncDisposable
 {
     private readonly SqliteProjectionOptions _options;
     private readonly ConcurrentDictionary<ProjectionId, IProjectionWriter> _writers = new();
@@ -27,6 +28,8 @@ public sealed class SqliteProjections : IProjectionSink, IRelationalSink, ICheck
     }
 
     internal SqliteDatabase Database { get; }
+
+    private bool IsMissing => !Database.IsOpen && !File.Exists(Database.Path);
 
     /// <summary>Opens the file, for hosts that want to know immediately whether it can be used.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.NewerFormat"/>, <see cref="ErrorCode.Corrupted"/> or
@@ -81,15 +84,32 @@ public sealed class SqliteProjections : IProjectionSink, IRelationalSink, ICheck
         IReadOnlyList<CheckpointKey> keys, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(keys);
-        if (!Database.IsOpen && !File.Exists(Database.Path))
+        if (IsMissing)
             return new JournalOffset[keys.Count];
+        return await ReadAsync(
+            session => keys.Select(key => new SqliteCheckpoints(key.Projection, Database).Next(session, key.Partition)), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    async ValueTask<IReadOnlyList<VersionCheckpoint>> IVersionedSink.ReadVersionsAsync(
+        IReadOnlyList<ProjectionId> projections, CancellationToken cancellationToken) => IsMissing
+        ? []
+        : await ReadAsync(session => projections.SelectMany(each => SqliteVersions.Read(session, each.Name)), cancellationToken)
+            .ConfigureAwait(false);
+
+    /// <summary>Waits for the transaction under way, if any, and closes the file. Every later call fails with
+    /// <see cref="ErrorCode.Closed"/>.</summary>
+    public ValueTask DisposeAsync() => Database.DisposeAsync();
+
+    private async ValueTask<List<T>> ReadAsync<T>(Func<SqliteSession, IEnumerable<T>> read, CancellationToken cancellationToken)
+    {
         if (!Database.IsOpen)
             await OpenAsync(cancellationToken).ConfigureAwait(false);
         SqliteSession? session = null;
         try
         {
             session = Database.Rent();
-            return [.. keys.Select(key => new SqliteCheckpoints(key.Projection, Database).Next(session, key.Partition))];
+            return [.. read(session)];
         }
         catch (SqliteException error)
         {
@@ -103,10 +123,6 @@ public sealed class SqliteProjections : IProjectionSink, IRelationalSink, ICheck
                 Database.Return(session);
         }
     }
-
-    /// <summary>Waits for the transaction under way, if any, and closes the file. Every later call fails with
-    /// <see cref="ErrorCode.Closed"/>.</summary>
-    public ValueTask DisposeAsync() => Database.DisposeAsync();
 
     private SqliteProjectionWriter<TDocument> Of<TDocument>(IDocumentProjection<TDocument> projection)
         where TDocument : class

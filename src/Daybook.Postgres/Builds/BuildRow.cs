@@ -13,6 +13,11 @@ namespace Daybook.Postgres.Builds;
 /// <param name="Shown">The number of the last switch to it; 0 when there was none. The build with the highest number is shown.</param>
 internal sealed record BuildRow(BuildKey Key, string Kind, BuildState State, bool SwitchesAlone, bool IsCurrent, long Shown)
 {
+    /// <summary>Whether it is to be shown without an operator's order, once it has caught up.</summary>
+    /// <param name="versionReturns">Whether its version replaces the one that is shown, as after a rollback.</param>
+    internal bool IsDue(bool versionReturns) =>
+        State == BuildState.Filling ? SwitchesAlone : versionReturns && State == BuildState.Live && IsCurrent;
+
     /// <summary>All builds, ordered by name, version and number.</summary>
     internal static Task<List<BuildRow>> ReadAsync(NpgsqlConnection connection, SchemaName schema,
         CancellationToken cancellationToken, string? projection = null) =>

@@ -18,7 +18,7 @@ internal sealed class BuildSwitch(PostgresDatabase database, TimeProvider time)
     /// <summary>Switches if that is possible without a long wait.</summary>
     /// <param name="connection">A connection with no open transaction.</param>
     /// <param name="build">The build to show.</param>
-    /// <param name="alone">Whether the switch is automatic; then only a build that switches automatically and was never shown
+    /// <param name="alone">Whether the switch is automatic; then only a build that <see cref="BuildRow.IsDue"/>
     /// qualifies.</param>
     /// <param name="behind">Whether the build may be behind the one shown now.</param>
     /// <param name="cancellationToken">Cancels before the switch.</param>
@@ -33,7 +33,7 @@ internal sealed class BuildSwitch(PostgresDatabase database, TimeProvider time)
             await connection.LockAsync(ProjectionVersions.LockOf(_schema, build.Projection.Name), cancellationToken).ConfigureAwait(false);
             var builds = await BuildRow.ReadAsync(connection, _schema, cancellationToken, build.Projection.Name).ConfigureAwait(false);
             var row = builds.Find(b => b.Key == build);
-            if (row is null || (alone && (row.State != BuildState.Filling || !row.SwitchesAlone)))
+            if (row is null || (alone && !row.IsDue(versionReturns: builds.MaxBy(b => b.Shown)!.Key.Projection != build.Projection)))
                 return $"projection {build} is not waiting to be shown";
             if (!behind && await LagAsync(connection, builds, row, cancellationToken).ConfigureAwait(false) is { } lag)
                 return lag;

@@ -75,6 +75,7 @@ internal sealed class RunBoard(PostgresDatabase database, string node, TimeProvi
         select md5(concat(
             (select array_agg(b order by projection, version, build) from {schema}.builds b),
             (select array_agg(build order by name, version) from {schema}.projections),
+            array({StoredVersions.Contested(schema)}),
             (select sum(stop_at) from {schema}.checkpoints),
             (select array_agg(number order by number) from {schema}.orders where done_at is null)))
         """;

@@ -40,6 +40,8 @@ internal sealed class DocumentTarget<TDocument> : IProjectionTarget, IIndexedTar
 
     public string Shape { get; }
 
+    public bool ServesPrevious => ProjectionAttribute.ServesPrevious(_code.GetType());
+
     public string Table { get; }
 
     public IReadOnlyList<PostgresIndex> Indexes { get; }

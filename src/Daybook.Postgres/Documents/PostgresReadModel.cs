@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Daybook.Postgres.Pooling;
 using Daybook.Postgres.Schema;
+using Daybook.Projections;
 using Daybook.Projections.Queries;
 using Npgsql;
 
@@ -9,7 +10,7 @@ namespace Daybook.Postgres.Documents;
 
 /// <summary>Reads the current build of one version of a document projection. A query is one statement, and so sees one moment.</summary>
 internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, DocumentTarget<TDocument> target)
-    : IQueryableReadModel<TDocument>
+    : IQueryableReadModel<TDocument>, IGatedReadModel
     where TDocument : class
 {
     private readonly string _get = $"select document from {target.View} where key = $1";
@@ -19,6 +20,8 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
 
     /// <summary>How documents are serialized.</summary>
     public JsonSerializerOptions Json => target.Json;
+
+    public Func<CancellationToken, ValueTask>? Gate { get; set; }
 
     /// <summary>The view that documents are selected from.</summary>
     internal string Source => target.View;
@@ -152,6 +155,8 @@ internal sealed class PostgresReadModel<TDocument>(PostgresDatabase database, Do
     {
         try
         {
+            if (Gate is { } gate)
+                await gate(guard.Token).ConfigureAwait(false);
             return await database.OpenAsync(guard.Token, ConnectionUse.Query).ConfigureAwait(false);
         }
         catch (Exception error) when (guard.Meaning(error) is { } meaning)

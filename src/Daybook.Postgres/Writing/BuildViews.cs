@@ -31,6 +31,11 @@ internal static class BuildViews
         ReplaceOrRemakeAsync(connection, BuildKey.Qualified(schema, build.ShownView), BuildKey.Qualified(schema, build.Table),
             cancellationToken);
 
+    /// <summary>Lets readers of the build's version see whatever is shown, until the switch to the build.</summary>
+    internal static Task BorrowAsync(NpgsqlConnection connection, SchemaName schema, BuildKey build, CancellationToken cancellationToken) =>
+        ReplaceAsync(connection, BuildKey.Qualified(schema, build.LiveView), BuildKey.Qualified(schema, build.ShownView),
+            cancellationToken);
+
     private static async Task ReplaceOrRemakeAsync(NpgsqlConnection connection, string view, string table,
         CancellationToken cancellationToken)
     {

@@ -58,6 +58,9 @@ internal interface IProjectionTarget
     /// <summary>A fingerprint of the code's visible shape; when it changes, the version must change too.</summary>
     string Shape { get; }
 
+    /// <inheritdoc cref="ProjectionAttribute.ServePreviousVersion"/>
+    bool ServesPrevious => false;
+
     /// <summary>The build's table, or view of its tables, qualified and quoted; null when Daybook does not know what the projection
     /// keeps.</summary>
     string? Table { get; }

@@ -53,6 +53,8 @@ internal sealed class ProgressWatch(TimeProvider time)
             found["disk"] = $"has only {free >> 20:N0} MiB left for the ledgers (option {nameof(DaybookOptions.LowDiskBytes)})";
         if (book.Client.Partitions is RoutedPartitions { Remote: var remote })
             AddUnanswered(found, remote);
+        foreach (var (projection, lag) in book.Deploys.Behind.Where(each => each.Lag.Kind == LagKind.Parked))
+            found[$"projection {projection}"] = lag.Reason;
         return found;
     }
 
@@ -60,8 +62,15 @@ internal sealed class ProgressWatch(TimeProvider time)
     public static bool RunsOn(Book book, ProjectionId projection, PartitionId partition) =>
         partition == AtomicSource.Lead || !book.Running.IsAtomic(projection.Name);
 
-    /// <summary>What the checks of keys and unique values have found. The book still works, but an operator should look.</summary>
-    public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe();
+    /// <summary>What the checks of keys and unique values have found, and the read models that are being built next to another release.
+    /// The book still works, but an operator should look.</summary>
+    public static IReadOnlyDictionary<string, object> FindingsOf(Book book) => book.Findings.Describe()
+        .Concat(book.Deploys.Behind.Select(each => KeyValuePair.Create($"projection {each.Projection}", (object)each.Lag.Reason)))
+        .ToDictionary();
+
+    /// <inheritdoc cref="DeployWatch.WhyNotReadyAsync"/>
+    public static Task<string?> WhyReadsWaitAsync(Book book, CancellationToken cancellationToken) =>
+        book.Deploys.WhyNotReadyAsync(cancellationToken);
 
     /// <summary>A host holds calls back until the first attempt to open the read models has ended, whatever its result. A book
     /// whose read models belong to another one refuses commands, and a node outside its cluster cannot forward them.</summary>

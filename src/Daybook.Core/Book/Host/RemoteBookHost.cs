@@ -29,6 +29,9 @@ internal sealed class RemoteBookHost(
 
     public override ReadModels ReadModels => _readModels ?? throw BookClosing.Error("The host has not started yet.");
 
+    /// <summary>Null if it has no projections, or has not started.</summary>
+    public ReadModels? OwnReadModels => _readModels;
+
     public override ReservedKeys Reserved => builder.Reserved;
 
     public override AmbientTenant Ambient => builder.Ambient;
@@ -39,7 +42,7 @@ internal sealed class RemoteBookHost(
     {
         if (builder.DocumentTypes.Count > 0)
         {
-            _readModels = builder.ReadModels(services, _closing, time, logging);
+            _readModels = builder.ReadModels(services, () => Client?.Partitions.Map.Count, _closing, time, logging);
             _readModels.Opening.Start();
         }
         _connecting = ConnectAsync(_closing.Token);

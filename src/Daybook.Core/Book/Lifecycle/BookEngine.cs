@@ -31,7 +31,8 @@ internal sealed class BookEngine
         Upgrade = new BookUpgrade(plan, Storage, Level);
         Progress = Parts.Own(
             new BookProgress(Storage, scheduler, time, plan.Logger) { Import = Upgrade.ReactionStartingAsync, Level = Level });
-        var readModels = Parts.Own(new ReadModels(plan.ReadModels, _readiness, _closing, time, plan.Logging));
+        var readModels = Parts.Own(new ReadModels(
+            plan.ReadModels with { Site = Site with { Vacancies = new(scheduler) } }, _readiness, _closing, time, plan.Logging));
         _atomic = new AtomicSource(options.Partitions);
         Projections = Parts.Own(
             new BookProjections(new ProjectionSet(readModels, Progress, _atomic), Progress, options.Partitions, _closing));
@@ -52,6 +53,7 @@ internal sealed class BookEngine
         Projections.Owners = partitions;
         _atomic.Connect(Client.Transactions, partitions, Router.HeadOf);
         Node = NewNode(remote);
+        Deploys = NewDeploys(readModels);
     }
 
     public BookPlan Plan { get; }
@@ -86,13 +88,21 @@ internal sealed class BookEngine
 
     public BookNode Node { get; }
 
+    public DeployWatch Deploys { get; }
+
+    private ReadModelSite Site => new(() => Plan.Options.Partitions, IsSpread: Network is { HasOneOwner: false })
+    {
+        ExpectsBook = () => !_readiness.StandingBy.IsCompleted,
+    };
+
     private IPartitionNetwork? Network => Plan.Seams.Network;
 
     private Action<PartitionId, byte[]>? Send => Network is { HasOneOwner: false } ? Network.Send : null;
 
     /// <summary>Makes projections that are added while the book runs.</summary>
     public ProjectionSet NewProjections(ReadModelPlan added) =>
-        new(new ReadModels(added, new BookReadiness(Plan.Scheduler), _closing, Plan.Time, Plan.Logging), Progress, _atomic);
+        new(new ReadModels(added with { Site = Site }, new BookReadiness(Plan.Scheduler), _closing, Plan.Time, Plan.Logging), Progress,
+            _atomic);
 
     /// <param name="checkedAsync">What a process that owns all partitions waits for before it is ready.</param>
     public BookStart NewStart(Func<Task> checkedAsync) =>
@@ -137,6 +147,13 @@ internal sealed class BookEngine
             Storage, Router, Plan.ReadModels.Options, Plan.ReadModels.Decoder, Plan.Scheduler, Plan.Time,
             Plan.Logging.CreateLogger<ProjectionHost>()),
         Projections.ReplayTargetOf);
+
+    private DeployWatch NewDeploys(ReadModels models)
+    {
+        var ledgers = new AtomicSource(Plan.Options.Partitions) { Stored = Feeds };
+        ledgers.Connect(Client.Transactions with { Source = () => new JournalSteps(Local, Feeds) }, Local, Router.HeadOf);
+        return new DeployWatch(models, Progress, Storage, Feeds, ledgers, Plan.Time, Plan.Logging.CreateLogger<ProjectionHost>());
+    }
 
     private JournalTruncation NewTruncation() => new(Router, Services, Projections.SettleAsync)
     {

@@ -26,6 +26,7 @@ internal static partial class BookFactory
         var ended = new EndedBook(engine.Storage, engine.Router, engine.Services.Ownership, plan.Scheduler, plan.Time);
         engine.Parts.Own(new BackgroundWork(ended.RunAsync, plan.Scheduler)).Start();
         engine.Parts.Own(new BackgroundWork(token => engine.Leaks.RunAsync(engine.Router, token), plan.Scheduler)).Start();
+        engine.Parts.Own(new BackgroundWork(engine.Deploys.RunAsync, plan.Scheduler)).Start();
         engine.Parts.Own(new BackgroundWork(engine.Upgrade.WatchAsync, plan.Scheduler)).Start();
         engine.Parts.Own(new BackgroundWork(engine.Progress.Switch.WatchAsync, plan.Scheduler)).Start();
         return book;

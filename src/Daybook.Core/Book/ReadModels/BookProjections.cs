@@ -58,6 +58,9 @@ internal sealed class BookProjections(ProjectionSet own, BookProgress progress, 
             cancellationToken).ConfigureAwait(false);
     }
 
+    public ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken = default) =>
+        SetOf(projection).Models.EnsureCaughtUpAsync(projection, cancellationToken);
+
     public bool IsAtomic(string projection) => SetOf(projection).Host?.Atomic.Contains(projection) == true;
 
     public async ValueTask SendAsync(AtomicOrder order, string projection, Position position, CancellationToken cancellationToken) =>

@@ -14,7 +14,7 @@ internal sealed class InjectedReadModel<TDocument>(Func<ReadModels> source, Func
     where TDocument : class
 {
     /// <summary>In a scope it is this object, so that a singleton that keeps it does not keep its first caller's tenant.</summary>
-    public IReadModel<TDocument> OfSink => scope().IsNone ? source().Of<TDocument>() : this;
+    public IReadModel<TDocument> OfSink => scope().IsNone ? source().Of<TDocument>().OfSink : this;
 
     /// <summary>Lets a container inject the read model, for the book with a key or the one without.</summary>
     public static void Register(IServiceCollection services, string? key = null) =>

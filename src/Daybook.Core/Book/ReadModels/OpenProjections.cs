@@ -13,6 +13,12 @@ internal sealed record OpenProjection(IProjectionWriter Writer, Type? Document, 
 {
     /// <summary>Which events it gets.</summary>
     public EventAudience Audience { get; init; } = (Writer as SideEffectWriter)?.Audience ?? EventAudience.Default;
+
+    /// <summary>Returns the <see cref="ReadModel"/> behind a gate; null when it has no documents.</summary>
+    public Func<ReadModelGate, object>? Gated { get; init; }
+
+    /// <summary>Whether it fills a read model of the application.</summary>
+    public bool IsReadModel => Writer is not ISideEffectWriter && !Audience.GetsNamedOnly;
 }
 
 /// <summary>The projections of a book on their open sink, and what runs them.</summary>
@@ -25,6 +31,9 @@ internal sealed record OpenProjections(
 
     private readonly Lock _lock = new();
     private Task? _entering;
+
+    /// <summary>The gates of the application's read models, by the name of the projection.</summary>
+    public required IReadOnlyDictionary<string, ReadModelGate> Gates { get; init; }
 
     public IEnumerable<SideEffectWriter> Reactions => Projections.Select(p => p.Writer).OfType<SideEffectWriter>();
 
@@ -102,7 +111,10 @@ internal sealed record OpenProjections(
             });
             if (sink is ISupervisedSink supervised)
                 parts.Own(await supervised.SuperviseAsync(host, time, logging, cancellationToken).ConfigureAwait(false));
-            return new OpenProjections(sink, projections, host, parts, time);
+            var gates = projections.Where(p => p.IsReadModel)
+                .ToDictionary(p => p.Writer.Projection.Name, p => new ReadModelGate(p.Writer.Projection, sink, host, plan.Site));
+            var gated = projections.Select(p => p.Gated is null ? p : p with { ReadModel = p.Gated(gates[p.Writer.Projection.Name]) });
+            return new OpenProjections(sink, [.. gated], host, parts, time) { Gates = gates };
         }
         catch
         {

@@ -58,9 +58,11 @@ internal sealed partial class ProjectionRegistrations
         _all.Add(new Registration(typeof(TProjection), typeof(TDocument), ProjectionId.Of, (sink, parts) =>
         {
             var projection = Make<TProjection>(parts.Services);
-            return new OpenProjection(Checked(sink.Writer(projection), projection, sink), typeof(TDocument), sink.ReadModel(projection))
+            var (writer, model) = (Checked(sink.Writer(projection), projection, sink), sink.ReadModel(projection));
+            return new OpenProjection(writer, typeof(TDocument), model)
             {
                 Audience = AudienceOf(projection.GetType()),
+                Gated = gate => GatedReadModel<TDocument>.Of(model, gate),
             };
         }));
     }

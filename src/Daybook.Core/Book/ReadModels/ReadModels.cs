@@ -29,6 +29,9 @@ internal sealed record ReadModelPlan
     /// <summary>Whether this process may come to run them. A client of silos only reads their documents.</summary>
     public bool MayRun { get; init; } = true;
 
+    /// <summary>The place of this process in the book.</summary>
+    public ReadModelSite Site { get; init; } = new(static () => null, IsSpread: true);
+
     /// <summary>Reads events for them.</summary>
     public required IEventDecoder Decoder { get; init; }
 
@@ -43,6 +46,8 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
     public Opening<OpenProjections> Opening { get; } = new(
         "read models' store", token => OpenProjections.OpenAsync(plan, readiness, time, logging, token), readiness, plan.Scheduler,
         time, logging.CreateLogger<Book>());
+
+    public ReadModelPlan Plan => plan;
 
     /// <inheritdoc cref="ReadModelPlan.Decoder"/>
     public IEventDecoder Decoder => plan.Decoder;
@@ -69,9 +74,26 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
     public async ValueTask<IReadModel<TDocument>> OfAsync<TDocument>(CancellationToken cancellationToken)
         where TDocument : class
     {
-        if (Opening.Value is null)
-            await Opening.TriedAsync(cancellationToken).ConfigureAwait(false);
+        await TriedAsync(cancellationToken).ConfigureAwait(false);
         return Of<TDocument>();
+    }
+
+    /// <inheritdoc cref="IProjections.EnsureCaughtUpAsync"/>
+    public async ValueTask EnsureCaughtUpAsync(string projection, CancellationToken cancellationToken)
+    {
+        await TriedAsync(cancellationToken).ConfigureAwait(false);
+        var gate = Opened().Gates.GetValueOrDefault(projection)
+            ?? throw new DaybookException(ErrorCode.UnknownType, $"No projection '{projection}' was added to the book.");
+        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>How to wait for a projection without its owner; null unless its sink is open, and shared by all processes.</summary>
+    public async ValueTask<StoredWait?> StoredWaitAsync(string projection, CancellationToken cancellationToken)
+    {
+        await TriedAsync(cancellationToken).ConfigureAwait(false);
+        return Opening.Value is { } opened && opened.Gates.GetValueOrDefault(projection) is { IsShared: true } gate
+            ? new StoredWait(gate.Projection, gate.Sampler!, opened.Host, plan.Site)
+            : null;
     }
 
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: the store is not open yet.</exception>
@@ -103,4 +125,7 @@ internal sealed class ReadModels(ReadModelPlan plan, BookReadiness readiness, Bo
     }
 
     public ValueTask DisposeAsync() => Opening.DisposeAsync();
+
+    private ValueTask TriedAsync(CancellationToken cancellationToken) =>
+        Opening.Value is null ? Opening.TriedAsync(cancellationToken) : default;
 }

@@ -64,7 +64,8 @@ public sealed partial class ProjectionHost(
     /// <inheritdoc/>
     public IReadOnlyList<ProjectionStatus> Status =>
     [
-        .. Attached().SelectMany(a => a.Builds).SelectMany(b => b.Statuses)
+        .. StandIns.Statuses.Concat(Attached().SelectMany(a => a.Builds).SelectMany(b => b.Statuses))
+            .DistinctBy(s => (s.Projection, s.Partition, s.Build)) // a former owner keeps its stopped runners
             .OrderBy(s => s.Projection.Name, StringComparer.Ordinal).ThenBy(s => s.Partition).ThenBy(s => s.Build),
     ];
 
@@ -99,6 +100,7 @@ public sealed partial class ProjectionHost(
         _builds.Replace(projection, builds);
         foreach (var attached in Attached())
             await attached.RunAsync(_builds.All, NewRandom).ConfigureAwait(false);
+        await StandIns.UpdateAsync(projection.Name, NewRandom).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -115,15 +117,15 @@ public sealed partial class ProjectionHost(
     }
 
     /// <inheritdoc/>
-    public void Retry(string projection, PartitionId partition) => Resume(Find(projection, partition), null);
+    public void Retry(string projection, PartitionId partition) => Resume(FindAny(projection, partition), null);
 
     /// <inheritdoc/>
-    public void Skip(string projection, Position position) => Resume(Find(projection, position.Partition), position);
+    public void Skip(string projection, Position position) => Resume(FindAny(projection, position.Partition), position);
 
     /// <inheritdoc/>
     public async ValueTask AcceptIncompleteAsync(string projection, PartitionId partition, CancellationToken cancellationToken = default)
     {
-        var runners = Find(projection, partition).Where(b => b.IsWhole).Select(b => b.Runner).ToList();
+        var runners = FindAny(projection, partition).Where(b => b.IsWhole).Select(b => b.Runner).ToList();
         if (runners.Exists(runner => runner.Completeness is null))
             throw new DaybookException(ErrorCode.InvalidArgument,
                 $"'{projection}' is not a read model of the application, so it cannot be accepted as incomplete.");
@@ -141,7 +143,7 @@ public sealed partial class ProjectionHost(
     /// <param name="skip">The offset of the event to leave out; null to try it again.</param>
     /// <exception cref="DaybookException">As for <see cref="Retry"/> and <see cref="Skip"/>.</exception>
     public void Resume(string projection, int build, PartitionId partition, JournalOffset? skip) =>
-        Resume(Array.FindAll(Find(projection, partition), b => b.Writer.Build == build),
+        Resume(Array.FindAll(FindAny(projection, partition), b => b.Writer.Build == build),
             skip is { } offset ? new Position(partition, offset) : null);
 
     /// <summary>Stops everything. A projection whose code does not return within a few seconds is left behind, and logged as an
@@ -152,6 +154,7 @@ public sealed partial class ProjectionHost(
         _stopped = true;
         if (_context.Watch is { } watch)
             await watch.DisposeAsync().ConfigureAwait(false);
+        await StandIns.RemoveAsync(static (_, _) => true).ConfigureAwait(false);
         await Task.WhenAll(Attached().Select(a => RemoveAsync(a.Partition).AsTask())).ConfigureAwait(false);
     }
 
@@ -165,13 +168,14 @@ public sealed partial class ProjectionHost(
         using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
         if (_stopped)
             throw Stopped($"partition {feed.Partition} cannot be attached");
+        await StandIns.RemoveAsync((_, partition) => partition == feed.Partition).ConfigureAwait(false);
         await RemoveAsync(feed.Partition).ConfigureAwait(false);
         var attached = new AttachedPartition(feed, _context) { Incomplete = incomplete, Source = source };
         lock (_lock)
             _attached.Add(feed.Partition, attached);
         await attached.RunAsync(_builds.All, NewRandom).ConfigureAwait(false);
-        if (attached.Builds.Any(b => b.Runner.Guard is not null))
-            _context.Watch!.Start(Guarded);
+        NoteOwned(feed);
+        WatchSink(attached);
     }
 
     /// <summary>Waits until every build of a projection has applied a record and keeps it through a power loss.</summary>
@@ -200,7 +204,14 @@ public sealed partial class ProjectionHost(
     }
 
     private IEnumerable<(CheckpointGuard Guard, ProjectionState State)> Guarded() =>
-        Attached().SelectMany(a => a.Builds).Where(b => b.Runner.Guard is not null).Select(b => (b.Runner.Guard!, b.Runner.Status.State));
+        Attached().SelectMany(a => a.Builds).Concat(StandIns.Builds).Where(b => b.Runner.Guard is not null)
+            .Select(b => (b.Runner.Guard!, b.Runner.Status.State));
+
+    private void WatchSink(AttachedPartition attached)
+    {
+        if (attached.Builds.Any(b => b.Runner.Guard is not null))
+            _context.Watch!.Start(Guarded);
+    }
 
     private AttachedBuild[] Find(string projection, PartitionId partition)
     {

@@ -31,6 +31,15 @@ public sealed record ProjectionOptions
     /// check. Default 30 s.</summary>
     public TimeSpan OverdueAfter { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long a query waits for a read model that has not caught up, before it fails with <c>Unavailable</c>. Up to an hour.
+    /// Default 5 s.</summary>
+    public TimeSpan ReadModelWait { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long a new replica or silo may fail the <c>ready</c> check while it builds read models next to the running release. It
+    /// gives up earlier if they park, or make no progress for <see cref="OverdueAfter"/>. With <c>Timeout.InfiniteTimeSpan</c> it never
+    /// gives up, and with zero it does not wait. Default 10 min.</summary>
+    public TimeSpan MaxReadinessDelay { get; init; } = TimeSpan.FromMinutes(10);
+
     /// <summary>How many dead letters a reaction may have; an event counts once for each 16 KiB. At the limit the reaction parks. From 1 to
     /// 10,000. Default 1,000.</summary>
     public int MaxDeadLetters { get; init; } = 1000;
@@ -50,6 +59,10 @@ public sealed record ProjectionOptions
         Require(MaxRetryDelay >= FirstRetryDelay, nameof(MaxRetryDelay), $"must not be shorter than {nameof(FirstRetryDelay)}");
         Require(AttemptsBeforeParking >= 1, nameof(AttemptsBeforeParking), "must be at least 1");
         Require(OverdueAfter > TimeSpan.Zero, nameof(OverdueAfter), "must be greater than zero");
+        Require(ReadModelWait >= TimeSpan.Zero && ReadModelWait <= TimeSpan.FromHours(1), nameof(ReadModelWait),
+            "must be from zero to an hour");
+        Require(MaxReadinessDelay >= TimeSpan.Zero || MaxReadinessDelay == Timeout.InfiniteTimeSpan, nameof(MaxReadinessDelay),
+            "must not be negative, except for Timeout.InfiniteTimeSpan");
         Require(MaxDeadLetters is >= 1 and <= 10_000, nameof(MaxDeadLetters), "must be from 1 to 10,000");
         Require(ReplayedLetterRetention >= TimeSpan.Zero, nameof(ReplayedLetterRetention), "must not be negative");
     }

@@ -38,6 +38,9 @@ internal sealed class LedgerFeed : IEventFeed
     /// <summary>The newest manifest that is known here.</summary>
     public JournalManifest Manifest => _manifest.Now;
 
+    /// <summary>Reads the journal as of the last refresh.</summary>
+    public JournalReader Reader => _journal;
+
     /// <summary>The first offset that was not truncated, as far as is known here.</summary>
     public JournalOffset Start => _manifest.Now.Start;
 
@@ -81,7 +84,8 @@ internal sealed class LedgerFeed : IEventFeed
         return await FollowAsync(() => TryMeasureAsync(cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
-    private async ValueTask RefreshAsync(CancellationToken cancellationToken)
+    /// <summary>Reads the manifest again.</summary>
+    public async ValueTask RefreshAsync(CancellationToken cancellationToken)
     {
         await _manifest.RefreshAsync(cancellationToken).ConfigureAwait(false);
         _journal.Manifest = _manifest.Now;

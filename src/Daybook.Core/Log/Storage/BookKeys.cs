@@ -1,5 +1,6 @@
 using System.Globalization;
 using Daybook.Coordination;
+using Daybook.Projections;
 
 namespace Daybook.Core.Log;
 
@@ -91,6 +92,10 @@ internal static class BookKeys
     public static IReadOnlyList<string> OfReplicas { get; } = ["replicas", ReplicaMail];
 
     public static string PartitionLease(PartitionId partition) => $"partitions/{partition}";
+
+    /// <summary>Held by the process that runs a version of a projection which the owners lack.</summary>
+    public static string StandInLease(ProjectionId projection) =>
+        string.Create(CultureInfo.InvariantCulture, $"stand-ins/{projection.Name}.{projection.Version}");
 
     public static string Manifest(PartitionId partition) => $"{Journals}/{partition}";
 

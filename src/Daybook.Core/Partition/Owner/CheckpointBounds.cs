@@ -9,13 +9,13 @@ namespace Daybook.Core.Partition;
 /// cannot lie beyond the first takeover since it was last accepted, however much the journal has grown while its sink was down. If it
 /// does, the journal has lost its end. The manifest passes that offset from owner to owner.
 /// </summary>
-internal sealed class CheckpointBounds(PartitionFeed feed, Journal journal, Scheduler scheduler)
+internal sealed class CheckpointBounds(PartitionFeed feed, Journal? journal, Scheduler scheduler)
 {
     private static readonly Dictionary<string, JournalOffset> s_none = [];
 
     private readonly Lock _lock = new();
     private readonly AsyncLock _writing = new(scheduler);
-    private readonly Dictionary<string, JournalOffset> _bounds = new(journal.Manifest.Unchecked ?? s_none);
+    private readonly Dictionary<string, JournalOffset> _bounds = new(journal?.Manifest.Unchecked ?? s_none);
     private readonly HashSet<string> _passed = [];
     private readonly HashSet<(ProjectionId Projection, int Build)> _accepted = [];
 
@@ -82,7 +82,7 @@ internal sealed class CheckpointBounds(PartitionFeed feed, Journal journal, Sche
     private async ValueTask RemovePassedAsync(string consumer, CancellationToken cancellationToken)
     {
         using var turn = await _writing.EnterAsync(cancellationToken).ConfigureAwait(false);
-        if (!feed.IsStopped && journal.Manifest.Unchecked is { } recorded && recorded.ContainsKey(consumer))
+        if (!feed.IsStopped && journal?.Manifest.Unchecked is { } recorded && recorded.ContainsKey(consumer))
         {
             Dictionary<string, JournalOffset> left;
             lock (_lock)

@@ -6,29 +6,42 @@ namespace Daybook.Core.Partition;
 
 /// <summary>The feed of a partition's owner: up to what is durable and never further (invariant J1).</summary>
 /// <param name="partition">The partition.</param>
-/// <param name="journal">Its journal.</param>
+/// <param name="reader">Reads its journal.</param>
+/// <param name="epoch">The epoch with which its readers write.</param>
 /// <param name="head">The offset after the last durable record.</param>
 /// <param name="scheduler">Runs what readers do next.</param>
 /// <param name="summaries">Lets filtered reads skip; null to scan.</param>
 internal sealed class PartitionFeed(
-    PartitionId partition, Journal journal, JournalOffset head, Scheduler scheduler, JournalSummaries? summaries = null) : IEventFeed
+    PartitionId partition, JournalReader reader, Epoch epoch, JournalOffset head, Scheduler scheduler, JournalSummaries? summaries)
+    : IEventFeed
 {
-    private readonly IdleCursors _cursors = new(partition, journal.Reader, summaries);
+    private readonly IdleCursors _cursors = new(partition, reader, summaries);
+    private readonly Journal? _journal;
     private readonly Signal _changed = new(scheduler);
     private long _head = head.Value;
     private volatile DaybookException? _stopped;
     private CheckpointBounds? _bounds;
 
+    public PartitionFeed(
+        PartitionId partition, Journal journal, JournalOffset head, Scheduler scheduler, JournalSummaries? summaries = null)
+        : this(partition, journal.Reader, journal.Epoch, head, scheduler, summaries) => _journal = journal;
+
+    /// <summary>The feed of a stand-in, which reads the ledgers of another owner and decides itself how far to advance.</summary>
+    public PartitionFeed(LedgerFeed followed, Epoch epoch, JournalOffset head, Scheduler scheduler)
+        : this(followed.Partition, followed.Reader, epoch, head, scheduler, new JournalSummaries(followed.Reader))
+    {
+    }
+
     public PartitionId Partition => partition;
 
-    public Epoch Epoch => journal.Epoch;
+    public Epoch Epoch => epoch;
 
-    public JournalOffset TakenOverAt => journal.RecoveredNext;
+    public JournalOffset TakenOverAt => _journal?.RecoveredNext ?? Head;
 
     public JournalOffset Head => new(Volatile.Read(ref _head));
 
     /// <summary>Shared by all who read this feed, because a projection can get another runner under the same owner.</summary>
-    public CheckpointBounds Bounds => _bounds ?? Interlocked.CompareExchange(ref _bounds, new(this, journal, scheduler), null) ?? _bounds;
+    public CheckpointBounds Bounds => _bounds ?? Interlocked.CompareExchange(ref _bounds, new(this, _journal, scheduler), null) ?? _bounds;
 
     /// <summary>Stops the owner when a write of the manifest for a reader loses its compare-and-set (invariant J2).</summary>
     public Action<DaybookException>? Fenced { get; set; }
@@ -39,10 +52,10 @@ internal sealed class PartitionFeed(
     public DaybookException? Stopped => _stopped;
 
     /// <summary>Whether the timers of an earlier release's truncation are still only in the sink.</summary>
-    public bool LacksTimers => !journal.Manifest.HasAllTimers;
+    public bool LacksTimers => !reader.Manifest.HasAllTimers;
 
     /// <summary>Whether re-partitioning made the journal from one with deleted events.</summary>
-    public bool BeganWithoutEvents => journal.Manifest.BeganWithoutEvents;
+    public bool BeganWithoutEvents => reader.Manifest.BeganWithoutEvents;
 
     /// <summary>Gets a writer that has just started, and its checkpoint. If it can make up for truncated events, it advances the writer
     /// past them. It returns the checkpoint to continue from. Set by a feature before any projection reads.</summary>
@@ -53,7 +66,7 @@ internal sealed class PartitionFeed(
     /// Its bytes are copied before it returns, and only when somebody reads there;
     /// nobody sees them before <see cref="Advance"/> has passed them.
     /// </summary>
-    public void Offer(EntryBuilder entry) => journal.Reader.Fresh.Offer(entry, journal.Epoch);
+    public void Offer(EntryBuilder entry) => reader.Fresh.Offer(entry, epoch);
 
     /// <summary>Records before this offset are durable.</summary>
     public void Advance(JournalOffset head)
@@ -77,7 +90,7 @@ internal sealed class PartitionFeed(
     public ValueTask WaitForRecordAsync(JournalOffset at, CancellationToken cancellationToken)
     {
         if (Head <= at)
-            journal.Reader.Fresh.Want();
+            reader.Fresh.Want();
         return _changed.WaitForAsync(() => Head > at || _stopped is not null, cancellationToken);
     }
 
@@ -96,7 +109,7 @@ internal sealed class PartitionFeed(
 
     /// <summary>The same, but it also passes over the records before the start of the journal.</summary>
     public ValueTask<FeedBatch> ReadKeptAsync(JournalOffset from, int maxRecords, CancellationToken cancellationToken) =>
-        journal.Manifest.Start is var start && from < start
+        reader.Manifest.Start is var start && from < start
             ? new(new FeedBatch(from, start, []) { LacksEvents = true })
             : ReadPastCutCommitsAsync(from, maxRecords, null, cancellationToken);
 

@@ -12,6 +12,9 @@ internal sealed class AtomicSource(int count)
     private IPartitionClient _owners = null!;
     private Func<PartitionId, JournalOffset?> _owned = null!;
 
+    /// <summary>Measures the ledgers of other processes' partitions; null to ask their owners.</summary>
+    public BookFeeds? Stored { get; init; }
+
     /// <summary>The partition whose owner runs atomic projections. Its epoch fences them.</summary>
     public static PartitionId Lead => default;
 
@@ -30,7 +33,7 @@ internal sealed class AtomicSource(int count)
     /// <exception cref="DaybookException">A transient error if it has had no owner for the length of a request.</exception>
     public async Task<FeedRange> MeasureAsync(PartitionId partition, CancellationToken cancellationToken)
     {
-        var owners = new OutlastingSteps(new JournalSteps(_owners, stored: null), _readers.Feeds.Closing);
+        var owners = new OutlastingSteps(new JournalSteps(_owners, Stored), _readers.Feeds.Closing);
         var extent = await OwnedAsync(_readers.Retries.RunAsync(
             _ => owners.MeasureAsync(partition, cancellationToken), isEndless: false, cancellationToken)).ConfigureAwait(false);
         return new FeedRange(extent.Start, extent.End);

@@ -26,6 +26,10 @@ internal sealed class HostedBuilds
     /// <summary>The names of the atomic projections.</summary>
     internal IReadOnlySet<string> Atomic => _atomic;
 
+    /// <summary>The writer of the build that readers of a projection see; null if it has none.</summary>
+    internal IProjectionWriter? CurrentOf(string projection) =>
+        Array.Find(_all, b => b.IsCurrent && b.Writer.Projection.Name == projection)?.Writer;
+
     /// <summary>Replaces the builds of a projection.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.UnknownType"/>: it is none of the host's.</exception>
     internal void Replace(ProjectionId projection, IReadOnlyCollection<ProjectionBuild> builds)

@@ -1,0 +1,38 @@
+namespace Daybook.Projections;
+
+/// <summary>A sink that can report how far each stored version of a projection has come, whichever process runs it.</summary>
+internal interface IVersionedSink
+{
+    /// <summary>Reads, at one moment, the checkpoints of all versions that have the names of these projections.</summary>
+    /// <exception cref="DaybookException">The sink cannot be read.</exception>
+    ValueTask<IReadOnlyList<VersionCheckpoint>> ReadVersionsAsync(
+        IReadOnlyList<ProjectionId> projections, CancellationToken cancellationToken);
+}
+
+/// <summary>A read model that can be queried in ways of its own, so that a wrapper would not see every read.</summary>
+internal interface IGatedReadModel
+{
+    /// <summary>Awaited before each read; it throws if the documents must not be read.</summary>
+    Func<CancellationToken, ValueTask>? Gate { get; set; }
+}
+
+/// <summary>The checkpoint of a version's current build on one partition.</summary>
+/// <param name="Projection">The name and version.</param>
+/// <param name="Partition">The partition.</param>
+/// <param name="Next">The offset of the first record not yet applied.</param>
+/// <param name="Epoch">The latest epoch that has claimed any build of the version.</param>
+/// <param name="HasCaughtUp">Whether it has ever reached the end of the journal.</param>
+/// <param name="Book">The book whose offsets it counts; null if that was not recorded.</param>
+internal sealed record VersionCheckpoint(
+    ProjectionId Projection, PartitionId Partition, JournalOffset Next, Epoch Epoch, bool HasCaughtUp, string? Book)
+{
+    /// <summary>What its runner has reported in the last few seconds; null if none has.</summary>
+    public ProjectionState? State { get; init; }
+
+    /// <summary>The error in that report.</summary>
+    public string? Error { get; init; }
+
+    /// <summary>Whether readers of the requested version see this one instead, see
+    /// <see cref="ProjectionAttribute.ServePreviousVersion"/>.</summary>
+    public bool IsLent { get; init; }
+}

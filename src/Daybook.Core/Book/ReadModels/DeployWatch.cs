@@ -1,0 +1,136 @@
+using Daybook.Core.Consumers;
+using Daybook.Core.Log;
+using Daybook.Diagnostics;
+using Daybook.Projections;
+using Daybook.Reactions;
+using Microsoft.Extensions.Logging;
+
+namespace Daybook;
+
+/// <summary>
+/// Builds the read models of this process while another release owns the book, and knows how far they are. It needs a store and a sink
+/// that all processes share. A process that owns every partition sends no query for it.
+/// </summary>
+/// <param name="models">The read models of the program.</param>
+/// <param name="progress">Identifies the book to their sink.</param>
+/// <param name="storage">The book.</param>
+/// <param name="feeds">Reads its journals.</param>
+/// <param name="source">The same, for atomic projections.</param>
+/// <param name="time">The clock.</param>
+/// <param name="logger">Where to log.</param>
+internal sealed class DeployWatch(
+    ReadModels models, BookProgress progress, Opening<StoredBook> storage, BookFeeds feeds, AtomicSource source, TimeProvider time,
+    ILogger logger)
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(5);
+
+    private readonly Vacancies _vacancies = models.Plan.Site.Vacancies!;
+    private readonly ReadinessHold _hold = new(models.Plan.Options, time, logger);
+    private readonly ConditionLog _failures = new(time);
+    private volatile (ProjectionId Projection, VersionLag Lag)[] _behind = [];
+    private volatile bool _hasLooked;
+
+    /// <summary>The projections that have not caught up while another release runs, as of the last look.</summary>
+    public IReadOnlyList<(ProjectionId Projection, VersionLag Lag)> Behind => _behind;
+
+    /// <summary>Why this process should get no requests yet; null if its read models are no reason.</summary>
+    public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)
+    {
+        if (models.Opening.Value is null || storage.Value is null)
+            return null; // nothing can be built yet
+        using var late = new CancellationTokenSource(s_rest, time);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
+        await _vacancies.WaitAsync(() => _hasLooked, waiting.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _hold.Why;
+    }
+
+    /// <summary>Runs until it is cancelled.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        try
+        {
+            var opened = await models.Opening.OpenedAsync(stop).ConfigureAwait(false);
+            // An owner lists only these in its manifests, see Vacancies.IsVacant.
+            var gates = opened.Gates.Values.Where(gate => gate.IsShared && models.Plan.Names.Contains(gate.Projection.Name)).ToList();
+            if (gates.Count == 0)
+                return;
+            await storage.TriedAsync(stop).ConfigureAwait(false);
+            if (storage.Value is null)
+                _vacancies.NoteTried(); // a standby serves read models while the store is down
+            if (await storage.OpenedAsync(stop).ConfigureAwait(false) is { Ledgers.ListsLocally: false } book)
+                await RunAsync(opened, gates, book, stop).ConfigureAwait(false);
+        }
+        finally
+        {
+            EndLook();
+        }
+    }
+
+    private Task RunAsync(OpenProjections opened, List<ReadModelGate> gates, StoredBook book, CancellationToken stop)
+    {
+        opened.Identify(progress, models.Reactions);
+        var context = new StandInContext(opened.Host, _vacancies, book.Coordinator, feeds, source);
+        var search = new VacancySearch(opened, gates.ConvertAll(gate => gate.Projection), context);
+        var standIns = gates.Select(gate => new StandIn(gate.Projection, gate.Sampler!, context).RunAsync(stop));
+        return Task.WhenAll([WatchAsync(search, gates, stop), .. standIns]);
+    }
+
+    private async Task WatchAsync(VacancySearch search, List<ReadModelGate> gates, CancellationToken stop)
+    {
+        for (var isThorough = true; ;)
+        {
+            isThorough = await TryLookAsync(search, gates, isThorough, stop).ConfigureAwait(false);
+            EndLook();
+            await models.Plan.Scheduler.DelayAsync(s_interval, time, stop).ConfigureAwait(false);
+            isThorough = isThorough || await RestAsync(stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>Whether to look again soon.</returns>
+    private async Task<bool> TryLookAsync(VacancySearch search, List<ReadModelGate> gates, bool isThorough, CancellationToken stop)
+    {
+        try
+        {
+            var found = await search.LookAsync([.. source.Partitions.Where(each => !feeds.IsOwned(each))], isThorough, stop)
+                .ConfigureAwait(false);
+            var wasBehind = _behind.Length > 0;
+            _vacancies.Set(found.Vacant);
+            _behind =
+            [
+                .. from gate in gates
+                   let survey = found.Surveys.GetValueOrDefault(gate.Projection.Name)
+                   let lag = survey is not null && (survey.HasRival || _vacancies.Has(gate.Projection.Name)) ? gate.LagIn(survey) : null
+                   where lag is not null
+                   select (gate.Projection, lag),
+            ];
+            _hold.Observe(_behind, _behind.Sum(each => found.Surveys[each.Projection.Name].Progress));
+            return found.IsUnsettled || wasBehind || _behind.Length > 0;
+        }
+        catch (Exception e) when (!stop.IsCancellationRequested)
+        {
+            // The store and the sink log their own outages.
+            if (e is not DaybookException { IsTransient: true } and not DaybookException { Code: ErrorCode.Closed }
+                && _failures.Observe(out _))
+                logger.CannotStandIn(e.Message);
+            return true;
+        }
+    }
+
+    /// <returns>Whether a reader ended the rest.</returns>
+    private async Task<bool> RestAsync(CancellationToken stop)
+    {
+        using var over = new CancellationTokenSource(s_rest, time);
+        using var resting = CancellationTokenSource.CreateLinkedTokenSource(stop, over.Token);
+        var request = _vacancies.TakeRequestAsync(resting.Token);
+        await request.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stop.ThrowIfCancellationRequested();
+        return request.IsCompletedSuccessfully;
+    }
+
+    private void EndLook()
+    {
+        _hasLooked = true;
+        _vacancies.NoteTried();
+    }
+}

@@ -1,0 +1,61 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Daybook.Projections.Queries;
+
+namespace Daybook.Projections;
+
+/// <summary>A sink's read model behind its <see cref="ReadModelGate"/>.</summary>
+internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, ReadModelGate gate) : IQueryableReadModel<TDocument>
+    where TDocument : class
+{
+    private readonly IQueryableReadModel<TDocument> _queried =
+        model as IQueryableReadModel<TDocument> ?? new ScannedReadModel<TDocument>(model);
+
+    public IReadModel<TDocument> OfSink => model.OfSink;
+
+    public JsonSerializerOptions Json => _queried.Json;
+
+    /// <summary>Puts a read model behind a gate.</summary>
+    public static IReadModel<TDocument> Of(IReadModel<TDocument> model, ReadModelGate gate)
+    {
+        if (model is not IGatedReadModel gated)
+            return new GatedReadModel<TDocument>(model, gate);
+        gated.Gate = gate.PassAsync;
+        return model;
+    }
+
+    public async ValueTask<TDocument?> GetAsync(string key, CancellationToken cancellationToken = default)
+    {
+        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        return await model.GetAsync(key, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask<IReadOnlyDictionary<string, TDocument>> GetManyAsync(
+        IReadOnlyCollection<string> keys, CancellationToken cancellationToken = default)
+    {
+        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        return await model.GetManyAsync(keys, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async IAsyncEnumerable<KeyValuePair<string, TDocument>> QueryAsync(
+        string? from = null, bool descending = false, int limit = int.MaxValue,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        await foreach (var document in model.QueryAsync(from, descending, limit, cancellationToken).ConfigureAwait(false))
+            yield return document;
+    }
+
+    public async ValueTask<IReadOnlyList<(QueryPosition Position, TDocument Document)>> FindAsync(
+        QueryPlan plan, QueryPosition? after, int limit, CancellationToken cancellationToken = default)
+    {
+        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        return await _queried.FindAsync(plan, after, limit, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask<long> CountAsync(QueryPlan plan, CancellationToken cancellationToken = default)
+    {
+        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        return await _queried.CountAsync(plan, cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,131 @@
+using Daybook.Scheduling;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// Keeps readers from a read model that is empty, partial, or behind what another version has shown. A read waits for a few seconds, and
+/// then fails as transient. A good verdict holds for a second, unless another version is running. Safe for many threads.
+/// </summary>
+internal sealed class ReadModelGate
+{
+    private static readonly TimeSpan s_trusted = TimeSpan.FromSeconds(1);
+    private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(100));
+
+    private readonly ProjectionHost _host;
+    private readonly ReadModelSite _site;
+    private readonly ReadModelJudge _judge;
+    private readonly TimeSpan _patience;
+    private readonly TimeProvider _time;
+    private long _passedAt;
+    private volatile bool _isTrusted;
+    private volatile bool _hasPassed;
+    private volatile bool _hasTimedOut;
+
+    public ReadModelGate(ProjectionId projection, IProjectionSink sink, ProjectionHost host, ReadModelSite site)
+    {
+        (Projection, _host, _site, _patience, _time) = (projection, host, site, host.Context.Options.ReadModelWait, host.Context.Time);
+        Sampler = sink is IVersionedSink versioned ? new VersionSampler(versioned, projection, host.Context.Scheduler, _time) : null;
+        IsShared = sink is IVersionedSink and ISupervisedSink;
+        _judge = new ReadModelJudge(projection, site, IsShared);
+    }
+
+    public ProjectionId Projection { get; }
+
+    /// <summary>Null for a sink that reports no checkpoints.</summary>
+    public VersionSampler? Sampler { get; }
+
+    /// <summary>Whether all processes of the book use the same sink, so that any of them can fill the read model.</summary>
+    public bool IsShared { get; }
+
+    /// <summary>Returns when the read model may be read.</summary>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up.</exception>
+    public ValueTask PassAsync(CancellationToken cancellationToken) =>
+        _isTrusted && (Sampler is null || _time.GetElapsedTime(Interlocked.Read(ref _passedAt)) < s_trusted)
+            ? default
+            : WaitAsync(cancellationToken);
+
+    /// <summary>Why the version has not caught up as far as all processes can tell, whatever its readers see meanwhile.</summary>
+    public VersionLag? LagIn(VersionSurvey survey) =>
+        _judge.LagOf([], survey, survey, isFirst: true) is { Kind: not LagKind.Trailing } lag ? lag : null;
+
+    private async ValueTask WaitAsync(CancellationToken cancellationToken)
+    {
+        using var late = new CancellationTokenSource(_patience, _time);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, late.Token);
+        if (IsShared && !_hasPassed && _site.Vacancies is { } vacancies)
+            await vacancies.TriedAsync(waiting.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        VersionSurvey? first = null;
+        for (var attempt = 1; ; attempt++)
+        {
+            var attachments = _host.Attachments;
+            (var lag, first) = await JudgeAsync(first, cancellationToken).ConfigureAwait(false);
+            if (lag is null)
+                return;
+            _site.Vacancies?.RequestLook();
+            _hasTimedOut |= late.IsCancellationRequested;
+            // During a long build, requests would pile up if each of them waited.
+            if (late.IsCancellationRequested || lag.Kind == LagKind.Parked || (_hasTimedOut && lag.Kind == LagKind.Filling))
+                throw Refusal(lag);
+            await PauseAsync(lag, attempt, attachments, waiting.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    private async ValueTask<(VersionLag? Lag, VersionSurvey? First)> JudgeAsync(VersionSurvey? first, CancellationToken cancellationToken)
+    {
+        var (began, runs) = (_time.GetTimestamp(), _host.RunsOf(Projection.Name));
+        if (_host.IsStopped || runs.Values.Any(run => run.Status.Code == ErrorCode.OtherBook))
+            return default; // neither will ever catch up, and both are reported elsewhere
+        if (Sampler is null)
+            return (_judge.LagOf(runs) ?? (runs.Count > 0 ? Pass(began, isLasting: true) : null), null);
+        if (await TrySurveyAsync(Sampler, cancellationToken).ConfigureAwait(false) is not { } now)
+            return default;
+        var lag = now.IsBorrowing ? _judge.BorrowedLagOf(now) : _judge.LagOf(runs, now, first ?? now, isFirst: !_hasPassed);
+        _isTrusted &= lag is null;
+        return (lag ?? Pass(began, isLasting: !now.HasRival), first ?? now);
+    }
+
+    /// <summary>Null if the sink fails. The read then reports that itself, if the failure concerns the documents too.</summary>
+    private async ValueTask<VersionSurvey?> TrySurveyAsync(VersionSampler sampler, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await sampler.NowAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (DaybookException e) when (_hasPassed && !e.IsTransient)
+        {
+            return null;
+        }
+    }
+
+    private VersionLag? Pass(long judgedAt, bool isLasting)
+    {
+        Interlocked.Exchange(ref _passedAt, judgedAt);
+        (_isTrusted, _hasPassed, _hasTimedOut) = (isLasting, true, false);
+        return null;
+    }
+
+    /// <summary>A runner in this process tells when it is there. Progress in other processes is polled.</summary>
+    private async Task PauseAsync(VersionLag lag, int attempt, long attachments, CancellationToken cancellationToken)
+    {
+        using var over = new CancellationTokenSource(s_pauses.After(attempt), _time);
+        using var pausing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, over.Token);
+        try
+        {
+            if (lag.Awaited is { } awaited)
+            {
+                await _host.WaitForAsync(Projection.Name, new(lag.Partition, awaited.Plus(-1)), pausing.Token).ConfigureAwait(false);
+                return;
+            }
+        }
+        catch (DaybookException e) when (e.Code != ErrorCode.PoisonEvent)
+        {
+            // The runner has ended, and the next owner will start another.
+        }
+        await _host.AttachedAfterAsync(attachments, pausing.Token).ConfigureAwait(false);
+    }
+
+    private DaybookException Refusal(VersionLag lag) => new(ErrorCode.Unavailable,
+        $"The read model of projection {Projection} cannot be read yet, because it {lag.Reason} " +
+        (lag.Kind == LagKind.Parked ? "Fix the cause and retry the projection, or skip the event." : "Try again later."));
+}

@@ -1,0 +1,13 @@
+namespace Daybook.Projections;
+
+/// <summary>The place of a process in its book, as far as it decides whether read models may be read there.</summary>
+/// <param name="Partitions">Returns how many partitions the book has; null while that is not known.</param>
+/// <param name="IsSpread">Whether several processes own partitions at the same time.</param>
+internal sealed record ReadModelSite(Func<int?> Partitions, bool IsSpread)
+{
+    /// <summary>Returns whether the process has had no reason to wait for the book, and so expects to own it.</summary>
+    public Func<bool> ExpectsBook { get; init; } = static () => false;
+
+    /// <summary>Where no owner runs the versions of this process; null if nothing looks for that.</summary>
+    public Vacancies? Vacancies { get; init; }
+}

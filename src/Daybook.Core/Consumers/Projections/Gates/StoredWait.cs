@@ -1,0 +1,70 @@
+using Daybook.Core.Consumers;
+using Daybook.Scheduling;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// Waits for a position by polling the shared sink. That is needed while releases overlap: the owner of a partition answers for its own
+/// version of a projection, which may not be the one that this process reads.
+/// </summary>
+internal sealed class StoredWait(ProjectionId projection, VersionSampler sampler, ProjectionHost host, ReadModelSite site)
+{
+    private static readonly TimeSpan s_recent = TimeSpan.FromSeconds(1);
+    private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(100));
+
+    private bool IsAtomic => host.Atomic.Contains(projection.Name);
+
+    /// <param name="position">The record to wait for.</param>
+    /// <param name="isUnknownToOwner">Whether the owner has replied that it has no such projection.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <returns>False if the owner runs this version, and should be asked instead.</returns>
+    /// <exception cref="DaybookException"><see cref="ErrorCode.PoisonEvent"/>: the version is parked before the position.</exception>
+    public async ValueTask<bool> TryAsync(Position position, bool isUnknownToOwner, CancellationToken cancellationToken)
+    {
+        var runsOn = IsAtomic ? AtomicSource.Lead : position.Partition;
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var survey = await sampler.RecentAsync(attempt == 1 ? s_recent : TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
+                if (!survey.IsBorrowing && (host.Owns(runsOn) || !(isUnknownToOwner || IsInDoubt(survey, runsOn))))
+                    return false;
+                if (await CoversAsync(survey, position, cancellationToken).ConfigureAwait(false))
+                    return true;
+                if (attempt > 1)
+                    RequireRunning(survey, position.Partition);
+            }
+            catch (DaybookException e) when (e.IsTransient)
+            {
+                if (attempt == 1 && !isUnknownToOwner && (host.Owns(runsOn) || site.Vacancies?.Has(projection.Name, runsOn) != true))
+                    return false; // the owner waits for the sink too
+            }
+            site.Vacancies?.RequestLook();
+            await host.Context.Scheduler.DelayAsync(s_pauses.After(attempt), host.Context.Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private bool IsInDoubt(VersionSurvey survey, PartitionId partition) =>
+        survey.HasRival || survey.IsDisplacedOn(partition) || site.Vacancies?.Has(projection.Name, partition) == true;
+
+    /// <summary>An atomic projection can have passed a record while it still holds back that transaction.</summary>
+    private async ValueTask<bool> CoversAsync(VersionSurvey survey, Position position, CancellationToken cancellationToken)
+    {
+        if ((survey.SeenOn(position.Partition)?.Next ?? default) <= position.Offset)
+            return false;
+        if (survey.IsBorrowing || position.Offset.Value < 0 || !IsAtomic)
+            return true;
+        return host.CurrentOf(projection.Name) is IAtomicWriter writer
+            && await writer.ReadPositionAsync(cancellationToken).ConfigureAwait(false) is { Length: > 0 } stored
+            && TransactionPosition.Parse(stored).Covers(position);
+    }
+
+    /// <summary>A borrowed version that is running may still get there.</summary>
+    private void RequireRunning(VersionSurvey survey, PartitionId partition)
+    {
+        if (survey.OwnOn(partition) is { State: ProjectionState.Parked } parked
+            && survey.SeenOn(partition)?.State is null or ProjectionState.Parked or ProjectionState.Stopped)
+            throw new DaybookException(ErrorCode.PoisonEvent,
+                $"{projection.Label} on partition {partition} is parked at offset {parked.Next}: {parked.Error}");
+    }
+}

@@ -1,0 +1,32 @@
+using Daybook.Scheduling;
+
+namespace Daybook.Projections;
+
+/// <summary>Surveys the versions of one projection. Concurrent callers share one query. Safe for many threads.</summary>
+internal sealed class VersionSampler(IVersionedSink sink, ProjectionId projection, Scheduler scheduler, TimeProvider time)
+{
+    private readonly AsyncLock _turn = new(scheduler);
+    private volatile Sample? _last;
+    private long _begun;
+
+    /// <summary>A survey that began after this call did.</summary>
+    /// <exception cref="DaybookException">The sink cannot be read.</exception>
+    public async ValueTask<VersionSurvey> NowAsync(CancellationToken cancellationToken)
+    {
+        var before = Interlocked.Read(ref _begun);
+        using var turn = await _turn.EnterAsync(cancellationToken).ConfigureAwait(false);
+        if (_last is { } last && last.Number > before)
+            return last.Survey;
+        var (number, began) = (Interlocked.Increment(ref _begun), time.GetTimestamp());
+        var survey = new VersionSurvey(projection, await sink.ReadVersionsAsync([projection], cancellationToken).ConfigureAwait(false));
+        _last = new Sample(survey, number, began);
+        return survey;
+    }
+
+    /// <summary>A survey that is at most so old.</summary>
+    /// <exception cref="DaybookException">The sink cannot be read.</exception>
+    public ValueTask<VersionSurvey> RecentAsync(TimeSpan maxAge, CancellationToken cancellationToken) =>
+        _last is { } last && time.GetElapsedTime(last.Began) < maxAge ? new(last.Survey) : NowAsync(cancellationToken);
+
+    private sealed record Sample(VersionSurvey Survey, long Number, long Began);
+}

@@ -1,0 +1,83 @@
+using System.Collections.Concurrent;
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Scheduling;
+
+namespace Daybook.Projections;
+
+// What a host does for deploys: it runs stand-ins, and tells the gates of read models how far its runners are.
+public sealed partial class ProjectionHost
+{
+    private readonly ConcurrentDictionary<PartitionId, PartitionFeed> _owned = new();
+    private readonly Signal _attaching = new(scheduler ?? Scheduler.ThreadPool);
+    private HostedStandIns? _standIns;
+    private long _attachments;
+
+    internal ProjectionRunnerContext Context => _context;
+
+    internal bool IsStopped => _stopped;
+
+    /// <summary>How often a partition was attached.</summary>
+    internal long Attachments => Interlocked.Read(ref _attachments);
+
+    private HostedStandIns StandIns => _standIns ?? Interlocked.CompareExchange(ref _standIns, new(_builds), null) ?? _standIns;
+
+    /// <summary>Whether the projections run on a partition for its current owner.</summary>
+    internal bool Owns(PartitionId partition) => OwnedFeed(partition) is not null;
+
+    /// <inheritdoc cref="HostedBuilds.CurrentOf"/>
+    internal IProjectionWriter? CurrentOf(string projection) => _builds.CurrentOf(projection);
+
+    /// <summary>Waits until <see cref="Attachments"/> has changed.</summary>
+    internal ValueTask AttachedAfterAsync(long seen, CancellationToken cancellationToken) =>
+        _attaching.WaitForAsync(() => Attachments != seen, cancellationToken);
+
+    /// <summary>The runners of a projection's current build, as owner or stand-in.</summary>
+    internal Dictionary<PartitionId, LocalRun> RunsOf(string projection)
+    {
+        var runs = new Dictionary<PartitionId, LocalRun>();
+        foreach (var status in StatusesIn(StandIns.Builds))
+            runs[status.Partition] = new LocalRun(status, null);
+        foreach (var status in StatusesIn(Attached().Where(a => Owns(a.Partition)).SelectMany(a => a.Builds)))
+            runs[status.Partition] = new LocalRun(status, OwnedFeed(status.Partition)?.TakenOverAt);
+        return runs;
+
+        IEnumerable<ProjectionStatus> StatusesIn(IEnumerable<AttachedBuild> builds) =>
+            builds.Where(b => b.IsCurrent && b.Projection.Name == projection).SelectMany(b => b.Statuses);
+    }
+
+    /// <summary>Runs one projection on a partition that another process owns, until this one attaches the partition.</summary>
+    /// <returns>False if this process owns it, or the host was stopped.</returns>
+    internal async ValueTask<bool> StandInAsync(
+        string projection, PartitionFeed feed, IncompleteRecord incomplete, AtomicSource source, CancellationToken cancellationToken)
+    {
+        using var turn = await _changing.EnterAsync(cancellationToken).ConfigureAwait(false);
+        if (_stopped || Owns(feed.Partition))
+            return false;
+        var attached = new AttachedPartition(feed, _context with { Claims = null }) { Incomplete = incomplete, Source = source };
+        await StandIns.AddAsync(projection, attached, NewRandom).ConfigureAwait(false);
+        WatchSink(attached);
+        return true;
+    }
+
+    /// <summary>Ends a stand-in; nothing happens if there is none.</summary>
+    internal async ValueTask StandDownAsync(string projection, PartitionId partition)
+    {
+        using var turn = await _changing.EnterAsync().ConfigureAwait(false);
+        await StandIns.RemoveAsync((name, on) => name == projection && on == partition).ConfigureAwait(false);
+    }
+
+    /// <summary>Operators can resume stand-ins too. Waits for positions must not find them: their callers expect the owner.</summary>
+    private AttachedBuild[] FindAny(string projection, PartitionId partition) =>
+        StandIns.Find(projection, Atomic.Contains(projection) ? AtomicSource.Lead : partition) ?? Find(projection, partition);
+
+    private PartitionFeed? OwnedFeed(PartitionId partition) => _owned.TryGetValue(partition, out var feed) && !feed.IsStopped ? feed : null;
+
+    private void NoteOwned(IEventFeed feed)
+    {
+        if (feed is PartitionFeed owned)
+            _owned[feed.Partition] = owned;
+        Interlocked.Increment(ref _attachments);
+        _attaching.Raise();
+    }
+}

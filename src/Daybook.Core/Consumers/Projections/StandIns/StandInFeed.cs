@@ -1,0 +1,78 @@
+using Daybook.Core.Log;
+using Daybook.Core.Partition;
+using Daybook.Scheduling;
+
+namespace Daybook.Projections;
+
+/// <summary>
+/// The feed of one projection on a partition that another process owns. Its head passes a record only if, after that record was read, the
+/// same owner still has the partition and still does not run the version. So the checkpoint is never beyond the next takeover.
+/// </summary>
+internal sealed class StandInFeed
+{
+    private const int MaxRecords = 8192;
+
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(30);
+    private static readonly TimeSpan s_longestIdle = TimeSpan.FromSeconds(5);
+
+    private readonly string _projection;
+    private readonly LedgerFeed _ledgers;
+    private readonly VersionSampler _sampler;
+    private readonly Epoch _owner;
+
+    private StandInFeed(string projection, LedgerFeed ledgers, VersionSampler sampler, JournalOffset head, Scheduler scheduler)
+    {
+        (_projection, _ledgers, _sampler, _owner) = (projection, ledgers, sampler, ledgers.Epoch);
+        // One below the owner's epoch: that takes the checkpoint from every earlier owner, and loses it to this one's first claim.
+        Feed = new PartitionFeed(ledgers, new Epoch(_owner.Value - 1), head, scheduler);
+    }
+
+    /// <summary>What the runner reads.</summary>
+    public PartitionFeed Feed { get; }
+
+    /// <returns>Null if the partition is not vacant.</returns>
+    public static async ValueTask<StandInFeed?> OpenAsync(
+        string projection, LedgerFeed ledgers, VersionSampler sampler, Scheduler scheduler, CancellationToken cancellationToken)
+    {
+        var range = await ledgers.RangeAsync(cancellationToken).ConfigureAwait(false);
+        var feed = new StandInFeed(projection, ledgers, sampler, range.End, scheduler);
+        return await feed.IsVacantAsync(cancellationToken).ConfigureAwait(false) ? feed : null;
+    }
+
+    /// <summary>Advances the head for as long as the partition is vacant under the same owner.</summary>
+    /// <exception cref="DaybookException">The journal or the sink cannot be read.</exception>
+    public async Task FollowAsync(Scheduler scheduler, TimeProvider time, CancellationToken stop)
+    {
+        while (true)
+        {
+            var head = await NextHeadAsync(time, stop).ConfigureAwait(false);
+            if (!await IsVacantAsync(stop).ConfigureAwait(false))
+                return;
+            Feed.Advance(head);
+            await scheduler.DelayAsync(s_pause, time, stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Also returns when nothing is written, because the runner needs a recent manifest to find older ledgers.</summary>
+    private async ValueTask<JournalOffset> NextHeadAsync(TimeProvider time, CancellationToken stop)
+    {
+        using var idle = new CancellationTokenSource(s_longestIdle, time);
+        using var waiting = CancellationTokenSource.CreateLinkedTokenSource(stop, idle.Token);
+        try
+        {
+            return (await _ledgers.ReadAsync(Feed.Head, MaxRecords, waiting.Token).ConfigureAwait(false)).Next;
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            return (await _ledgers.RangeAsync(stop).ConfigureAwait(false)).End is var end && end > Feed.Head ? end : Feed.Head;
+        }
+    }
+
+    private async ValueTask<bool> IsVacantAsync(CancellationToken cancellationToken)
+    {
+        await _ledgers.RefreshAsync(cancellationToken).ConfigureAwait(false);
+        var manifest = _ledgers.Manifest;
+        return manifest.Epoch == _owner && Vacancies.IsVacant(
+            _projection, _ledgers.Partition, manifest, await _sampler.NowAsync(cancellationToken).ConfigureAwait(false));
+    }
+}
