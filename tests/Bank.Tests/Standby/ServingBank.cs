@@ -36,7 +36,7 @@ internal sealed class ServingBank : IAsyncDisposable
 
     public Task<Answer> OpenAsync(string account) => Client.PostAsync("/accounts", $$"""{"account":"{{account}}","currencies":["EUR"]}""");
 
-    /// <summary>Asserts that the process is up, names why it is not ready, serves the page and read models,
+    /// <summary>Asserts that the process is up, names why it is not ready, serves the page and the read models that have been built,
     /// and refuses writes with the reason.</summary>
     public async Task ExpectStandbyAsync(string reason, bool hasReadModels = true)
     {

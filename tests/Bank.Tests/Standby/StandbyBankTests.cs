@@ -55,7 +55,7 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
         await first.ReadyAsync();
         Assert.Equal(201, (await first.OpenAsync("a")).Status);
         await using var second = await ServingBank.StartAsync(_folder, "--bookkeeper", cluster.ConnectString, "--data", "second");
-        await second.ExpectStandbyAsync($"process {first.Process.Id} on ");
+        await second.ExpectStandbyAsync($"process {first.Process.Id} on ", hasReadModels: false);
         await TakesOverAsync(first, second, signal, sessions);
     }
 
@@ -73,7 +73,7 @@ public sealed class StandbyBankTests(ITestOutputHelper output) : IDisposable
     public async Task Bank_starts_while_ZooKeeper_is_down_and_ends_on_SIGTERM()
     {
         await using var bank = await ServingBank.StartAsync(_folder, "--bookkeeper", $"127.0.0.1:{ServingBank.ClosedPort()}");
-        await bank.ExpectStandbyAsync("store of the book");
+        await bank.ExpectStandbyAsync("store of the book", hasReadModels: false);
         await bank.TerminateAsync();
     }
 

@@ -70,7 +70,7 @@ internal sealed class DeployWatch(
     private Task RunAsync(OpenProjections opened, List<ReadModelGate> gates, StoredBook book, CancellationToken stop)
     {
         opened.Identify(progress, models.Reactions);
-        var context = new StandInContext(opened.Host, _vacancies, book.Coordinator, feeds, source);
+        var context = new StandInContext(opened.Host, _vacancies, book, feeds, source);
         var search = new VacancySearch(opened, gates.ConvertAll(gate => gate.Projection), context);
         var standIns = gates.Select(gate => new StandIn(gate.Projection, gate.Sampler!, context).RunAsync(stop));
         return Task.WhenAll([WatchAsync(search, gates, stop), .. standIns]);

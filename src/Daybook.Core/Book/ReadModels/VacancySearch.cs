@@ -38,7 +38,7 @@ internal sealed class VacancySearch(OpenProjections opened, IReadOnlyList<Projec
                          select (Name: name, Partition: partition)).ToList();
         var before = _epochs;
         _epochs = surveys.Values.Sum(survey => survey.Claims) + _manifests.Values.Sum(manifest => manifest.Now.Epoch.Value);
-        var vacant = unclaimed.Where(v => Vacancies.IsVacant(v.Name, v.Partition, ManifestOf(v.Partition).Now, surveys[v.Name]));
+        var vacant = unclaimed.Where(v => Vacancies.IsVacant(v.Name, v.Partition, new(ManifestOf(v.Partition).Now), surveys[v.Name]));
         return new(await MeasureAsync(vacant, cancellationToken).ConfigureAwait(false), surveys, unclaimed.Count > 0 || _epochs != before);
     }
 
@@ -61,5 +61,5 @@ internal sealed class VacancySearch(OpenProjections opened, IReadOnlyList<Projec
 
     private FollowedManifest ManifestOf(PartitionId partition) => _manifests.TryGetValue(partition, out var known)
         ? known
-        : _manifests[partition] = new FollowedManifest(context.Coordinator, BookKeys.Manifest(partition));
+        : _manifests[partition] = context.Book.Follow(partition);
 }

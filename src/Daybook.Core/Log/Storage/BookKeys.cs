@@ -1,6 +1,5 @@
 using System.Globalization;
 using Daybook.Coordination;
-using Daybook.Projections;
 
 namespace Daybook.Core.Log;
 
@@ -94,8 +93,8 @@ internal static class BookKeys
     public static string PartitionLease(PartitionId partition) => $"partitions/{partition}";
 
     /// <summary>Held by the process that runs a version of a projection which the owners lack.</summary>
-    public static string StandInLease(ProjectionId projection) =>
-        string.Create(CultureInfo.InvariantCulture, $"stand-ins/{projection.Name}.{projection.Version}");
+    public static string StandInLease(string projection, int version) =>
+        string.Create(CultureInfo.InvariantCulture, $"stand-ins/{projection}.{version}");
 
     public static string Manifest(PartitionId partition) => $"{Journals}/{partition}";
 

@@ -54,6 +54,12 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
 
     private (IReadOnlyList<ReactionProgress> Reactions, DateTimeOffset Time)? SinkProgress { get; init; }
 
+    /// <summary>The manifest of a partition's journal, to be read again and again.</summary>
+    public FollowedManifest Follow(PartitionId partition) => new(Coordinator, BookKeys.Manifest(partition));
+
+    /// <inheritdoc cref="BookKeys.StandInLease"/>
+    public static string StandInLease(string projection, int version) => BookKeys.StandInLease(projection, version);
+
     /// <summary>Opens both stores and writes nothing. If that fails, neither stays open.</summary>
     public static async ValueTask<StoredBook> AttachAsync(
         Func<CancellationToken, ValueTask<ILedgerStore>> ledgers, Func<CancellationToken, ValueTask<ICoordinator>> coordinator,

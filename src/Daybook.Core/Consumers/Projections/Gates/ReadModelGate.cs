@@ -9,6 +9,7 @@ namespace Daybook.Projections;
 internal sealed class ReadModelGate
 {
     private static readonly TimeSpan s_trusted = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_trustedWhileRenewed = TimeSpan.FromSeconds(3); // so that readers do not queue behind the renewal
     private static readonly Backoff s_pauses = new(TimeSpan.FromMilliseconds(10), TimeSpan.FromMilliseconds(100));
 
     private readonly ProjectionHost _host;
@@ -40,7 +41,8 @@ internal sealed class ReadModelGate
     /// <summary>Returns when the read model may be read.</summary>
     /// <exception cref="DaybookException"><see cref="ErrorCode.Unavailable"/>: it has not caught up.</exception>
     public ValueTask PassAsync(CancellationToken cancellationToken) =>
-        _isTrusted && (Sampler is null || _time.GetElapsedTime(Interlocked.Read(ref _passedAt)) < s_trusted)
+        _isTrusted && (Sampler is null
+            || _time.GetElapsedTime(Interlocked.Read(ref _passedAt)) < (Sampler.IsBusy ? s_trustedWhileRenewed : s_trusted))
             ? default
             : WaitAsync(cancellationToken);
 

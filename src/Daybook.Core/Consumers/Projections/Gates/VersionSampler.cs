@@ -8,6 +8,10 @@ internal sealed class VersionSampler(IVersionedSink sink, ProjectionId projectio
     private readonly AsyncLock _turn = new(scheduler);
     private volatile Sample? _last;
     private long _begun;
+    private volatile bool _isBusy;
+
+    /// <summary>Whether a query is in flight.</summary>
+    public bool IsBusy => _isBusy;
 
     /// <summary>A survey that began after this call did.</summary>
     /// <exception cref="DaybookException">The sink cannot be read.</exception>
@@ -18,9 +22,17 @@ internal sealed class VersionSampler(IVersionedSink sink, ProjectionId projectio
         if (_last is { } last && last.Number > before)
             return last.Survey;
         var (number, began) = (Interlocked.Increment(ref _begun), time.GetTimestamp());
-        var survey = new VersionSurvey(projection, await sink.ReadVersionsAsync([projection], cancellationToken).ConfigureAwait(false));
-        _last = new Sample(survey, number, began);
-        return survey;
+        _isBusy = true;
+        try
+        {
+            var survey = new VersionSurvey(projection, await sink.ReadVersionsAsync([projection], cancellationToken).ConfigureAwait(false));
+            _last = new Sample(survey, number, began);
+            return survey;
+        }
+        finally
+        {
+            _isBusy = false;
+        }
     }
 
     /// <summary>A survey that is at most so old.</summary>

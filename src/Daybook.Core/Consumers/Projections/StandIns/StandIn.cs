@@ -1,4 +1,3 @@
-using Daybook.Coordination;
 using Daybook.Core.Consumers;
 using Daybook.Core.Log;
 using Daybook.Diagnostics;
@@ -8,11 +7,10 @@ namespace Daybook.Projections;
 /// <summary>What the stand-ins of a process read and run on.</summary>
 /// <param name="Host">Runs them.</param>
 /// <param name="Vacancies">Where they are needed.</param>
-/// <param name="Coordinator">The book's.</param>
+/// <param name="Book">Its records and leases.</param>
 /// <param name="Feeds">Opens the ledgers of a partition.</param>
 /// <param name="Source">What atomic projections read. It must not depend on the owners, which may be out of reach.</param>
-internal sealed record StandInContext(
-    ProjectionHost Host, Vacancies Vacancies, ICoordinator Coordinator, BookFeeds Feeds, AtomicSource Source);
+internal sealed record StandInContext(ProjectionHost Host, Vacancies Vacancies, StoredBook Book, BookFeeds Feeds, AtomicSource Source);
 
 /// <summary>
 /// Runs one version of a projection on the partitions whose owners do not. A lease picks one of the processes that have the version. It
@@ -46,7 +44,8 @@ internal sealed class StandIn(ProjectionId projection, VersionSampler sampler, S
     private async Task LeadAsync(CancellationToken stop)
     {
         await _host.Scheduler.DelayAsync(s_grace, _host.Time, stop).ConfigureAwait(false);
-        var lease = await context.Coordinator.AcquireAsync(BookKeys.StandInLease(projection), stop).ConfigureAwait(false);
+        var lease = await context.Book.Coordinator.AcquireAsync(StoredBook.StandInLease(projection.Name, projection.Version), stop)
+            .ConfigureAwait(false);
         await using var releasing = lease.ConfigureAwait(false);
         using var held = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Lost);
         await Task.WhenAll(context.Source.Partitions.Select(partition => RepeatAsync(token => FillAsync(partition, token), held.Token)))
@@ -57,7 +56,7 @@ internal sealed class StandIn(ProjectionId projection, VersionSampler sampler, S
     {
         await context.Vacancies.WaitAsync(() => context.Vacancies.Has(projection.Name, partition), stop).ConfigureAwait(false);
         var ledgers = await context.Feeds.OpenLedgersAsync(partition, stop).ConfigureAwait(false);
-        var incomplete = new IncompleteRecord(context.Coordinator, partition);
+        var incomplete = new IncompleteRecord(context.Book.Coordinator, partition);
         if (await StandInFeed.OpenAsync(projection.Name, ledgers, sampler, _host.Scheduler, stop).ConfigureAwait(false) is not { } feed
             || !await context.Host.StandInAsync(projection.Name, feed.Feed, incomplete, context.Source, stop).ConfigureAwait(false))
             return;

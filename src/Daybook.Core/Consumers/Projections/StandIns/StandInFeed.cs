@@ -71,8 +71,8 @@ internal sealed class StandInFeed
     private async ValueTask<bool> IsVacantAsync(CancellationToken cancellationToken)
     {
         await _ledgers.RefreshAsync(cancellationToken).ConfigureAwait(false);
-        var manifest = _ledgers.Manifest;
-        return manifest.Epoch == _owner && Vacancies.IsVacant(
-            _projection, _ledgers.Partition, manifest, await _sampler.NowAsync(cancellationToken).ConfigureAwait(false));
+        var now = new JournalOwner(_ledgers.Manifest);
+        return now.Epoch == _owner && Vacancies.IsVacant(
+            _projection, _ledgers.Partition, now, await _sampler.NowAsync(cancellationToken).ConfigureAwait(false));
     }
 }
