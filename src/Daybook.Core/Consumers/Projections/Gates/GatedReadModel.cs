@@ -15,6 +15,8 @@ internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, Rea
 
     public JsonSerializerOptions Json => _queried.Json;
 
+    public bool SupportsChoices => _queried.SupportsChoices;
+
     /// <summary>Puts a read model behind a gate.</summary>
     public static IReadModel<TDocument> Of(IReadModel<TDocument> model, ReadModelGate gate)
     {
@@ -57,5 +59,11 @@ internal sealed class GatedReadModel<TDocument>(IReadModel<TDocument> model, Rea
     {
         await gate.PassAsync(cancellationToken).ConfigureAwait(false);
         return await _queried.CountAsync(plan, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async ValueTask<decimal?> SumAsync(QueryPlan plan, QueryProperty property, CancellationToken cancellationToken = default)
+    {
+        await gate.PassAsync(cancellationToken).ConfigureAwait(false);
+        return await _queried.SumAsync(plan, property, cancellationToken).ConfigureAwait(false);
     }
 }
