@@ -16,6 +16,9 @@ internal sealed record CoordinationState(
         ImmutableSortedDictionary.Create<string, CoordinationRecord>(StringComparer.Ordinal),
         ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal));
 
+    /// <summary>About how many bytes its records take in a file.</summary>
+    public long Size { get; private init; }
+
     /// <param name="key">The record.</param>
     /// <param name="value">Its new value; kept as it is.</param>
     /// <param name="expectedVersion">Null to create it.</param>
@@ -23,8 +26,7 @@ internal sealed record CoordinationState(
     {
         var found = Records.GetValueOrDefault(key)?.Version;
         return found == expectedVersion
-            ? this with { LastVersion = LastVersion + 1,
-                Records = Records.SetItem(key, new CoordinationRecord(key, value, LastVersion + 1)) }
+            ? With(key, new CoordinationRecord(key, value, LastVersion + 1)) with { LastVersion = LastVersion + 1 }
             : throw CoordinationErrors.VersionMismatch(key, expectedVersion, found);
     }
 
@@ -32,9 +34,18 @@ internal sealed record CoordinationState(
     {
         var found = Records.GetValueOrDefault(key)?.Version;
         return found is null || found == expectedVersion
-            ? this with { Records = Records.Remove(key) }
+            ? With(key, null)
             : throw CoordinationErrors.VersionMismatch(key, expectedVersion, found);
     }
 
     public CoordinationState RaiseEpoch(string lease) => this with { Epochs = Epochs.SetItem(lease, Epochs.GetValueOrDefault(lease) + 1) };
+
+    /// <summary>Sets a record without any check, or removes it if it is null.</summary>
+    public CoordinationState With(string key, CoordinationRecord? record) => this with
+    {
+        Records = record is null ? Records.Remove(key) : Records.SetItem(key, record),
+        Size = Size - SizeOf(Records.GetValueOrDefault(key)) + SizeOf(record),
+    };
+
+    private static long SizeOf(CoordinationRecord? record) => record is null ? 0 : record.Key.Length + record.Value.Length + 13;
 }

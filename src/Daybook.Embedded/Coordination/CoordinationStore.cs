@@ -1,15 +1,13 @@
 using Daybook.Embedded.Files;
-using Daybook.Files;
 using Daybook.Scheduling;
 
 namespace Daybook.Embedded.Coordination;
 
-/// <summary>Keeps a <see cref="CoordinationState"/> in one file that is replaced as a whole. Changes that arrive together share a
-/// replacement; nobody sees a state that is not durable.</summary>
+/// <summary>Keeps a <see cref="CoordinationState"/> durable. Changes that arrive together share a write, and
+/// nobody sees a state that is not durable.</summary>
 internal sealed class CoordinationStore : IAsyncDisposable
 {
     private readonly DataFolder _folder;
-    private readonly string _path;
     private readonly Scheduler _scheduler;
     private readonly AsyncLock _turn;
     private readonly Lock _lock = new();
@@ -22,22 +20,28 @@ internal sealed class CoordinationStore : IAsyncDisposable
         _scheduler = scheduler;
         _turn = new AsyncLock(scheduler);
         _folder = folder;
-        _path = Path.Combine(folder.Path, "records");
-        _state = Load();
+        File = new RecordsFile(folder);
+        _state = File.Load(scheduler.NewId);
         folder.Tidy();
     }
+
+    public RecordsFile File { get; }
 
     /// <summary>What is durable.</summary>
     public ValueTask<CoordinationState> StateAsync() => _refusal is null ? new(_state) : new(ApplyAsync(state => state));
 
     /// <summary>Applies a change and makes it durable.</summary>
+    /// <param name="change">Returns the next state.</param>
+    /// <param name="key">The record that it changes, if any.</param>
+    /// <param name="lease">The lease that it changes, if any.</param>
     /// <returns>The state right after this change.</returns>
     /// <exception cref="DaybookException">What the change threw; or, as <see cref="InDoubtException"/>, a write that failed. The next call
     /// reads the file again and writes it anew before it does anything else, as an opening would; while that fails,
     /// so does the call.</exception>
-    public async Task<CoordinationState> ApplyAsync(Func<CoordinationState, CoordinationState> change)
+    public async Task<CoordinationState> ApplyAsync(
+        Func<CoordinationState, CoordinationState> change, string? key = null, string? lease = null)
     {
-        var queued = new Change(change, _scheduler);
+        var queued = new Change(change, _scheduler) { Key = key, Lease = lease };
         lock (_lock)
             _queued.Add(queued);
         using (await _turn.EnterAsync())
@@ -53,26 +57,12 @@ internal sealed class CoordinationStore : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         using (await _turn.EnterAsync())
+        {
+            if (_refusal is null)
+                File.Close(_state);
             _refusal ??= new DaybookException(ErrorCode.Closed, "The coordinator is closed.");
+        }
         _folder.Dispose();
-    }
-
-    private CoordinationState Load()
-    {
-        if (!_folder.Files.Exists(_path))
-            return _folder.Id is null ? Establish() : throw Missing("the file 'records'");
-        var state = CoordinationFile.TryRead(SmallFiles.ReadAll(_folder.Files, _path))
-            ?? throw new DaybookException(ErrorCode.Corrupted, $"File '{_path}' is damaged: it failed its integrity check.");
-        if (_folder.Id is not null)
-            return state;
-        return state.LastVersion == 0 && state.Epochs.IsEmpty ? Establish() : throw Missing("the file FORMAT");
-    }
-
-    private CoordinationState Establish()
-    {
-        SmallFiles.Replace(_folder.Files, _path, CoordinationFile.ToBytes(CoordinationState.Empty));
-        _folder.Establish(_scheduler.NewId());
-        return CoordinationState.Empty;
     }
 
     private void ApplyQueued()
@@ -87,11 +77,7 @@ internal sealed class CoordinationStore : IAsyncDisposable
         try
         {
             if (after != before)
-            {
-                _folder.EnsureOwned();
-                SmallFiles.Replace(_folder.Files, _path, CoordinationFile.ToBytes(after));
-                _folder.EnsureOwned();
-            }
+                File.Write(before, after, changes.Select(change => change.Lease), changes.Select(change => change.Key));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -110,10 +96,7 @@ internal sealed class CoordinationStore : IAsyncDisposable
             return;
         try
         {
-            var found = CoordinationFile.TryRead(SmallFiles.ReadAll(_folder.Files, _path))
-                ?? throw new IOException($"File '{_path}' is damaged: it failed its integrity check.");
-            SmallFiles.Replace(_folder.Files, _path, CoordinationFile.ToBytes(found));
-            (_state, _refusal) = (found, null);
+            (_state, _refusal) = (File.Mend(), null);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -128,16 +111,17 @@ internal sealed class CoordinationStore : IAsyncDisposable
     {
         _refusal = Stopped(failure);
         var inDoubt = new InDoubtException(
-            ErrorCode.StoreFailed, $"A write to '{_path}' failed; it may or may not have taken effect: {failure.Message}", failure);
+            ErrorCode.StoreFailed, $"A write to '{File.Path}' failed; it may or may not have taken effect: {failure.Message}", failure);
         changes.ForEach(change => change.Done.TrySetException(inDoubt));
     }
-
-    private DaybookException Missing(string what) =>
-        new(ErrorCode.Corrupted, $"Folder '{_folder.Path}' is missing {what}; a file was removed from it.");
 
     private sealed class Change(Func<CoordinationState, CoordinationState> apply, Scheduler scheduler)
     {
         private CoordinationState? _after;
+
+        public string? Key { get; init; }
+
+        public string? Lease { get; init; }
 
         public Promise<CoordinationState> Done { get; } = new(scheduler);
 

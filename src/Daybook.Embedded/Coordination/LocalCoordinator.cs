@@ -11,9 +11,9 @@ namespace Daybook.Embedded.Coordination;
 /// Records and leases in a folder, for one process at a time. Every write is durable when it returns; after a kill at any instruction the
 /// folder holds the state before or after a write, never between.
 /// </summary>
-/// <remarks>Writes are rare (a few for each takeover), so each replaces one small file as a whole. After a failed write it
-/// reads the file and writes it once more before it does anything else, for what is in the folder is unknown.</remarks>
-public sealed partial class LocalCoordinator : ICoordinator, IProcessList, ILocatedCoordinator, IAsyncDisposable
+/// <remarks>All records are in one file. After a failed write it reads the file and writes it once more before it does anything else,
+/// because what is in the folder is unknown.</remarks>
+public sealed partial class LocalCoordinator : ICoordinator, IProcessList, ILocatedCoordinator, ILevelAwareCoordinator, IAsyncDisposable
 {
     private readonly CoordinationStore _store;
     private readonly Scheduler _scheduler;
@@ -66,7 +66,7 @@ public sealed partial class LocalCoordinator : ICoordinator, IProcessList, ILoca
     {
         CoordinationKey.Check(key);
         cancellationToken.ThrowIfCancellationRequested();
-        await _store.ApplyAsync(state => state.Delete(key, expectedVersion));
+        await _store.ApplyAsync(state => state.Delete(key, expectedVersion), key: key);
     }
 
     /// <inheritdoc/>
@@ -84,7 +84,7 @@ public sealed partial class LocalCoordinator : ICoordinator, IProcessList, ILoca
         var held = await turn.EnterAsync(cancellationToken);
         try
         {
-            var raised = await _store.ApplyAsync(state => state.RaiseEpoch(name));
+            var raised = await _store.ApplyAsync(state => state.RaiseEpoch(name), lease: name);
             var lease = new LocalLease(name, new Epoch(raised.Epochs[name]), _ => held.Dispose());
             _held[lease] = 0;
             lease.Lost.UnsafeRegister(_ => _held.TryRemove(lease, out byte _), null);
@@ -103,6 +103,9 @@ public sealed partial class LocalCoordinator : ICoordinator, IProcessList, ILoca
 
     ValueTask<string> ILocatedCoordinator.LocateAsync(CancellationToken cancellationToken) => new(_location);
 
+    void ILevelAwareCoordinator.Follow(string key, Func<CoordinationRecord, Version> levelOf) =>
+        _store.File.MayAppend = state => state.Records.GetValueOrDefault(key) is { } record && levelOf(record) >= BookLevels.V03;
+
     /// <summary>Ends every lease, waits for the write that runs, and lets go of the folder.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -112,7 +115,7 @@ public sealed partial class LocalCoordinator : ICoordinator, IProcessList, ILoca
     }
 
     private static LocalCoordinator Open(string folder, IFileSystem files, Scheduler scheduler) =>
-        DataFolder.Open(files, folder, "coordination", CoordinationFile.Version)
+        DataFolder.Open(files, folder, "coordination", CoordinationFile.AppendedVersion)
             .Load("coordinator", opened => new LocalCoordinator(opened, scheduler));
 
     private async ValueTask<CoordinationRecord> WriteAsync(
@@ -122,7 +125,7 @@ public sealed partial class LocalCoordinator : ICoordinator, IProcessList, ILoca
         CoordinationKey.CheckValue(key, value);
         cancellationToken.ThrowIfCancellationRequested();
         var bytes = value.ToArray();
-        var written = await _store.ApplyAsync(state => state.Write(key, bytes, expectedVersion));
+        var written = await _store.ApplyAsync(state => state.Write(key, bytes, expectedVersion), key: key);
         return written.Records[key];
     }
 }

@@ -14,7 +14,7 @@ internal sealed class DataFolder : IDisposable
     private readonly IFolderLock _lock;
     private readonly string _kind;
     private readonly int _version;
-    private readonly int _found;
+    private int _found;
 
     private DataFolder(IFileSystem files, string path, string kind, int version)
     {
@@ -39,6 +39,8 @@ internal sealed class DataFolder : IDisposable
     public IFileSystem Files { get; }
 
     public string Path { get; }
+
+    public bool IsReadOnly => Files == Daybook.Files.PhysicalFileSystem.ReadOnly;
 
     /// <summary>The id given by <see cref="Establish"/>; null for a folder that is still to be established.</summary>
     public Guid? Id { get; private set; }
@@ -68,11 +70,13 @@ internal sealed class DataFolder : IDisposable
     }
 
     /// <summary>Declares the folder to be of use from now on.</summary>
-    public void Establish(Guid id)
+    /// <param name="id">The id of its store.</param>
+    /// <param name="version">Its format; null for the newest.</param>
+    public void Establish(Guid id, int? version = null)
     {
-        var line = string.Create(CultureInfo.InvariantCulture, $"daybook-{_kind} {_version} {id:D}\n");
+        var line = string.Create(CultureInfo.InvariantCulture, $"daybook-{_kind} {version ?? _version} {id:D}\n");
         SmallFiles.Replace(Files, System.IO.Path.Combine(Path, FormatFile), Encoding.ASCII.GetBytes(line));
-        Id = id;
+        (Id, _found) = (id, version ?? _version);
     }
 
     /// <summary>Raises the number in FORMAT to what this program writes, so that an older one refuses what it cannot read.
@@ -95,7 +99,7 @@ internal sealed class DataFolder : IDisposable
     /// to the next writer.</summary>
     public void Tidy()
     {
-        if (Files != Daybook.Files.PhysicalFileSystem.ReadOnly)
+        if (!IsReadOnly)
             SmallFiles.DeleteTemporary(Files, Path);
     }
 

@@ -8,19 +8,19 @@ public sealed class LocalCoordinatorCrashTests
 {
     private const string Folder = "coordination";
 
-    [Fact]
-    public async Task F3_acknowledged_changes_outlive_a_crash_at_any_operation()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task F3_acknowledged_changes_outlive_a_crash_at_any_operation(bool appends)
     {
         for (var seed = 0; seed < 150; seed++)
-            Assert.True(await HoldsAsync(seed, lying: false), $"seed {seed}");
+            Assert.True(await HoldsAsync(seed, appends, lying: false), $"seed {seed}");
     }
 
-    [Fact]
-    public async Task Skipped_fsync_is_found()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task Skipped_fsync_is_found(bool appends)
     {
         var found = false;
         for (var seed = 0; seed < 150 && !found; seed++)
-            found = !await HoldsAsync(seed, lying: true);
+            found = !await HoldsAsync(seed, appends, lying: true);
         Assert.True(found);
     }
 
@@ -68,7 +68,7 @@ public sealed class LocalCoordinatorCrashTests
     }
 
     /// <summary>Counts a record and an epoch up over many crashes; what was acknowledged must be there, and at most one more.</summary>
-    private static async Task<bool> HoldsAsync(int seed, bool lying)
+    private static async Task<bool> HoldsAsync(int seed, bool appends, bool lying)
     {
         var files = new SimulatedFileSystem(seed);
         var random = new Random(seed);
@@ -79,7 +79,8 @@ public sealed class LocalCoordinatorCrashTests
             files.Faults.CrashAfter(random.Next(1, 40));
             try
             {
-                var coordinator = await LocalCoordinator.OpenAsync(Folder, files);
+                var coordinator = await (appends
+                    ? AppendedRecordsTests.OpenLargeAsync(files, BookLevels.V03) : LocalCoordinator.OpenAsync(Folder, files));
                 var record = await coordinator.ReadAsync("counter");
                 if ((record is null ? 0 : BitConverter.ToInt64(record.Value.Span)) < value)
                     return false;

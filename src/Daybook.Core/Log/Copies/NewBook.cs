@@ -87,7 +87,7 @@ internal sealed class NewBook(StoredBook stores, Guid id, CopyKind kind)
     public async ValueTask CarryAsync(
         IEnumerable<CoordinationRecord> records, Func<SubscriptionState, SubscriptionState>? move, CancellationToken cancellationToken)
     {
-        foreach (var record in records)
+        foreach (var record in records.OrderBy(record => record.Key != BookKeys.Naming)) // the level makes the other writes cheaper
         {
             var value = move is not null && CoordinationKey.IsChild(BookKeys.Subscriptions, record.Key)
                 ? (move(SubscriptionState.Parse(record)) with { Members = [] }).ToBytes()

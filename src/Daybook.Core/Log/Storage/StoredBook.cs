@@ -71,6 +71,7 @@ internal sealed partial record StoredBook(ILedgerStore Ledgers, ICoordinator Coo
             var store = parts.Own(await ledgers(cancellationToken).ConfigureAwait(false));
             check?.Invoke(store);
             var records = parts.Own(await coordinator(cancellationToken).ConfigureAwait(false));
+            (records as ILevelAwareCoordinator)?.Follow(BookKeys.Naming, StoredLevel.OfRecord);
             var relocated = await RelocatedLedgers.OfBookAsync(store, records, cancellationToken).ConfigureAwait(false);
             return new StoredBook(relocated, records)
             {

@@ -21,6 +21,15 @@ public sealed class FormatFuzzTests
     }
 
     [Fact]
+    public Task Coordination_file_with_frames()
+    {
+        var state = CoordinationState.Empty.RaiseEpoch("a").Write("c", [1, 2, 3], null);
+        var head = CoordinationFile.ToAppendable(state);
+        byte[] file = [.. head, .. CoordinationFile.ToFrame(head.Length, state.Delete("c", 1), ["a"], ["c"])];
+        return new Fuzzer(s_rounds).RunAsync([file], bytes => Expect(CoordinationFile.TryRead(bytes)));
+    }
+
+    [Fact]
     public Task Catalogue()
     {
         var catalogue = new LedgerCatalogue();
